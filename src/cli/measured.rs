@@ -20,7 +20,9 @@ pub(super) fn change_with_files(
     changes: &[String],
 ) -> Result<Scenario, String> {
     if IS_WEB_PAGE {
-        return scenario.with_changes(changes);
+        return scenario
+            .with_changes(changes)
+            .map_err(|error| error.to_string());
     }
     let expand = |change: &String| {
         expand_change(change)
@@ -29,9 +31,11 @@ pub(super) fn change_with_files(
     };
     let expanded = changes.iter().map(expand).collect::<Result<Vec<_>, _>>()?;
     // Errors quote the changes as the user wrote them.
-    scenario
-        .with_changes(&expanded)
-        .map_err(|why| why.replace(&expanded.join(" "), &changes.join(" ")))
+    scenario.with_changes(&expanded).map_err(|error| {
+        error
+            .to_string()
+            .replace(&expanded.join(" "), &changes.join(" "))
+    })
 }
 
 /// A command may apply the same change many times.

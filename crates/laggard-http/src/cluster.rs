@@ -216,15 +216,11 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
     let changed = scenario
         .with_changes(&[script, "expect=[]".into()])
         .map_err(|error| {
-            let why = error
-                .lines()
-                .next()
-                .unwrap_or_default()
-                .trim_start_matches("error: ");
+            let why = error.headline();
             let in_script = why
                 .strip_prefix("`script=")
                 .and_then(|why| why.split_once("`: "));
-            refused(in_script.map_or(why, |(_, why)| why))
+            refused(in_script.map_or(why.as_str(), |(_, why)| why))
         })?;
     let is_alone = step_name == "set" || changed.script.len() == 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {

@@ -113,7 +113,10 @@ impl ComparisonRun {
                 run
             }
             CompareWith::Change(change) => {
-                Timeline::new(Arc::new(scenario.with_changes(&change.set)?), line.seed())
+                let changed = scenario
+                    .with_changes(&change.set)
+                    .map_err(|error| error.to_string())?;
+                Timeline::new(Arc::new(changed), line.seed())
             }
         };
         Ok(Self {

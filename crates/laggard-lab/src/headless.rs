@@ -66,7 +66,8 @@ pub(crate) fn describe_failure(step: &StepResult, timeline: &Timeline) -> Option
         let StepAction::Compare(change) = &scenario.script.get(step.step)?.action else {
             return None;
         };
-        return scenario.with_changes(&change.set).err();
+        let error = scenario.with_changes(&change.set).err()?;
+        return Some(error.to_string());
     };
     if let StepFailure::ConditionNeverHeld { condition, .. } = failure
         && let Some(StatusMessage::NeverConverges { helps, .. }) = why_never(condition, timeline)

@@ -1,104 +1,20 @@
-//! Changes a preset by `PATH=VALUE`: `cluster.clocks=hlc`, `network.latency=2s`, `cluster.replicas.b.clock.skew=0s`. Short
-//! forms change many places:
-//!
-//! ```text
-//! levels=quorum              sets every level of reads and writes
-//! clocks=right               corrects every clock
-//! set.n=3                    gives this value to every `set` step that changes `n`
-//! if_version.ann=last        makes every write of ann conditional
-//! promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
-//! network.loss=~             removes the setting, so that its default counts
-//! system=redis               also removes the settings of another protocol
-//! ```
+//! Changes a preset by `PATH=VALUE`, as `laggard run --set` does.
 
 use std::sync::Arc;
 
 use laggard_sim::scenario::{DEFAULT_CLIENT, Scenario};
 use serde_yaml::{Mapping, Value};
+use thiserror::Error;
 
 use crate::{
-    locate::DocumentTree, problem::quoted, protocol, rules::OPERATIONS, systems::find_profile,
+    locate::DocumentTree,
+    problem::{DocumentErrors, quoted},
+    protocol,
+    rules::OPERATIONS,
+    systems::find_profile,
 };
 
-/// Changes a scenario through the text of its preset.
-pub trait WithChanges: Sized {
-    /// Applies the changes to the text of the preset and reads it again. Line numbers stay those of the original text.
-    ///
-    /// # Errors
-    /// A sentence for the user: the change is no `PATH=VALUE`, the path leads nowhere, or the new preset is invalid.
-    fn with_changes(&self, changes: &[String]) -> Result<Self, String>;
-}
-
-impl WithChanges for Scenario {
-    fn with_changes(&self, changes: &[String]) -> Result<Self, String> {
-        let document = DocumentTree::new("the preset", self.text.as_bytes())
-            .map_err(|problems| problems.to_string())?;
-        let mut preset: Value = document.read().map_err(|error| error.to_string())?;
-        for change in changes {
-            apply_change(&mut preset, change)
-                .map_err(|why| format!("{}: {why}", quoted(change)))?;
-        }
-        let text = serde_yaml::to_string(&preset).map_err(|error| error.to_string())?;
-        let name = format!("the preset with {}", changes.join(" "));
-        let mut result =
-            crate::parse(&name, text.as_bytes()).map_err(|problems| problems.to_string())?;
-        for (step, before) in result.script.iter_mut().zip(&self.script) {
-            step.line = before.line;
-            step.text = before.text.clone();
-        }
-        for (expectation, before) in result.expect.iter_mut().zip(&self.expect) {
-            expectation.line = before.line;
-        }
-        result.text = Arc::from(text);
-        Ok(result)
-    }
-}
-
-fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
-    let Some((path, value)) = change.split_once('=') else {
-        return Err("a change is PATH=VALUE, such as cluster.clocks=hlc".into());
-    };
-    let value: Value = serde_yaml::from_str(value).map_err(|error| format!("no value: {error}"))?;
-    if path.starts_with("clients.") && items(preset, "clients").next().is_none() {
-        *entry_mut(preset, "clients")? = Value::from(vec![named(DEFAULT_CLIENT)]);
-    }
-    match (path, path.split_once('.')) {
-        ("levels", _) => set_all_levels(preset, &value)?,
-        ("clocks", _) if value == "right" => correct_clocks(preset),
-        ("clocks", _) => {
-            return Err(
-                "clocks can only be made right; what stamps writes is cluster.clocks".into(),
-            );
-        }
-        ("system", _) => {
-            remove_foreign_settings(preset, &value);
-            *entry_mut(preset, path)? = value;
-        }
-        (_, Some(("set", key))) => change_steps(preset, |step| override_setting(step, key, &value)),
-        (_, Some(("if_version", client))) => {
-            let first = preset["clients"][0]
-                .as_str()
-                .or(preset["clients"][0]["name"].as_str());
-            let is_default = first.unwrap_or(client) == client;
-            change_steps(preset, |step| {
-                make_conditional(step, (client, is_default), &value)
-            });
-        }
-        (_, Some(("promote_instead_of", replica))) => {
-            change_steps(preset, |step| promote_instead(step, replica, &value));
-        }
-        _ if value.is_null() => remove_entry(preset, path)?,
-        _ => *entry_mut(preset, path)? = value,
-    }
-    Ok(())
-}
-
-/// A map with nothing but this name.
-fn named(name: &str) -> Value {
-    Mapping::from_iter([("name".into(), name.into())]).into()
-}
-
-/// The settings that PostgreSQL and MariaDB share, and no other protocol has.
+/// The settings that PostgreSQL and MariaDB share, and that no other protocol has.
 const SQL_SETTINGS: [&str; 4] = [
     "apply",
     "apply_at",
@@ -106,98 +22,290 @@ const SQL_SETTINGS: [&str; 4] = [
     "wait_for_own_write",
 ];
 
-/// Removes the settings that the protocol of `system` does not have.
-fn remove_foreign_settings(preset: &mut Value, system: &Value) -> Option<()> {
-    let protocol = find_profile(system.as_str()?)?.protocol()?;
-    let cluster = preset.get_mut("cluster")?.as_mapping_mut()?;
-    if cluster
-        .get("replication")
-        .is_some_and(|replication| replication.get(protocol).is_none())
-    {
-        let old = cluster.shift_remove("replication")?;
-        let old = old
-            .as_mapping()
-            .and_then(|sections| sections.values().next());
-        let kept = SQL_SETTINGS
-            .into_iter()
-            .filter_map(|key| Some((Value::from(key), old?.get(key)?.clone())));
-        if matches!(protocol, "postgres" | "mariadb") {
-            let section = (Value::from(protocol), Value::Mapping(kept.collect()));
-            cluster.insert("replication".into(), Mapping::from_iter([section]).into());
+/// Derives a new scenario from another by editing the text of its preset.
+pub trait WithChanges: Sized {
+    /// Applies the changes to the text of the preset and parses the result. Steps and expectations
+    /// keep the line numbers of the original text.
+    ///
+    /// Each change is `PATH=VALUE`, such as `network.latency=2s` or
+    /// `cluster.replicas.b.clock.skew=0s`. A few forms have a special meaning:
+    ///
+    /// ```text
+    /// levels=quorum              sets every level of reads and writes
+    /// clocks=right               corrects every clock
+    /// set.n=3                    gives this value to every `set` step that changes `n`
+    /// if_version.ann=last        makes every write of ann conditional
+    /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
+    /// network.loss=~             removes the setting, so that its default applies
+    /// system=redis               also removes the settings of another protocol
+    /// ```
+    ///
+    /// # Errors
+    /// Fails if a change is malformed, if its path does not fit the preset, or if the changed
+    /// preset is invalid.
+    fn with_changes(&self, changes: &[String]) -> Result<Self, ChangeError>;
+}
+
+/// The reason why [`WithChanges::with_changes`] failed.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum ChangeError {
+    /// One of the changes cannot be applied.
+    #[error("{}: {problem}", quoted(.change))]
+    Inapplicable {
+        /// The change as it was given.
+        change: String,
+        /// What is wrong with it.
+        problem: ChangeProblem,
+    },
+    /// The changes were applied, and the resulting preset is invalid.
+    #[error(transparent)]
+    InvalidPreset(#[from] DocumentErrors),
+    /// The preset could not be converted between text and YAML values.
+    #[error("{reason}")]
+    Conversion {
+        /// The message of the YAML library.
+        reason: String,
+    },
+}
+
+/// The reason why a single `PATH=VALUE` cannot be applied.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum ChangeProblem {
+    /// The change has no `=`.
+    #[error("a change is PATH=VALUE, such as cluster.clocks=hlc")]
+    MissingEquals,
+    /// The text after `=` is not YAML.
+    #[error("no value: {reason}")]
+    InvalidValue {
+        /// The message of the YAML parser.
+        reason: String,
+    },
+    /// The short form `clocks` has a value other than `right`.
+    #[error("clocks can only be made right; what stamps writes is cluster.clocks")]
+    UnknownClocksValue,
+    /// The path names an item that a list does not have.
+    #[error(
+        "{list} is a list of {length}: a name in it is wanted, or a number from 0, not {}",
+        quoted(.item)
+    )]
+    NoSuchItem {
+        /// The path of the list.
+        list: String,
+        /// The number of items in the list.
+        length: usize,
+        /// The name or index that was asked for.
+        item: String,
+    },
+    /// The path continues below a value that is neither a map nor a list.
+    #[error("{path} is a single value, and has no {}", quoted(.key))]
+    NotACollection {
+        /// The path of the value.
+        path: String,
+        /// The next part of the path.
+        key: String,
+    },
+}
+
+impl ChangeError {
+    /// Returns the first line of the message, without its `error: ` prefix.
+    pub fn headline(&self) -> String {
+        let message = self.to_string();
+        let first_line = message.lines().next().unwrap_or_default();
+        first_line.trim_start_matches("error: ").to_owned()
+    }
+
+    fn conversion(error: impl std::error::Error) -> Self {
+        Self::Conversion {
+            reason: error.to_string(),
         }
     }
-    if protocol != protocol::PROTOCOLS[0] {
-        cluster.shift_remove("conflicts");
-        cluster.shift_remove("versions");
+}
+
+impl WithChanges for Scenario {
+    fn with_changes(&self, changes: &[String]) -> Result<Self, ChangeError> {
+        let document = DocumentTree::new("the preset", self.text.as_bytes())?;
+        let mut preset: Value = document.read().map_err(ChangeError::conversion)?;
+        for change in changes {
+            apply_change(&mut preset, change).map_err(|problem| ChangeError::Inapplicable {
+                change: change.clone(),
+                problem,
+            })?;
+        }
+
+        let text = serde_yaml::to_string(&preset).map_err(ChangeError::conversion)?;
+        let name = format!("the preset with {}", changes.join(" "));
+        let mut changed = crate::parse(&name, text.as_bytes())?;
+
+        for (step, original) in changed.script.iter_mut().zip(&self.script) {
+            step.line = original.line;
+            step.text = original.text.clone();
+        }
+        for (expectation, original) in changed.expect.iter_mut().zip(&self.expect) {
+            expectation.line = original.line;
+        }
+        changed.text = Arc::from(text);
+        Ok(changed)
     }
-    Some(())
 }
 
-/// Offers each step of the script to `change`, which returns `None` for a step that it leaves alone.
-fn change_steps(preset: &mut Value, change: impl Fn(&mut Value) -> Option<()>) {
-    for step in items(preset, "script") {
-        change(step);
+fn apply_change(preset: &mut Value, change: &str) -> Result<(), ChangeProblem> {
+    let (path, value) = change.split_once('=').ok_or(ChangeProblem::MissingEquals)?;
+    let value: Value =
+        serde_yaml::from_str(value).map_err(|error| ChangeProblem::InvalidValue {
+            reason: error.to_string(),
+        })?;
+
+    // The default client must be written out before a path can lead to it.
+    if path.starts_with("clients.") && items_mut(preset, "clients").is_empty() {
+        *entry_mut(preset, "clients")? = Value::from(vec![map_with_name(DEFAULT_CLIENT)]);
     }
-}
 
-fn override_setting(step: &mut Value, key: &str, value: &Value) -> Option<()> {
-    step.get_mut("set")?.get_mut(key)?.clone_from(value);
-    Some(())
-}
-
-/// `is_default`: the client performs the writes that name none.
-fn make_conditional(
-    step: &mut Value,
-    (client, is_default): (&str, bool),
-    value: &Value,
-) -> Option<()> {
-    let write = step.get_mut("write")?.as_mapping_mut()?;
-    let is_own = write.get("by").map_or(is_default, |by| by == client);
-    let has_context = write
-        .get("context")
-        .is_some_and(|context| context != "last");
-    (is_own && !has_context && !write.contains_key("if_absent")).then(|| {
-        write.shift_remove("context");
-        write.insert("if_version".into(), value.clone());
-    })
-}
-
-fn promote_instead(step: &mut Value, replica: &str, other: &Value) -> Option<()> {
-    let step = step.as_mapping_mut()?;
-    if step
-        .get("restart")
-        .is_some_and(|restarted| restarted == replica)
-    {
-        step.shift_remove("restart");
-        step.insert("promote".into(), other.clone());
-        return Some(());
-    }
-    let promote = step.get_mut("promote")?;
-    let promoted = if promote.is_mapping() {
-        promote.get_mut("replica")?
+    if path == "levels" {
+        set_all_levels(preset, &value)?;
+    } else if path == "clocks" {
+        if value != "right" {
+            return Err(ChangeProblem::UnknownClocksValue);
+        }
+        correct_clocks(preset);
+    } else if path == "system" {
+        if let Some(profile) = value.as_str().and_then(find_profile)
+            && let Some(protocol) = profile.protocol()
+        {
+            remove_foreign_settings(preset, protocol);
+        }
+        *entry_mut(preset, path)? = value;
+    } else if let Some(key) = path.strip_prefix("set.") {
+        for step in items_mut(preset, "script") {
+            override_setting(step, key, &value);
+        }
+    } else if let Some(client) = path.strip_prefix("if_version.") {
+        make_writes_conditional(preset, client, &value);
+    } else if let Some(replica) = path.strip_prefix("promote_instead_of.") {
+        for step in items_mut(preset, "script") {
+            promote_instead(step, replica, &value);
+        }
+    } else if value.is_null() {
+        remove_entry(preset, path)?;
     } else {
-        promote
-    };
-    (*promoted == replica).then(|| promoted.clone_from(other))
-}
-
-/// Leaves a setting to its default. An item of a list becomes null.
-fn remove_entry(preset: &mut Value, path: &str) -> Result<(), String> {
-    *entry_mut(preset, path)? = Value::Null;
-    let (parent, key) = match path.rsplit_once('.') {
-        Some((parent, key)) => (entry_mut(preset, parent)?, key),
-        None => (preset, path),
-    };
-    drop(
-        parent
-            .as_mapping_mut()
-            .and_then(|parent| parent.shift_remove(key)),
-    );
+        *entry_mut(preset, path)? = value;
+    }
     Ok(())
 }
 
-/// The value at a path with dots; missing maps are created.
-fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, String> {
+/// Returns the map `{name: NAME}`.
+fn map_with_name(name: &str) -> Value {
+    Mapping::from_iter([("name".into(), name.into())]).into()
+}
+
+/// Removes the settings of the cluster that `protocol` does not have.
+fn remove_foreign_settings(preset: &mut Value, protocol: &str) {
+    let Some(Value::Mapping(cluster)) = preset.get_mut("cluster") else {
+        return;
+    };
+
+    let has_other_protocol = cluster
+        .get("replication")
+        .is_some_and(|replication| replication.get(protocol).is_none());
+    if has_other_protocol {
+        let old_replication = cluster.shift_remove("replication").unwrap_or_default();
+        if matches!(protocol, "postgres" | "mariadb") {
+            let section = shared_sql_settings(&old_replication);
+            let replication = Mapping::from_iter([(protocol.into(), section.into())]);
+            cluster.insert("replication".into(), replication.into());
+        }
+    }
+
+    if protocol != protocol::DEFAULT_PROTOCOL {
+        cluster.shift_remove("conflicts");
+        cluster.shift_remove("versions");
+    }
+}
+
+/// Returns those of the [`SQL_SETTINGS`] that the protocol's section in `replication` has.
+fn shared_sql_settings(replication: &Value) -> Mapping {
+    let mut shared = Mapping::new();
+    if let Value::Mapping(sections) = replication
+        && let Some(section) = sections.values().next()
+    {
+        for key in SQL_SETTINGS {
+            if let Some(value) = section.get(key) {
+                shared.insert(key.into(), value.clone());
+            }
+        }
+    }
+    shared
+}
+
+/// Replaces the value of `key` if `step` is a `set` step that has this key.
+fn override_setting(step: &mut Value, key: &str, value: &Value) {
+    if let Some(setting) = step.get_mut("set").and_then(|set| set.get_mut(key)) {
+        setting.clone_from(value);
+    }
+}
+
+/// Adds `if_version` to the writes of `client`, except those with `if_absent` or a special context.
+fn make_writes_conditional(preset: &mut Value, client: &str, version: &Value) {
+    // A write without `by` belongs to the first client.
+    let first_client = &preset["clients"][0];
+    let first_name = first_client.as_str().or(first_client["name"].as_str());
+    let is_first_client = first_name.is_none_or(|name| name == client);
+
+    for step in items_mut(preset, "script") {
+        let Some(Value::Mapping(write)) = step.get_mut("write") else {
+            continue;
+        };
+        let is_by_client = write.get("by").map_or(is_first_client, |by| by == client);
+        let has_context = write
+            .get("context")
+            .is_some_and(|context| context != "last");
+        if is_by_client && !has_context && !write.contains_key("if_absent") {
+            write.shift_remove("context");
+            write.insert("if_version".into(), version.clone());
+        }
+    }
+}
+
+/// Makes `step` promote `substitute` if it promotes or restarts `replica`.
+fn promote_instead(step: &mut Value, replica: &str, substitute: &Value) {
+    let Value::Mapping(step) = step else {
+        return;
+    };
+    if step.get("restart").is_some_and(|name| name == replica) {
+        step.shift_remove("restart");
+        step.insert("promote".into(), substitute.clone());
+        return;
+    }
+
+    let promoted = match step.get_mut("promote") {
+        Some(Value::Mapping(details)) => details.get_mut("replica"),
+        name => name,
+    };
+    if let Some(promoted) = promoted
+        && *promoted == replica
+    {
+        promoted.clone_from(substitute);
+    }
+}
+
+/// Removes the setting at `path`, so that its default applies. An item of a list becomes null.
+fn remove_entry(preset: &mut Value, path: &str) -> Result<(), ChangeProblem> {
+    *entry_mut(preset, path)? = Value::Null;
+    match path.rsplit_once('.') {
+        Some((parent, key)) => remove_key(entry_mut(preset, parent)?, key),
+        None => remove_key(preset, path),
+    }
+    Ok(())
+}
+
+/// Removes `key` if `value` is a map.
+fn remove_key(value: &mut Value, key: &str) {
+    if let Value::Mapping(map) = value {
+        map.shift_remove(key);
+    }
+}
+
+/// Returns the value at a dotted `path`, and creates the maps that are missing along it.
+fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, ChangeProblem> {
     let mut current = preset;
     let mut prefix = String::new();
     for part in path.split('.') {
@@ -206,61 +314,66 @@ fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, Str
         }
         current = match current {
             Value::Mapping(map) => map.entry(Value::from(part)).or_insert(Value::Null),
-            Value::Sequence(items) => {
-                let index = part
-                    .parse()
-                    .ok()
-                    .or_else(|| items.iter().position(|item| is_named(item, part)));
-                let count = items.len();
-                let Some(item) = index.and_then(|index: usize| items.get_mut(index)) else {
-                    let wanted = "a name in it is wanted, or a number from 0";
-                    return Err(format!(
-                        "{prefix} is a list of {count}: {wanted}, not {}",
-                        quoted(part)
-                    ));
-                };
-                // A replica may be given by its name alone.
-                if item.as_str() == Some(part) {
-                    *item = named(part);
-                }
-                item
-            }
+            Value::Sequence(items) => item_mut(items, part, &prefix)?,
             _ => {
-                return Err(format!(
-                    "{prefix} is a single value, and has no {}",
-                    quoted(part)
-                ));
+                return Err(ChangeProblem::NotACollection {
+                    path: prefix,
+                    key: part.to_owned(),
+                });
             }
         };
-        prefix = if prefix.is_empty() {
-            part.to_owned()
-        } else {
-            format!("{prefix}.{part}")
-        };
+
+        if !prefix.is_empty() {
+            prefix.push('.');
+        }
+        prefix.push_str(part);
     }
     Ok(current)
+}
+
+/// Returns the item that `selector` names, by its index or by its name.
+fn item_mut<'a>(
+    items: &'a mut [Value],
+    selector: &str,
+    list_path: &str,
+) -> Result<&'a mut Value, ChangeProblem> {
+    let index = match selector.parse::<usize>() {
+        Ok(index) => Some(index),
+        Err(_) => items.iter().position(|item| is_named(item, selector)),
+    };
+    let length = items.len();
+    let Some(item) = index.and_then(|index| items.get_mut(index)) else {
+        return Err(ChangeProblem::NoSuchItem {
+            list: list_path.to_owned(),
+            length,
+            item: selector.to_owned(),
+        });
+    };
+
+    // A replica may be given by its name alone. It must become a map to take more settings.
+    if item.as_str() == Some(selector) {
+        *item = map_with_name(selector);
+    }
+    Ok(item)
 }
 
 fn is_named(item: &Value, name: &str) -> bool {
     item.as_str() == Some(name) || item.get("name").and_then(Value::as_str) == Some(name)
 }
 
-/// Sets the level of the cluster and removes those of clients and operations.
-fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), String> {
+/// Sets the level of the cluster and of `set` steps, and removes those of clients and operations.
+fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), ChangeProblem> {
     for path in protocol::level_paths(level.as_str().unwrap_or_default()) {
         *entry_mut(preset, &format!("cluster.replication.{path}"))? = level.clone();
     }
-    for client in items(preset, "clients") {
-        drop(
-            client
-                .as_mapping_mut()
-                .and_then(|client| client.shift_remove("level")),
-        );
+    for client in items_mut(preset, "clients") {
+        remove_key(client, "level");
     }
-    for step in items(preset, "script") {
-        for operation in OPERATIONS {
-            let operation = step.get_mut(operation).and_then(Value::as_mapping_mut);
-            drop(operation.and_then(|operation| operation.shift_remove("level")));
+    for step in items_mut(preset, "script") {
+        for name in OPERATIONS {
+            if let Some(operation) = step.get_mut(name) {
+                remove_key(operation, "level");
+            }
         }
         override_setting(step, "write", level);
         override_setting(step, "read", level);
@@ -268,32 +381,26 @@ fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Removes the skew of every clock, and of every `skew` step.
+/// Removes the skew and drift of every clock, and sets every `skew` step to zero.
 fn correct_clocks(preset: &mut Value) {
-    for replica in preset
-        .get_mut("cluster")
-        .into_iter()
-        .flat_map(|cluster| items(cluster, "replicas"))
-    {
-        drop(
-            replica
-                .as_mapping_mut()
-                .and_then(|replica| replica.shift_remove("clock")),
-        );
+    if let Some(cluster) = preset.get_mut("cluster") {
+        for replica in items_mut(cluster, "replicas") {
+            remove_key(replica, "clock");
+        }
     }
-    for step in items(preset, "script") {
+    for step in items_mut(preset, "script") {
         if let Some(by) = step.get_mut("skew").and_then(|skew| skew.get_mut("by")) {
             *by = Value::from("0s");
         }
     }
 }
 
-fn items<'a>(preset: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut Value> {
-    preset
-        .get_mut(list)
-        .and_then(Value::as_sequence_mut)
-        .into_iter()
-        .flatten()
+/// Returns the items of the list under `key`, or no items if there is no such list.
+fn items_mut<'a>(map: &'a mut Value, key: &str) -> &'a mut [Value] {
+    match map.get_mut(key) {
+        Some(Value::Sequence(items)) => items,
+        _ => &mut [],
+    }
 }
 
 #[cfg(test)]
@@ -307,7 +414,7 @@ mod tests {
 
     use super::*;
 
-    fn with(changes: &[&str]) -> Result<Scenario, String> {
+    fn with(changes: &[&str]) -> Result<Scenario, ChangeError> {
         let text = "
 title: Changes
 cluster: {replicas: [a, {name: b, clock: {skew: 5s}}], replication: {leaderless: {n: 2}}}
@@ -318,16 +425,12 @@ script:
   - write: {by: p, key: x, value: 1, level: one}
 ";
         let scenario = crate::parse("test.yaml", text.as_bytes()).expect("a preset");
-        scenario.with_changes(
-            &changes
-                .iter()
-                .map(|change| (*change).to_owned())
-                .collect::<Vec<_>>(),
-        )
+        let changes: Vec<String> = changes.iter().map(ToString::to_string).collect();
+        scenario.with_changes(&changes)
     }
 
     #[test]
-    fn a_path_leads_through_maps_and_lists_and_makes_what_is_missing() {
+    fn a_path_leads_through_maps_and_lists_and_creates_what_is_missing() {
         let scenario =
             with(&["cluster.clocks=hlc", "cluster.replicas.a.clock.skew=-2s"]).expect("a preset");
         assert_eq!(scenario.settings.clocks, ClockKind::Hlc);
@@ -339,17 +442,17 @@ script:
     }
 
     #[test]
-    fn one_word_changes_every_level_and_one_every_clock() {
+    fn short_forms_change_every_level_and_every_clock() {
         let scenario = with(&["levels=all", "clocks=right"]).expect("a preset");
         assert_eq!(
             (scenario.settings.write_level, scenario.settings.read_level),
             (ConsistencyLevel::All, ConsistencyLevel::All)
         );
         assert!(scenario.clients[0].write_level.is_none() && scenario.replicas[1].skew == 0);
-        let StepAction::Do(Command::Submit(ask)) = &scenario.script[1].action else {
+        let StepAction::Do(Command::Submit(operation)) = &scenario.script[1].action else {
             panic!("a write")
         };
-        assert_eq!(ask.level, None);
+        assert_eq!(operation.level, None);
         assert!(matches!(
             scenario.script[0].action,
             StepAction::Do(Command::Skew { offset: 0, .. })
@@ -357,34 +460,29 @@ script:
     }
 
     #[test]
-    fn what_leads_nowhere_says_where_and_what_to_try() {
-        let told = |change: &str| with(&[change]).expect_err(change);
-        assert!(told("levels").contains("PATH=VALUE"), "{}", told("levels"));
-        assert!(
-            told("title.x=1").contains("title is a single value"),
-            "{}",
-            told("title.x=1")
-        );
-        assert!(
-            told("cluster.replicas.q.clock=~").contains("a name in it"),
-            "{}",
-            told("cluster.replicas.q.clock=~")
-        );
-        let near = told("cluster.clock=hlc");
-        assert!(near.contains("clocks"), "{near}");
+    fn a_bad_change_says_where_it_fails_and_what_to_try() {
+        for (change, expected) in [
+            ("levels", "PATH=VALUE"),
+            ("title.x=1", "title is a single value"),
+            ("cluster.replicas.q.clock=~", "a name in it"),
+            ("cluster.clock=hlc", "clocks"),
+        ] {
+            let message = with(&[change]).expect_err(change).to_string();
+            assert!(message.contains(expected), "{message}");
+        }
     }
 
     #[test]
-    fn nothing_changed_is_the_same_preset() {
+    fn no_changes_give_the_same_scenario() {
         for name in laggard_testkit::preset_names() {
             let scenario = crate::parse(name, laggard_testkit::preset_text(name).as_bytes())
                 .expect("built in");
             let same = scenario
                 .with_changes(&[])
                 .unwrap_or_else(|why| panic!("{name}: {why}"));
-            let told =
+            let describe =
                 |scenario: &Scenario| format!("{:?}{:?}", scenario.settings, scenario.script);
-            assert_eq!(told(&same), told(&scenario), "{name}");
+            assert_eq!(describe(&same), describe(&scenario), "{name}");
         }
     }
 }

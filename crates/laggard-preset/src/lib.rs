@@ -28,6 +28,7 @@ pub mod systems;
 pub mod terms;
 mod unmodelled_settings;
 
-pub use changed::WithChanges;
+pub use changed::{ChangeError, ChangeProblem, WithChanges};
+pub use problem::{DocumentError, DocumentErrors, RenderStyle, SourceFile, SourceRange};
 pub use protocol::protocol_changes;
 pub use resolve::{load, parse};

@@ -18,6 +18,9 @@ use crate::{
     resolve::{PresetResolver, ProtocolConfig as _},
 };
 
+/// The key of the protocol that runs if the preset names none.
+pub(crate) const DEFAULT_PROTOCOL: &str = "leaderless";
+
 macro_rules! protocols {
     ($($(#[$doc:meta])* $key:ident: $section:ty,)*) => {
         /// The protocol between the replicas.
@@ -34,7 +37,7 @@ macro_rules! protocols {
                 $(if let Some(section) = &self.$key {
                     return section.apply_to(to, &at.key(stringify!($key)));
                 })*
-                LeaderlessConfig::default().apply_to(to, &at.key(PROTOCOLS[0]))
+                LeaderlessConfig::default().apply_to(to, &at.key(DEFAULT_PROTOCOL))
             }
         }
 

@@ -34,14 +34,9 @@ pub(super) fn with_cure(start: &GameRun, cure: &CureConfig) -> Result<GameRun, S
     }
     let scenario = start.timeline.simulation().scenario();
     // The place of the error lies in a text that no author has seen.
-    let first_line = |why: String| {
-        why.lines()
-            .next()
-            .unwrap_or_default()
-            .trim_start_matches("error: ")
-            .to_owned()
-    };
-    let cured = scenario.with_changes(&cure.set).map_err(first_line)?;
+    let cured = scenario
+        .with_changes(&cure.set)
+        .map_err(|error| error.headline())?;
     let names = |scenario: &Scenario| {
         scenario
             .replicas

@@ -245,7 +245,7 @@ impl SavedRun {
         let world = self
             .scenario
             .with_changes(&changes)
-            .map_err(JournalReadError::InvalidPreset)?;
+            .map_err(|error| JournalReadError::InvalidPreset(error.to_string()))?;
         let commands = self
             .commands
             .into_iter()

@@ -42,7 +42,9 @@ pub(super) struct PresetSections(Mapping);
 impl PresetSections {
     pub(super) fn of(scenario: &Scenario) -> Result<Self, String> {
         // This resolves anchors, and quotes what another reader of YAML would take for a number.
-        let plain = scenario.with_changes(&[])?;
+        let plain = scenario
+            .with_changes(&[])
+            .map_err(|error| error.to_string())?;
         serde_yaml::from_str(&plain.text)
             .map(Self)
             .map_err(|error| error.to_string())
