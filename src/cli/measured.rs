@@ -28,6 +28,7 @@ pub(super) fn change_with_files(
         expand_change(change)
             .inspect(report_once)
             .map(|expanded| expanded.text)
+            .map_err(|error| error.to_string())
     };
     let expanded = changes.iter().map(expand).collect::<Result<Vec<_>, _>>()?;
     // Errors quote the changes as the user wrote them.

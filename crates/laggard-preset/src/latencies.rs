@@ -1,6 +1,10 @@
-//! Floor 5: latencies that were measured elsewhere. Reads the files of common tools, puts their figures into presets, and
-//! has the published fits. `docs/staleness.md` lists the formats.
+//! Reads latencies that tools such as `ping`, `pgbench` or Prometheus have measured.
+//!
+//! [`Measurement::open`] reads one distribution from a file in any of the [`FORMATS`].
+//! [`expand_preset`] and [`expand_change`] replace each `measured: {file: …}` in YAML by the
+//! quantiles of that file.
 
+mod format_error;
 mod formats;
 mod hdr_histogram;
 mod measurement;
@@ -10,7 +14,8 @@ mod prometheus;
 mod series;
 mod tool_output;
 
+pub use format_error::FormatError;
 pub use formats::{FORMATS, FormatSupport, LatencyFormat};
-pub use measurement::{LatencyError, Measurement, OptionSyntax, parse_unit};
-pub use preset_text::{ExpandedText, expand_change, expand_preset};
+pub use measurement::{LatencyError, Measurement, OptionSyntax, UnknownUnit, parse_unit};
+pub use preset_text::{ExpandError, ExpandedText, expand_change, expand_preset};
 pub use series::{BucketPosition, LatencyRange, LatencySeries};

@@ -1,28 +1,39 @@
-//! The table of formats: how each is recognised, and how it is read or why it is refused.
+//! The table of file formats. It says how each is recognised, and how it is read or why it is not.
+
+use FormatSupport::{Read, Refused};
 
 use super::{
-    hdr_histogram, open_telemetry, prometheus,
+    FormatError, hdr_histogram, open_telemetry, prometheus,
     series::{LatencySeries, data_lines},
     tool_output,
 };
-use FormatSupport::{Read, Refused};
 
+/// A format in which some tool reports latencies.
 #[derive(Debug)]
 pub struct LatencyFormat {
+    /// The name of the format in messages, such as `pgbench --log`.
     pub name: &'static str,
+    /// Returns true if a text looks like this format.
     pub(super) matches: fn(&str) -> bool,
+    /// Whether files of this format can be used.
     pub support: FormatSupport,
 }
 
+/// Whether a format can be read, or is only recognised in order to explain why it cannot.
 #[derive(Debug)]
 pub enum FormatSupport {
-    /// `caveat` is a sentence about every file of the format, or empty.
+    /// The format is supported.
     Read {
-        read: fn(&str) -> Result<Vec<LatencySeries>, String>,
+        /// Parses the text of a file into its series.
+        read: fn(&str) -> Result<Vec<LatencySeries>, FormatError>,
+        /// A warning that applies to every file of this format, or an empty string.
         caveat: &'static str,
     },
+    /// The format lacks the information that a latency distribution needs.
     Refused {
+        /// The reason, as a clause.
         why: &'static str,
+        /// The tools that the user can run instead.
         instead: &'static str,
     },
 }
@@ -32,7 +43,7 @@ const SINCE_START: &str =
 const WHOLE_TRANSACTION: &str =
     "Each time is a whole transaction, which may hold several round trips.";
 
-/// The first that matches is the format of a file.
+/// All known formats. A file has the first format that matches its text.
 pub static FORMATS: [LatencyFormat; 20] = [
     LatencyFormat {
         name: "HdrHistogram log",
@@ -204,7 +215,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
 ];
 
-/// The first words of the first line that is no comment.
+/// Returns up to 32 words of the first line that is neither blank nor a comment.
 fn first_row(text: &str) -> Vec<&str> {
     data_lines(text)
         .take(1)
@@ -212,13 +223,14 @@ fn first_row(text: &str) -> Vec<&str> {
         .collect()
 }
 
+/// Returns true if the first row has only numbers.
 fn is_numeric(text: &str) -> bool {
     first_row(text)
         .iter()
         .all(|word| word.parse::<f64>().is_ok())
 }
 
-/// True for the seconds from 1970 to a day after 2001.
+/// Returns true if `word` looks like a Unix time in seconds, which has had ten digits since 2001.
 fn is_epoch(word: &str) -> bool {
     word.len() == 10 && word.bytes().all(|digit| digit.is_ascii_digit())
 }

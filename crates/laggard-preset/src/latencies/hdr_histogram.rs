@@ -5,29 +5,30 @@ use std::collections::BTreeMap;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 
-use super::series::{LatencyBucket, LatencySeries, ReadResult, data_lines, parse_amount};
+use super::{
+    FormatError,
+    series::{LatencyBucket, LatencySeries, ReadResult, data_lines, parse_amount},
+};
 use crate::file::LatencyUnit;
 
-/// How a compressed histogram of encoding 2 begins in Base64.
+/// The first Base64 characters of a compressed histogram in encoding version 2.
 pub(super) const LOG_MARK: &str = "HISTFAAA";
 
-/// The limits for one unpacked interval, for all of them, and for the buckets that are kept.
+/// The largest size of one interval after decompression.
 const MAX_INTERVAL_BYTES: usize = 8 << 20;
+/// The largest size of all intervals together after decompression.
 const MAX_LOG_BYTES: usize = 256 << 20;
+/// The largest number of non-empty buckets in all series together.
 const MAX_BUCKETS: usize = 1_000_000;
 
-/// Counts by the lowest and the highest value of their bucket.
+/// The count of each bucket, keyed by the bucket's lowest and highest value.
 type BucketCounts = BTreeMap<(u64, u64), u64>;
 
-/// Adds up the intervals of each tag.
-#[expect(
-    clippy::cast_precision_loss,
-    reason = "a histogram has at most five significant digits"
-)]
+/// Reads a log. Each tag becomes one series, in which all its intervals are added up.
 pub(super) fn read_log(text: &str) -> ReadResult {
     let mut tags: BTreeMap<&str, BucketCounts> = BTreeMap::new();
-    let mut bytes = 0;
-    let mut buckets = 0;
+    let mut total_bytes = 0;
+    let mut total_buckets = 0;
     for (number, line) in data_lines(text) {
         let Some(start) = line.find(LOG_MARK) else {
             continue;
@@ -36,64 +37,68 @@ pub(super) fn read_log(text: &str) -> ReadResult {
             .strip_prefix("Tag=")
             .and_then(|rest| rest.split(',').next())
             .unwrap_or("untagged");
-        let damaged = || format!("the histogram in line {number} is damaged");
+        let damaged = || FormatError::DamagedHistogram(number);
         let counts = tags.entry(tag).or_default();
+        let buckets_before = counts.len();
         let interval = unpack(&line[start..]).ok_or_else(damaged)?;
-        let before = counts.len();
         add_interval(&interval, counts).ok_or_else(damaged)?;
-        bytes += interval.len();
-        buckets = buckets + counts.len() - before;
-        if bytes > MAX_LOG_BYTES || buckets > MAX_BUCKETS {
-            return Err(format!(
-                "it unpacks to too much; take the lines before line {number}"
-            ));
+
+        total_bytes += interval.len();
+        total_buckets += counts.len() - buckets_before;
+        if total_bytes > MAX_LOG_BYTES || total_buckets > MAX_BUCKETS {
+            return Err(FormatError::LogTooLarge(number));
         }
     }
-    let is_single = tags.len() == 1;
-    let series = |(tag, counts): (&str, BucketCounts)| {
-        let bucket = |((low, high), count): ((u64, u64), u64)| {
-            LatencyBucket::new(low as f64, high as f64, count as f64)
-        };
-        let name = if is_single && tag == "untagged" {
+
+    let has_one_tag = tags.len() == 1;
+    let mut series = Vec::new();
+    for (tag, counts) in tags {
+        let name = if has_one_tag && tag == "untagged" {
             ""
         } else {
             tag
         };
-        let series =
-            LatencySeries::from_buckets(name, None, counts.into_iter().map(bucket).collect())?;
-        Ok(LatencySeries {
-            has_any_quantile: true,
-            ..series
-        })
-    };
-    tags.into_iter().map(series).collect()
+        series.push(series_of_counts(name, counts)?);
+    }
+    Ok(series)
 }
 
-/// Eight bytes of header come before the zlib stream.
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "a histogram has at most five significant digits"
+)]
+fn series_of_counts(name: &str, counts: BucketCounts) -> Result<LatencySeries, FormatError> {
+    let buckets = counts
+        .into_iter()
+        .map(|((low, high), count)| LatencyBucket::new(low as f64, high as f64, count as f64))
+        .collect();
+    let mut series = LatencySeries::from_buckets(name, None, buckets)?;
+    series.has_any_quantile = true;
+    Ok(series)
+}
+
+/// Decodes and decompresses one interval. Its zlib stream follows a header of eight bytes.
 fn unpack(base64: &str) -> Option<Vec<u8>> {
-    decompress_to_vec_zlib_with_limit(STANDARD.decode(base64).ok()?.get(8..)?, MAX_INTERVAL_BYTES)
-        .ok()
+    let compressed = STANDARD.decode(base64).ok()?;
+    decompress_to_vec_zlib_with_limit(compressed.get(8..)?, MAX_INTERVAL_BYTES).ok()
 }
 
-/// After 40 bytes of header come the counts. A negative count stands for that many empty buckets.
+/// Adds the counts of one interval to `counts`. Returns `None` if the interval is damaged.
+///
+/// The counts follow a header of 40 bytes, in zigzag encoding. A negative count stands for that
+/// many empty buckets.
 fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
     let (header, body) = bytes.split_first_chunk::<40>()?;
-    let field = |from: usize, to: usize| {
-        header[from..to]
-            .iter()
-            .fold(0, |sum, byte| sum << 8 | u64::from(*byte))
-    };
-    let mut body = body
-        .get(..usize::try_from(field(4, 8)).ok()?)?
-        .iter()
-        .copied()
-        .peekable();
-    let digits = u32::try_from(field(12, 16))
-        .ok()
-        .filter(|digits| *digits <= 5)?;
-    let unit_bits = field(16, 24).checked_ilog2()?;
-    // The first 2 × `half` buckets are one unit wide. After that the width doubles every `half` buckets.
-    let half = 10_u64.pow(digits).next_power_of_two();
+    let body_length = usize::try_from(big_endian(&header[4..8])).ok()?;
+    let significant_digits = u32::try_from(big_endian(&header[12..16])).ok()?;
+    let unit_bits = big_endian(&header[16..24]).checked_ilog2()?;
+    if significant_digits > 5 {
+        return None;
+    }
+
+    // The first 2 × `half` buckets are one unit wide. Then the width doubles every `half` buckets.
+    let half = 10_u64.pow(significant_digits).next_power_of_two();
+    let mut body = body.get(..body_length)?.iter().copied().peekable();
     let mut index = 0_u64;
     while body.peek().is_some() {
         let zigzag = read_varint(&mut body)?;
@@ -101,12 +106,11 @@ fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
         let is_gap = zigzag % 2 == 1;
         if !is_gap && amount > 0 {
             let doublings = (index / half).saturating_sub(1);
-            let width =
-                1_u64.checked_shl(u32::try_from(doublings).ok()?.checked_add(unit_bits)?)?;
+            let width_bits = u32::try_from(doublings).ok()?.checked_add(unit_bits)?;
+            let width = 1_u64.checked_shl(width_bits)?;
             let low = (index - doublings * half).checked_mul(width)?;
-            let count = counts
-                .entry((low, low.checked_add(width - 1)?))
-                .or_default();
+            let high = low.checked_add(width - 1)?;
+            let count = counts.entry((low, high)).or_default();
             *count = count.checked_add(amount)?;
         }
         index = index.checked_add(if is_gap { amount } else { 1 })?;
@@ -114,7 +118,13 @@ fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
     Some(())
 }
 
-/// LEB128, except that a ninth byte is the last and gives all its eight bits.
+fn big_endian(bytes: &[u8]) -> u64 {
+    bytes
+        .iter()
+        .fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+/// Reads a number in LEB128, except that a ninth byte ends the number and contributes all 8 bits.
 fn read_varint(bytes: &mut impl Iterator<Item = u8>) -> Option<u64> {
     let mut number = 0;
     for shift in (0..56).step_by(7) {
@@ -127,7 +137,8 @@ fn read_varint(bytes: &mut impl Iterator<Item = u8>) -> Option<u64> {
     Some(number | u64::from(bytes.next()?) << 56)
 }
 
-/// Rows of a value, its share, and the count up to it. Only vegeta names the unit.
+/// Reads a table of percentiles. Each row has a value, its share, and the count up to it. Only the
+/// tables of the load tester vegeta name their unit.
 pub(super) fn read_table(text: &str) -> ReadResult {
     let mut quantiles = Vec::new();
     let mut count = 0.0;
@@ -143,8 +154,7 @@ pub(super) fn read_table(text: &str) -> ReadResult {
         count = next()?;
     }
     let unit = text.contains("Value(ms)").then_some(LatencyUnit::Ms);
-    Ok(vec![LatencySeries {
-        count: Some(count),
-        ..LatencySeries::from_quantiles("", unit, &quantiles)?
-    }])
+    let mut series = LatencySeries::from_quantiles("", unit, &quantiles)?;
+    series.count = Some(count);
+    Ok(vec![series])
 }

@@ -1,10 +1,13 @@
-//! Opens a file of latencies and takes one series from it. Asks for what the file cannot say.
+//! Opens a file of latencies and selects one series from it. If the file leaves the unit or the
+//! series open, the error asks the user for it.
 
-use std::path::Path;
+use std::{fmt, path::Path};
 
 use laggard_sim::{SharedSort, SimDuration};
+use thiserror::Error;
 
 use super::{
+    FormatError,
     formats::{FORMATS, FormatSupport},
     series::{BucketPosition, LatencyRange, LatencySeries},
     tool_output::WITHOUT_QUEUE,
@@ -16,64 +19,117 @@ use crate::{
 };
 
 const MAX_FILE_MIB: usize = 32;
-/// A longer latency is taken for a mistake in the unit.
+/// The longest plausible latency. A longer one suggests that the unit is wrong.
 const MAX_LATENCY: SimDuration = SimDuration::secs(24 * 60 * 60);
 const MAX_LISTED_SERIES: usize = 20;
 
-/// Each unit with its word and its nanoseconds.
-const UNITS: [(LatencyUnit, &str, f64); 4] = [
-    (LatencyUnit::Ns, "ns", 1.0),
-    (LatencyUnit::Us, "us", 1e3),
-    (LatencyUnit::Ms, "ms", 1e6),
-    (LatencyUnit::S, "s", 1e9),
+/// A unit in which a file may state its latencies.
+#[derive(Clone, Copy)]
+struct UnitInfo {
+    unit: LatencyUnit,
+    symbol: &'static str,
+    /// The length of the unit in nanoseconds.
+    nanos: f64,
+}
+
+const UNITS: [UnitInfo; 4] = [
+    UnitInfo {
+        unit: LatencyUnit::Ns,
+        symbol: "ns",
+        nanos: 1.0,
+    },
+    UnitInfo {
+        unit: LatencyUnit::Us,
+        symbol: "us",
+        nanos: 1e3,
+    },
+    UnitInfo {
+        unit: LatencyUnit::Ms,
+        symbol: "ms",
+        nanos: 1e6,
+    },
+    UnitInfo {
+        unit: LatencyUnit::S,
+        symbol: "s",
+        nanos: 1e9,
+    },
 ];
 
-/// One series of a file, in nanoseconds.
+/// One distribution of latencies that was read from a file.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Measurement {
+    /// The name of the file's format.
     pub format: &'static str,
+    /// The distribution, in nanoseconds.
     pub series: LatencySeries,
 }
 
+/// The reason why a file did not yield a [`Measurement`].
+///
+/// [`Self::describe`] returns a message that names the file.
 #[derive(Debug, Clone, PartialEq)]
 pub enum LatencyError {
+    /// The file cannot be opened or is too large. Holds the reason as a clause.
     Unreadable(String),
+    /// None of the [`FORMATS`] matches the file.
     UnknownFormat,
+    /// The format is known, but does not describe the latency of a link.
     Refused {
+        /// The name of the format.
         format: &'static str,
+        /// The reason, as a clause.
         why: &'static str,
+        /// The tools that the user can run instead.
         instead: &'static str,
     },
+    /// The format is supported, but the content is invalid.
     Damaged {
+        /// The name of the format.
         format: &'static str,
-        why: String,
+        /// What is wrong with the content.
+        why: FormatError,
     },
-    /// The user's choice, if any, fits none or several of these series.
+    /// The requested name matches no series or several. Holds the names to choose from.
     SeriesUnclear(Vec<String>),
-    /// The file names no unit. This is its median.
+    /// Neither the file nor the caller names a unit. Holds the median as the file states it.
     UnitMissing(f64),
-    /// The file names this unit, and the user another.
+    /// The file names this unit, and the caller named another.
     UnitDiffers(&'static str),
+    /// A latency exceeds one day, so the unit is probably wrong.
     TooLong,
 }
 
-/// How the user writes options: `--unit us` or `unit: us`.
+/// The error of [`parse_unit`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+#[error("a unit is ns, us, ms or s")]
+pub struct UnknownUnit;
+
+/// The syntax in which a help text shows options.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OptionSyntax {
+    /// As on the command line: `--unit us`.
     Flags,
+    /// As in a preset: `unit: us`.
     Yaml,
 }
 
 /// Parses `ns`, `us`, `ms` or `s`.
-pub fn parse_unit(word: &str) -> Result<LatencyUnit, &'static str> {
-    let found = UNITS.iter().find(|(_, name, _)| *name == word);
-    found
-        .map(|(unit, ..)| *unit)
-        .ok_or("a unit is ns, us, ms or s")
+///
+/// # Errors
+/// Fails for any other text.
+pub fn parse_unit(symbol: &str) -> Result<LatencyUnit, UnknownUnit> {
+    let info = UNITS.iter().find(|info| info.symbol == symbol);
+    info.map(|info| info.unit).ok_or(UnknownUnit)
 }
 
 impl Measurement {
-    /// Reads the file at `path`; `-` is standard input. `series` is a name, or a part of only one name.
+    /// Reads the file at `path`, or standard input if `path` is `-`.
+    ///
+    /// `unit` is needed if the file does not name its unit. `series` is needed if the file has
+    /// several, and may be any part of a name that matches only one.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read or exceeds 32 MiB, and otherwise as [`Self::parse`] does.
     pub fn open(
         path: &Path,
         unit: Option<LatencyUnit>,
@@ -86,14 +142,15 @@ impl Measurement {
                 "it has more than {MAX_FILE_MIB} MiB"
             )));
         }
-        Self::parse(
-            String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}'),
-            unit,
-            series,
-        )
+        let text = String::from_utf8_lossy(&bytes);
+        Self::parse(text.trim_start_matches('\u{feff}'), unit, series)
     }
 
-    /// As [`Self::open`], for the text of a file.
+    /// Parses the text of a file. `unit` and `series` are as for [`Self::open`].
+    ///
+    /// # Errors
+    /// Fails if the format is unknown or unsupported, if the content is damaged, or if the unit or
+    /// the series cannot be determined.
     pub fn parse(
         text: &str,
         unit: Option<LatencyUnit>,
@@ -118,8 +175,9 @@ impl Measurement {
         let mut all = read(text).map_err(damaged)?;
         all.retain(|series| !series.buckets.is_empty());
         if all.is_empty() {
-            return Err(damaged("it holds no distribution of latencies".into()));
+            return Err(damaged(FormatError::NoLatencies));
         }
+
         let mut series = choose_series(all, series)?;
         convert_to_nanos(&mut series, unit)?;
         if series.max().high.is_infinite() {
@@ -128,59 +186,64 @@ impl Measurement {
                 "Some took longer than {longest}, or were lost. They count as {longest}."
             ));
         }
-        series
-            .notes
-            .extend((!caveat.is_empty()).then(|| caveat.to_owned()));
+        if !caveat.is_empty() {
+            series.notes.push(caveat.to_owned());
+        }
         Ok(Self { format, series })
     }
 
-    /// The format, the series, and the quantiles that the file can tell.
+    /// Returns short phrases that describe the format, the series and the quantiles that are known.
     pub fn summary(&self) -> Vec<String> {
         let mut parts = vec![self.format.to_owned()];
-        parts.extend(
-            (!self.series.name.is_empty())
-                .then(|| format!("series {}", printable(&self.series.name))),
-        );
-        parts.extend(self.series.count.map(|count| format!("count {count}")));
-        let quantiles = [("median", 0.5), ("p99", 0.99), ("p99.9", 0.999)];
-        let known = quantiles
-            .iter()
-            .filter_map(|(name, share)| Some((*name, self.series.quantile(*share)?)));
-        let figures = known.chain([("max", self.series.max())]);
-        parts.extend(figures.map(|(name, range)| format!("{name} {}", describe_range(range))));
+        if !self.series.name.is_empty() {
+            parts.push(format!("series {}", printable(&self.series.name)));
+        }
+        if let Some(count) = self.series.count {
+            parts.push(format!("count {count}"));
+        }
+        for (name, share) in [("median", 0.5), ("p99", 0.99), ("p99.9", 0.999)] {
+            if let Some(range) = self.series.quantile(share) {
+                parts.push(format!("{name} {}", describe_range(range)));
+            }
+        }
+        parts.push(format!("max {}", describe_range(self.series.max())));
         parts
     }
 }
 
+/// Returns the series whose name equals `wanted`, or else the only one whose name contains it.
 fn choose_series(
     mut all: Vec<LatencySeries>,
     wanted: Option<&str>,
 ) -> Result<LatencySeries, LatencyError> {
-    // Two services of one export may use the same name.
     all.shared_sort_by(|one, other| one.name.cmp(&other.name));
-    for same in all
-        .chunk_by_mut(|one, other| one.name == other.name)
-        .filter(|same| same.len() > 1)
-    {
-        (1..)
-            .zip(same)
-            .for_each(|(number, series)| series.name = format!("{}#{number}", series.name));
+    number_duplicate_names(&mut all);
+
+    let exact_name = wanted.unwrap_or(WITHOUT_QUEUE);
+    if let Some(index) = all.iter().position(|series| series.name == exact_name) {
+        return Ok(all.swap_remove(index));
     }
-    let exact = all
-        .iter()
-        .position(|series| series.name == wanted.unwrap_or(WITHOUT_QUEUE));
+
     let part = wanted.unwrap_or_default().to_lowercase();
-    let partial: Vec<usize> = (0..all.len())
-        .filter(|at| all[*at].name.to_lowercase().contains(&part))
-        .collect();
-    match (exact, &partial[..]) {
-        (Some(at), _) | (None, &[at]) => Ok(all.swap_remove(at)),
-        (None, []) => Err(LatencyError::SeriesUnclear(
-            all.into_iter().map(|series| series.name).collect(),
-        )),
-        (None, _) => Err(LatencyError::SeriesUnclear(
-            partial.iter().map(|at| all[*at].name.clone()).collect(),
-        )),
+    let matches = |series: &LatencySeries| series.name.to_lowercase().contains(&part);
+    if all.iter().any(matches) {
+        all.retain(matches);
+        if all.len() == 1 {
+            return Ok(all.remove(0));
+        }
+    }
+    let names = all.into_iter().map(|series| series.name).collect();
+    Err(LatencyError::SeriesUnclear(names))
+}
+
+/// Appends `#1`, `#2`, … to equal names, which two services of one export may have.
+fn number_duplicate_names(sorted: &mut [LatencySeries]) {
+    for namesakes in sorted.chunk_by_mut(|one, other| one.name == other.name) {
+        if namesakes.len() > 1 {
+            for (index, series) in namesakes.iter_mut().enumerate() {
+                series.name = format!("{}#{}", series.name, index + 1);
+            }
+        }
     }
 }
 
@@ -188,37 +251,33 @@ fn convert_to_nanos(
     series: &mut LatencySeries,
     given: Option<LatencyUnit>,
 ) -> Result<(), LatencyError> {
-    let Some((unit, word, nanos)) = UNITS
-        .into_iter()
-        .find(|(unit, ..)| Some(*unit) == series.unit.or(given))
-    else {
-        return Err(LatencyError::UnitMissing(
-            series.value_at(0.5, BucketPosition::Spread),
-        ));
+    let unit = series.unit.or(given);
+    let Some(info) = UNITS.into_iter().find(|info| Some(info.unit) == unit) else {
+        let median = series.value_at(0.5, BucketPosition::Spread);
+        return Err(LatencyError::UnitMissing(median));
     };
-    if given.is_some_and(|given| given != unit) {
-        return Err(LatencyError::UnitDiffers(word));
+    if given.is_some_and(|given| given != info.unit) {
+        return Err(LatencyError::UnitDiffers(info.symbol));
     }
+
     series.unit = Some(LatencyUnit::Ns);
     for bucket in &mut series.buckets {
-        bucket.range = LatencyRange {
-            low: bucket.range.low * nanos,
-            high: bucket.range.high * nanos,
-        };
+        bucket.range.low *= info.nanos;
+        bucket.range.high *= info.nanos;
     }
-    let is_plausible =
-        series.value_at(1.0, BucketPosition::UpperEdge) <= MAX_LATENCY.as_nanos_f64();
-    if is_plausible {
+
+    let longest = series.value_at(1.0, BucketPosition::UpperEdge);
+    if longest <= MAX_LATENCY.as_nanos_f64() {
         Ok(())
     } else {
         Err(LatencyError::TooLong)
     }
 }
 
-/// One figure if the ends are within 1 % of each other.
+/// Formats a range of nanoseconds. Ends that differ by at most 1 % are shown as one duration.
 fn describe_range(range: LatencyRange) -> String {
-    let [low, high] =
-        [range.low, range.high].map(|nanos| SimDuration::from_nanos_f64(nanos.round()));
+    let low = SimDuration::from_nanos_f64(range.low.round());
+    let high = SimDuration::from_nanos_f64(range.high.round());
     if range.high.is_infinite() {
         format!("above {low}")
     } else if range.high <= range.low * 1.01 {
@@ -228,7 +287,7 @@ fn describe_range(range: LatencyRange) -> String {
     }
 }
 
-/// A name from a file must not steer the terminal.
+/// Shortens a name from a file and removes its control characters, which a terminal would obey.
 fn printable(name: &str) -> String {
     name.chars()
         .filter(|letter| !letter.is_control())
@@ -237,11 +296,15 @@ fn printable(name: &str) -> String {
 }
 
 impl LatencyError {
-    /// What is wrong with `file`, and in a second line what to try.
+    /// Returns a message that says what is wrong with `file`. If there is something to try, it
+    /// follows on a new line that begins with `help: `.
     pub fn describe(&self, file: &str, syntax: OptionSyntax) -> String {
+        self.message(&quoted(file), syntax)
+    }
+
+    fn message(&self, file: &str, syntax: OptionSyntax) -> String {
         const ANY_TOOL: &str =
             "docs/staleness.md lists the formats; one number a line works for any tool";
-        let file = quoted(file);
         let option = |name: &str, value: &str| match syntax {
             OptionSyntax::Flags => format!("--{name} {value}"),
             OptionSyntax::Yaml => format!("{name}: {value}"),
@@ -276,16 +339,18 @@ impl LatencyError {
                         .map(|name| printable(name)),
                 );
                 let more = names.len().saturating_sub(MAX_LISTED_SERIES);
-                lines.extend((more > 0).then(|| format!("and {more} more")));
+                if more > 0 {
+                    lines.push(format!("and {more} more"));
+                }
                 format!(
                     "which series of {file} is meant?\nhelp: {}",
                     lines.join("\n  ")
                 )
             }
             Self::UnitMissing(median) => {
-                let choices = UNITS.map(|(_, word, nanos)| {
-                    let median = SimDuration::from_nanos_f64(median * nanos);
-                    format!("\n  {:<10} {median}", option("unit", word))
+                let choices = UNITS.map(|info| {
+                    let median = SimDuration::from_nanos_f64(median * info.nanos);
+                    format!("\n  {:<10} {median}", option("unit", info.symbol))
                 });
                 format!(
                     "{file} does not name its unit\nhelp: say which; the median is then:{}",
@@ -301,3 +366,11 @@ impl LatencyError {
         }
     }
 }
+
+impl fmt::Display for LatencyError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message("the file", OptionSyntax::Yaml))
+    }
+}
+
+impl std::error::Error for LatencyError {}

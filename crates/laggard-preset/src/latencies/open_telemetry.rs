@@ -1,21 +1,24 @@
-//! Reads the histograms of one OTLP export in JSON, with explicit or exponential buckets. A field that is zero may be missing.
+//! Reads the histograms of one OpenTelemetry (OTLP) export in JSON, with explicit or exponential
+//! buckets.
 
 use serde_json::Value;
 
-use super::series::{
-    LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name,
+use super::{
+    FormatError,
+    series::{LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name},
 };
 use crate::file::LatencyUnit;
 
 pub(super) fn read_export(text: &str) -> ReadResult {
-    let export: Value =
-        serde_json::from_str(text).map_err(|error| format!("one export is wanted: {error}"))?;
+    let export: Value = serde_json::from_str(text)
+        .map_err(|error| FormatError::InvalidExport(error.to_string()))?;
     let scopes = json_items(&export["resourceMetrics"])
         .iter()
-        .flat_map(|it| json_items(&it["scopeMetrics"]));
+        .flat_map(|resource| json_items(&resource["scopeMetrics"]));
     let mut series = Vec::new();
     for metric in scopes.flat_map(|scope| json_items(&scope["metrics"])) {
         let unit: Option<LatencyUnit> = serde_json::from_value(metric["unit"].clone()).ok();
+        // Skip metrics that do not measure time.
         if unit.is_none() && metric["unit"].as_str().is_some_and(|unit| !unit.is_empty()) {
             continue;
         }
@@ -34,6 +37,7 @@ pub(super) fn read_export(text: &str) -> ReadResult {
     Ok(series)
 }
 
+/// Formats an attribute as `key=value`.
 fn label(attribute: &Value) -> String {
     let value = attribute["value"]
         .as_object()
@@ -46,24 +50,26 @@ fn label(attribute: &Value) -> String {
     )
 }
 
+/// Reads a numeric field. OTLP may leave out a field whose value is zero.
 fn number(value: &Value) -> f64 {
     json_number(value).unwrap_or(0.0)
 }
 
 fn explicit_buckets(point: &Value) -> Vec<LatencyBucket> {
-    let edges = || json_items(&point["explicitBounds"]).iter().map(number);
-    let ranges = [0.0]
-        .into_iter()
-        .chain(edges())
-        .zip(edges().chain([f64::INFINITY]));
+    let bounds = json_items(&point["explicitBounds"]).iter().map(number);
+    let upper_edges = bounds.chain([f64::INFINITY]);
     let counts = json_items(&point["bucketCounts"]).iter().map(number);
-    ranges
-        .zip(counts)
-        .map(|((low, high), count)| LatencyBucket::new(low, high, count))
-        .collect()
+
+    let mut buckets = Vec::new();
+    let mut low = 0.0;
+    for (high, count) in upper_edges.zip(counts) {
+        buckets.push(LatencyBucket::new(low, high, count));
+        low = high;
+    }
+    buckets
 }
 
-/// Bucket i begins at 2^((offset + i) / 2^scale).
+/// Reads an exponential histogram, whose bucket `i` begins at 2^((offset + i) / 2^scale).
 fn exponential_buckets(point: &Value) -> Vec<LatencyBucket> {
     let offset = number(&point["positive"]["offset"]);
     let steps = libm::exp2(number(&point["scale"]));
@@ -76,7 +82,7 @@ fn exponential_buckets(point: &Value) -> Vec<LatencyBucket> {
         .collect()
 }
 
-/// The minimum and the maximum are exact, where the export has them.
+/// Narrows the first and last bucket to the exact minimum and maximum, if the export has them.
 fn narrow_ends(buckets: &mut [LatencyBucket], point: &Value) {
     let within = |bucket: &LatencyBucket, end: &str| {
         json_number(&point[end])

@@ -1,15 +1,18 @@
-//! Replaces `measured: {file: …}` in YAML by the quantiles of the file. So the text of a preset needs no other file, and
-//! links, journals and saved sessions repeat the run anywhere. Every line keeps its number.
+//! Replaces `measured: {file: …}` in YAML by the quantiles of that file.
+//!
+//! The resulting text needs no other file, so links, journals and saved sessions can repeat the run
+//! anywhere. Every line keeps its number.
 
 use std::{collections::BTreeMap, path::Path};
 
 use laggard_sim::{
     Probability, SimDuration,
-    units::{parse_share, write_duration, write_share},
+    units::{UnitError, parse_share, write_duration, write_share},
 };
+use thiserror::Error;
 
 use super::{
-    measurement::{LatencyError, Measurement, OptionSyntax, parse_unit},
+    measurement::{LatencyError, Measurement, OptionSyntax, UnknownUnit, parse_unit},
     series::{BucketPosition, LatencySeries},
 };
 use crate::{
@@ -21,6 +24,7 @@ use crate::{
 
 /// The keys whose value is a latency.
 const LATENCY_KEYS: [&str; 2] = ["latency", "of"];
+/// The keys that `measured` accepts.
 const OPTIONS: [&str; 4] = ["file", "unit", "series", "share"];
 
 /// The quantiles above 90 %, in parts per million.
@@ -29,166 +33,261 @@ const TAIL_SHARES: [u32; 20] = [
     990_000, 992_500, 995_000, 997_000, 998_000, 999_000, 999_500, 999_900, 999_990, 1_000_000,
 ];
 
+/// A YAML text in which every `measured` has been replaced by quantiles.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExpandedText {
+    /// The new text.
     pub text: String,
-    /// For each file, what was read.
+    /// One note for each file that was read, which describes its content to the user.
     pub notes: Vec<String>,
 }
 
-/// Expands the preset `text`, which is called `name` in errors. Paths start at `folder`.
+/// The reason why a `measured` setting cannot be replaced by quantiles.
+///
+/// If there is something to try, the message has a second line that begins with `help: `.
+#[derive(Debug, Error)]
+pub enum ExpandError {
+    /// `file` is missing, or there is an unknown key beside it.
+    #[error("`measured` takes a `file`, and may take `unit`, `series` and `share`")]
+    InvalidOptions,
+    /// The value of `unit` is invalid.
+    #[error(transparent)]
+    InvalidUnit(#[from] UnknownUnit),
+    /// The value of `share` is invalid.
+    #[error("share: {0}")]
+    InvalidShare(UnitError),
+    /// The file cannot be used.
+    #[error("{}", .error.describe(.file, OptionSyntax::Yaml))]
+    InvalidFile {
+        /// The path as the preset states it.
+        file: String,
+        /// What is wrong with the file.
+        error: LatencyError,
+    },
+    /// The expanded text would exceed the size limit of a preset.
+    #[error("too many latencies are measured\nhelp: share one with `&name` and `*name`")]
+    TooLarge,
+}
+
+/// An error and the path of the `measured` setting that caused it.
+struct LocatedError {
+    path: DocumentPath,
+    error: ExpandError,
+}
+
+/// Expands the preset `text`, which is called `name` in errors. Paths are relative to `folder`.
+///
+/// # Errors
+/// Fails if the preset does not fit the schema, or if one of its files cannot be used.
 pub fn expand_preset(
     name: &str,
     text: &str,
     folder: &Path,
 ) -> Result<ExpandedText, DocumentErrors> {
     let (_, document) = read_text(name, text.as_bytes())?;
-    expand(&document, "", folder).map_err(|(path, why)| {
-        let (message, help) = why
-            .split_once("\nhelp: ")
-            .map_or((&*why, None), |(why, help)| (why, Some(help)));
-        let mut error = DocumentError::new(path.clone(), message).at(document.key_range(&path));
-        error.help = help.map(str::to_owned);
-        DocumentErrors::one(document.source().clone(), error)
-    })
+    expand(&document, "", folder).map_err(|error| error.into_document_errors(&document))
 }
 
-/// Expands the value of a `PATH=VALUE`. Paths start at the working directory. A malformed change stays as it is.
-pub fn expand_change(change: &str) -> Result<ExpandedText, String> {
-    let parts = change
-        .split_once('=')
-        .filter(|(_, value)| value.contains("measured"));
-    let parsed =
-        parts.and_then(|(path, value)| Some((path, DocumentTree::new("", value.as_bytes()).ok()?)));
-    let Some((path, document)) = parsed else {
-        return Ok(ExpandedText {
-            text: change.to_owned(),
-            notes: Vec::new(),
-        });
-    };
-    let value = expand(&document, path, Path::new("")).map_err(|(_, why)| why)?;
+/// Expands the value of a change `PATH=VALUE`. Paths are relative to the working directory. A
+/// malformed change is returned as it is.
+///
+/// # Errors
+/// Fails if a `measured` setting is invalid or its file cannot be used.
+pub fn expand_change(change: &str) -> Result<ExpandedText, ExpandError> {
+    if let Some((path, value)) = change.split_once('=')
+        && value.contains("measured")
+        && let Ok(document) = DocumentTree::new("", value.as_bytes())
+    {
+        let mut expanded =
+            expand(&document, path, Path::new("")).map_err(|located| located.error)?;
+        expanded.text = format!("{path}={}", expanded.text);
+        return Ok(expanded);
+    }
     Ok(ExpandedText {
-        text: format!("{path}={}", value.text),
-        ..value
+        text: change.to_owned(),
+        notes: Vec::new(),
     })
 }
 
-/// `root_path` is the setting that the whole document is the value of.
+impl LocatedError {
+    fn into_document_errors(self, document: &DocumentTree) -> DocumentErrors {
+        let range = document.key_range(&self.path);
+        let text = self.error.to_string();
+        let error = match text.split_once("\nhelp: ") {
+            Some((message, help)) => DocumentError::new(self.path, message).help(help),
+            None => DocumentError::new(self.path, text),
+        };
+        DocumentErrors::one(document.source().clone(), error.at(range))
+    }
+}
+
+/// Expands `document`, which is the value of the setting `root_path` (empty for a whole preset).
 fn expand(
     document: &DocumentTree,
     root_path: &str,
     folder: &Path,
-) -> Result<ExpandedText, (DocumentPath, String)> {
-    let is_apply = |path: &DocumentPath| {
-        root_path
-            .split('.')
-            .chain(path.keys())
-            .any(|key| matches!(key, "apply" | "apply_at"))
-    };
-    let is_measured = |path: &DocumentPath| {
-        let keys: Vec<&str> = root_path.split('.').chain(path.keys()).collect();
-        matches!(keys[..], [.., key, "measured"] if LATENCY_KEYS.contains(&key) || is_apply(path))
-    };
-    // An alias gives one place several paths.
-    let paths = document.paths().into_iter().filter(is_measured);
-    let places: BTreeMap<usize, DocumentPath> = paths
+) -> Result<ExpandedText, LocatedError> {
+    // An alias gives one place in the text several paths, so the places are keyed by offset.
+    let places: BTreeMap<usize, DocumentPath> = document
+        .paths()
+        .into_iter()
+        .filter(|path| is_measured(&full_keys(root_path, path)))
         .map(|path| (document.key_range(&path).start, path))
         .collect();
+
     let source = &document.source().text;
     let mut text = String::new();
     let mut notes = Vec::new();
-    let mut copied = 0;
+    let mut copied_until = 0;
     for (start, path) in places {
-        // A link's file holds round trips. The time that a replica takes to apply a write has no way back.
-        let usual_share = Probability::percent(if is_apply(&path) { 100 } else { 50 });
-        let (quantiles, note) =
-            read_link(document, (&path, usual_share), folder).map_err(|why| (path.clone(), why))?;
-        let end = document.value_range(&path).end;
-        let (Some(before), Some(replaced), ..=MAX_BYTES) = (
-            source.get(copied..start),
-            source.get(start..end),
-            text.len(),
-        ) else {
-            return Err((
-                path,
-                "too many latencies are measured\nhelp: share one with `&name` and `*name`".into(),
-            ));
+        let locate = |error| LocatedError {
+            path: path.clone(),
+            error,
         };
-        text.extend([before, "empirical: {quantiles: [", &quantiles, "]}"]);
-        for _ in replaced.matches('\n') {
-            text.extend(["\n", &" ".repeat(document.key_range(&path).column)]);
+
+        // A measurement of a link is a round trip, so one way takes half of it. Applying a write
+        // takes the whole measured time.
+        let is_apply = is_apply_delay(&full_keys(root_path, &path));
+        let default_share = Probability::percent(if is_apply { 100 } else { 50 });
+        let measured =
+            MeasuredFile::read(document, &path, default_share, folder).map_err(locate)?;
+
+        let end = document.value_range(&path).end;
+        let too_large = || locate(ExpandError::TooLarge);
+        let before = source.get(copied_until..start).ok_or_else(too_large)?;
+        let replaced = source.get(start..end).ok_or_else(too_large)?;
+        if text.len() > MAX_BYTES {
+            return Err(too_large());
         }
-        notes.push(note);
-        copied = end;
+
+        let quantiles = write_quantiles(&measured.measurement.series, measured.share);
+        text.extend([before, "empirical: {quantiles: [", &quantiles, "]}"]);
+        // Keep the line breaks, so that later lines keep their numbers.
+        for _ in replaced.matches('\n') {
+            text.push('\n');
+            text.push_str(&" ".repeat(document.key_range(&path).column));
+        }
+        notes.push(measured.note());
+        copied_until = end;
     }
-    text.push_str(&source[copied..]);
+    text.push_str(&source[copied_until..]);
     Ok(ExpandedText { text, notes })
 }
 
-/// The quantiles of one way as YAML, and a note on them.
-fn read_link(
-    document: &DocumentTree,
-    (path, usual_share): (&DocumentPath, Probability),
-    folder: &Path,
-) -> Result<(String, String), String> {
-    let option = |name: &str| document.scalar_text(&path.key(name));
-    let has_known_options = document
-        .keys_in_order(path)
-        .iter()
-        .all(|key| OPTIONS.contains(key));
-    let file = option("file").filter(|_| has_known_options);
-    let file =
-        file.ok_or("`measured` takes a `file`, and may take `unit`, `series` and `share`")?;
-    let unit = option("unit").map(|word| parse_unit(&word)).transpose()?;
-    let share = option("share").map(|share| parse_share(&share)).transpose();
-    let share = share
-        .map_err(|error| format!("share: {error}"))?
-        .and_then(Probability::new);
-    let share = share.unwrap_or(usual_share);
-    // A pipe or a device might never end.
-    let place = Path::new(".").join(folder).join(&file);
-    let measurement = if place.exists() && !place.is_file() {
-        Err(LatencyError::Unreadable("it is no regular file".into()))
-    } else {
-        Measurement::open(&place, unit, option("series").as_deref())
-    };
-    let measurement = measurement.map_err(|error| error.describe(&file, OptionSyntax::Yaml))?;
-    let mut lines = vec![
-        format!("{}: {}", quoted(&file), measurement.summary().join(", ")),
-        format!("Each delay is {share} of such a time, so none is longer than {share} of the max."),
-    ];
-    let is_wide = measurement.series.has_wide_buckets();
-    lines.extend(
-        is_wide.then(|| "Its buckets are wide; their values are spread evenly.".to_owned()),
-    );
-    lines.extend_from_slice(&measurement.series.notes);
-    Ok((
-        write_quantiles(&measurement.series, share),
-        lines.join("\n      "),
-    ))
+/// Returns the keys from the top of the preset down to `path`.
+fn full_keys<'a>(root_path: &'a str, path: &'a DocumentPath) -> Vec<&'a str> {
+    root_path.split('.').chain(path.keys()).collect()
 }
 
-/// As many quantiles lie below the median as above it: the screen shows the middle one as typical.
+/// Returns true if `keys` lead to a `measured` setting in a place that takes a latency.
+fn is_measured(keys: &[&str]) -> bool {
+    let [.., parent, "measured"] = keys else {
+        return false;
+    };
+    LATENCY_KEYS.contains(parent) || is_apply_delay(keys)
+}
+
+/// Returns true if `keys` lead into the time that a SQL replica takes to apply a write.
+fn is_apply_delay(keys: &[&str]) -> bool {
+    keys.contains(&"apply") || keys.contains(&"apply_at")
+}
+
+/// The content of the file that a `measured` setting names.
+struct MeasuredFile {
+    name: String,
+    measurement: Measurement,
+    /// The share of a measured time that one simulated delay takes.
+    share: Probability,
+}
+
+impl MeasuredFile {
+    /// Reads the options of the `measured` setting at `path`, and opens its file.
+    fn read(
+        document: &DocumentTree,
+        path: &DocumentPath,
+        default_share: Probability,
+        folder: &Path,
+    ) -> Result<Self, ExpandError> {
+        let keys = document.keys_in_order(path);
+        if !keys.iter().all(|key| OPTIONS.contains(key)) {
+            return Err(ExpandError::InvalidOptions);
+        }
+        let option = |name: &str| document.scalar_text(&path.key(name));
+        let name = option("file").ok_or(ExpandError::InvalidOptions)?;
+        let unit = option("unit")
+            .map(|symbol| parse_unit(&symbol))
+            .transpose()?;
+        let share = match option("share") {
+            Some(text) => {
+                let per_million = parse_share(&text).map_err(ExpandError::InvalidShare)?;
+                Probability::new(per_million).unwrap_or(default_share)
+            }
+            None => default_share,
+        };
+
+        // Only regular files are opened, because a pipe or a device might never end.
+        let file_path = Path::new(".").join(folder).join(&name);
+        let opened = if file_path.exists() && !file_path.is_file() {
+            Err(LatencyError::Unreadable("it is no regular file".into()))
+        } else {
+            Measurement::open(&file_path, unit, option("series").as_deref())
+        };
+        match opened {
+            Ok(measurement) => Ok(Self {
+                name,
+                measurement,
+                share,
+            }),
+            Err(error) => Err(ExpandError::InvalidFile { file: name, error }),
+        }
+    }
+
+    /// Describes the file and its use to the user.
+    fn note(&self) -> String {
+        let share = self.share;
+        let series = &self.measurement.series;
+        let summary = self.measurement.summary().join(", ");
+        let mut lines = vec![
+            format!("{}: {summary}", quoted(&self.name)),
+            format!(
+                "Each delay is {share} of such a time, so none is longer than {share} of the max."
+            ),
+        ];
+        if series.has_wide_buckets() {
+            lines.push("Its buckets are wide; their values are spread evenly.".to_owned());
+        }
+        lines.extend_from_slice(&series.notes);
+        lines.join("\n      ")
+    }
+}
+
+/// Writes the quantiles of `series`, each multiplied by `share`, as the items of a YAML list.
+///
+/// The list has equally many quantiles below and above the median, because the screen shows its
+/// middle item as the typical latency.
 fn write_quantiles(series: &LatencySeries, share: Probability) -> String {
-    let fraction = |parts: u32| f64::from(parts) / 1e6;
-    let body = (0..40)
-        .map(|step| step * 12_500)
-        .chain((25..=45).map(|step| step * 20_000));
+    let fraction = |per_million: u32| f64::from(per_million) / 1e6;
+    let below_median = (0..500_000).step_by(12_500);
+    let up_to_p90 = (500_000..=900_000).step_by(20_000);
+
+    let mut items = Vec::new();
     let mut longest = 0;
-    let quantile = |at: u32| {
-        let nanos =
-            series.value_at(fraction(at), BucketPosition::Spread) * fraction(share.per_million());
-        let nanos = SimDuration::from_nanos_f64(nanos.round()).0;
-        let last_digit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(3));
-        longest = longest.max(nanos - nanos % last_digit);
-        format!(
+    for at in below_median.chain(up_to_p90).chain(TAIL_SHARES) {
+        let measured = series.value_at(fraction(at), BucketPosition::Spread);
+        let delay = SimDuration::from_nanos_f64((measured * fraction(share.per_million())).round());
+        // Quantiles must never decrease.
+        longest = longest.max(keep_four_digits(delay.0));
+        items.push(format!(
             "{{at: {}, is: {}}}",
             write_share(at),
             write_duration(longest)
-        )
-    };
-    body.chain(TAIL_SHARES)
-        .map(quantile)
-        .collect::<Vec<_>>()
-        .join(", ")
+        ));
+    }
+    items.join(", ")
+}
+
+/// Rounds down to four significant digits.
+fn keep_four_digits(number: u64) -> u64 {
+    let last_digit = 10_u64.pow(number.max(1).ilog10().saturating_sub(3));
+    number - number % last_digit
 }

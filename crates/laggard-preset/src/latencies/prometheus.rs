@@ -1,17 +1,29 @@
-//! Reads the histograms of Prometheus: the text of `/metrics`, and the JSON of `/api/v1/query`, classic or native.
+//! Reads Prometheus histograms, from the text of `/metrics` or the JSON of `/api/v1/query`. The JSON
+//! may hold classic or native histograms.
 
 use std::collections::BTreeMap;
 
 use laggard_sim::SharedSort;
 use serde_json::Value;
 
-use super::series::{
-    LatencyBucket, LatencySeries, ReadResult, data_lines, json_items, json_number, labelled_name,
+use super::{
+    FormatError,
+    series::{
+        LatencyBucket, LatencySeries, ReadResult, data_lines, json_items, json_number,
+        labelled_name,
+    },
 };
-use crate::{file::LatencyUnit, problem::quoted};
+use crate::file::LatencyUnit;
 
-/// For each series its upper edges, each with the count of all values up to it.
-type ClassicHistograms = BTreeMap<String, Vec<(f64, f64)>>;
+/// A bucket of a classic histogram.
+struct CumulativeBucket {
+    upper_edge: f64,
+    /// The number of all values up to the edge, including those of lower buckets.
+    count: f64,
+}
+
+/// The buckets of each series, by the name of the series.
+type ClassicHistograms = BTreeMap<String, Vec<CumulativeBucket>>;
 
 pub(super) fn read_text(text: &str) -> ReadResult {
     let mut histograms = ClassicHistograms::new();
@@ -19,121 +31,151 @@ pub(super) fn read_text(text: &str) -> ReadResult {
         let Some((name, rest)) = line.split_once("_bucket{") else {
             continue;
         };
-        let (labels, point) =
-            parse_bucket(rest).ok_or_else(|| format!("line {number} is no bucket"))?;
+        let (labels, bucket) = parse_bucket(rest).ok_or(FormatError::InvalidBucket(number))?;
         histograms
             .entry(labelled_name(name, &labels))
             .or_default()
-            .push(point);
+            .push(bucket);
     }
     classic_series(histograms)
 }
 
-/// Parses `job="web",le="0.5"} 400` into the other labels, the edge and the count.
-fn parse_bucket(mut rest: &str) -> Option<(Vec<String>, (f64, f64))> {
+/// Parses `job="web",le="0.5"} 400` into the labels other than `le`, and the bucket.
+fn parse_bucket(mut rest: &str) -> Option<(Vec<String>, CumulativeBucket)> {
     let mut labels = Vec::new();
-    let mut edge = None;
+    let mut upper_edge = None;
     loop {
         rest = rest.trim_start_matches([',', ' ']);
         if let Some(count) = rest.strip_prefix('}') {
-            return Some((
-                labels,
-                (edge?, count.split_whitespace().next()?.parse().ok()?),
-            ));
+            let bucket = CumulativeBucket {
+                upper_edge: upper_edge?,
+                count: count.split_whitespace().next()?.parse().ok()?,
+            };
+            return Some((labels, bucket));
         }
-        let (label, after) = rest.split_once("=\"")?;
-        let mut is_escaped = false;
-        let end = after.find(|letter| {
-            let is_end = letter == '"' && !is_escaped;
-            is_escaped = letter == '\\' && !is_escaped;
-            is_end
-        })?;
-        match label {
-            "le" => edge = after[..end].parse().ok(),
-            _ => labels.push(format!("{label}={}", &after[..end])),
+
+        let (label, after_quote) = rest.split_once("=\"")?;
+        let end = find_closing_quote(after_quote)?;
+        let value = &after_quote[..end];
+        if label == "le" {
+            upper_edge = value.parse().ok();
+        } else {
+            labels.push(format!("{label}={value}"));
         }
-        rest = &after[end + 1..];
+        rest = &after_quote[end + 1..];
     }
 }
 
-pub(super) fn read_json(text: &str) -> ReadResult {
-    let answer: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    if answer["data"]["resultType"] != "vector" {
-        return Err("its result is no vector; ask /api/v1/query for one instant".into());
+/// Returns the offset of the first `"` that no backslash escapes.
+fn find_closing_quote(text: &str) -> Option<usize> {
+    let mut is_escaped = false;
+    for (offset, character) in text.char_indices() {
+        if character == '"' && !is_escaped {
+            return Some(offset);
+        }
+        is_escaped = character == '\\' && !is_escaped;
     }
+    None
+}
+
+pub(super) fn read_json(text: &str) -> ReadResult {
+    let response: Value =
+        serde_json::from_str(text).map_err(|error| FormatError::InvalidJson(error.to_string()))?;
+    if response["data"]["resultType"] != "vector" {
+        return Err(FormatError::NotAVector);
+    }
+
     let mut classic = ClassicHistograms::new();
     let mut series = Vec::new();
-    for result in json_items(&answer["data"]["result"]) {
-        let metric = &result["metric"];
-        let labels = metric.as_object().into_iter().flatten();
-        let labels = labels.filter(|(label, _)| !["__name__", "le"].contains(&label.as_str()));
-        let labels: Vec<String> = labels
-            .map(|(label, value)| format!("{label}={}", value.as_str().unwrap_or_default()))
-            .collect();
-        let name = metric["__name__"]
-            .as_str()
-            .unwrap_or_default()
-            .trim_end_matches("_bucket");
-        let name = labelled_name(name, &labels);
-        if let Some(point) = json_number(&metric["le"]).zip(json_number(&result["value"][1])) {
-            classic.entry(name).or_default().push(point);
+    for result in json_items(&response["data"]["result"]) {
+        let name = series_name(&result["metric"]);
+        if let Some(upper_edge) = json_number(&result["metric"]["le"])
+            && let Some(count) = json_number(&result["value"][1])
+        {
+            let bucket = CumulativeBucket { upper_edge, count };
+            classic.entry(name).or_default().push(bucket);
         } else if !is_about_sizes(&name) {
-            // The bucket around zero begins below it.
-            let bucket = |cells: &Value| {
-                let [low, high, count] = [1, 2, 3].map(|cell| json_number(&cells[cell]));
-                Some(LatencyBucket::new(low?.max(0.0), high?, count?))
-            };
-            let buckets: Option<Vec<_>> = json_items(&result["histogram"][1]["buckets"])
-                .iter()
-                .map(bucket)
-                .collect();
-            let buckets =
-                buckets.ok_or_else(|| format!("a bucket of {} lacks a number", quoted(&name)))?;
-            series.push(LatencySeries::from_buckets(&name, unit_of(&name), buckets)?);
+            series.push(native_series(&name, &result["histogram"][1])?);
         }
     }
     series.extend(classic_series(classic)?);
     Ok(series)
 }
 
-/// A native histogram has only the edge `+Inf` here, and is left out.
-fn classic_series(histograms: ClassicHistograms) -> ReadResult {
-    let series = |(name, mut points): (String, Vec<(f64, f64)>)| {
-        points.shared_sort_by(|one, other| one.0.total_cmp(&other.0));
-        let is_repeated = points.windows(2).any(|pair| pair[0].0 >= pair[1].0);
-        if is_repeated || points.last().is_none_or(|(edge, _)| edge.is_finite()) {
-            return Err(format!(
-                "{} needs each edge once, up to +Inf",
-                quoted(&name)
-            ));
-        }
-        let mut buckets = Vec::new();
-        let mut low = 0.0;
-        let mut below = 0.0;
-        for (high, count) in points {
-            // Rates are rounded, so a count may fall by a little.
-            if count < below * 0.999 {
-                return Err(format!(
-                    "the counts of {} are not cumulative",
-                    quoted(&name)
-                ));
+/// Returns `name{label=value,…}` for the `metric` of a query result, without the label `le`.
+fn series_name(metric: &Value) -> String {
+    let mut labels = Vec::new();
+    if let Value::Object(entries) = metric {
+        for (label, value) in entries {
+            if label != "__name__" && label != "le" {
+                labels.push(format!("{label}={}", value.as_str().unwrap_or_default()));
             }
-            buckets.push(LatencyBucket::new(
-                low,
-                high,
-                if count < below { 0.0 } else { count - below },
-            ));
-            (low, below) = (high.max(0.0), count.max(below));
         }
-        LatencySeries::from_buckets(&name, unit_of(&name), buckets)
-    };
+    }
+    let name = metric["__name__"].as_str().unwrap_or_default();
+    labelled_name(name.trim_end_matches("_bucket"), &labels)
+}
+
+/// Converts a native histogram, whose buckets are `[boundary rule, low, high, count]`.
+fn native_series(name: &str, histogram: &Value) -> Result<LatencySeries, FormatError> {
+    let mut buckets = Vec::new();
+    for cells in json_items(&histogram["buckets"]) {
+        let cell = |index: usize| {
+            json_number(&cells[index]).ok_or_else(|| FormatError::IncompleteBucket(name.to_owned()))
+        };
+        // The bucket that contains zero has a negative lower edge.
+        let low = cell(1)?.max(0.0);
+        buckets.push(LatencyBucket::new(low, cell(2)?, cell(3)?));
+    }
+    LatencySeries::from_buckets(name, unit_of(name), buckets)
+}
+
+/// Converts the classic histograms. A histogram with a single bucket is skipped, because that is
+/// how a native histogram appears among them.
+fn classic_series(histograms: ClassicHistograms) -> ReadResult {
     histograms
         .into_iter()
-        .filter(|(name, points)| points.len() > 1 && !is_about_sizes(name))
-        .map(series)
+        .filter(|(name, buckets)| buckets.len() > 1 && !is_about_sizes(name))
+        .map(|(name, buckets)| from_cumulative(name, buckets))
         .collect()
 }
 
+fn from_cumulative(
+    name: String,
+    mut cumulative: Vec<CumulativeBucket>,
+) -> Result<LatencySeries, FormatError> {
+    cumulative.shared_sort_by(|one, other| one.upper_edge.total_cmp(&other.upper_edge));
+    let repeats_an_edge = cumulative
+        .windows(2)
+        .any(|pair| pair[0].upper_edge >= pair[1].upper_edge);
+    let lacks_infinity = cumulative
+        .last()
+        .is_none_or(|last| last.upper_edge.is_finite());
+    if repeats_an_edge || lacks_infinity {
+        return Err(FormatError::InvalidEdges(name));
+    }
+
+    let mut buckets = Vec::new();
+    let mut lower_edge = 0.0;
+    let mut count_below = 0.0;
+    for CumulativeBucket { upper_edge, count } in cumulative {
+        // Rates are rounded, so a count may be slightly lower than the one before it.
+        if count < count_below * 0.999 {
+            return Err(FormatError::NotCumulative(name));
+        }
+        let own_count = if count < count_below {
+            0.0
+        } else {
+            count - count_below
+        };
+        buckets.push(LatencyBucket::new(lower_edge, upper_edge, own_count));
+        lower_edge = upper_edge.max(0.0);
+        count_below = count.max(count_below);
+    }
+    LatencySeries::from_buckets(&name, unit_of(&name), buckets)
+}
+
+/// Returns the last word of a metric's name, which by convention is its unit.
 fn last_word(name: &str) -> &str {
     name.split('{')
         .next()

@@ -1,36 +1,45 @@
-//! One distribution of a file, as buckets. It keeps apart what the file says and what it leaves open.
+//! A measured distribution, stored as buckets so that it claims no more precision than its file.
 
 use laggard_sim::SharedSort;
 
+use super::FormatError;
 use crate::file::LatencyUnit;
 
 /// A bucket is wide if its upper edge is more than this many times its lower edge.
 const WIDE_RATIO: f64 = 1.25;
-/// Shares that differ by less are equal: they are sums of fractions.
+/// Shares that differ by less than this count as equal, because sums of fractions have rounding
+/// errors.
 const SHARE_TOLERANCE: f64 = 1e-10;
 
-/// The series of a file, or a sentence that says what is wrong with it.
-pub(super) type ReadResult = Result<Vec<LatencySeries>, String>;
+/// All series of a file, or the reason why it cannot be read.
+pub(super) type ReadResult = Result<Vec<LatencySeries>, FormatError>;
 
-/// A latency of which a file says only that it lies between two figures. `high` may be infinite.
+/// The bounds between which a latency lies. They are in nanoseconds in a
+/// [`Measurement`](super::Measurement).
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct LatencyRange {
+    /// The lower bound.
     pub low: f64,
+    /// The upper bound, which may be infinite.
     pub high: f64,
 }
 
-/// Where the values of a wide bucket are taken to lie.
+/// An assumption about where the values lie within a wide bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BucketPosition {
+    /// The values are spread evenly over the bucket.
     Spread,
+    /// All values lie at the lower edge.
     LowerEdge,
+    /// All values lie at the upper edge.
     UpperEdge,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct LatencyBucket {
     pub(super) range: LatencyRange,
-    /// A count or a share. In a series: the share of this bucket and all before it.
+    /// At first the count or share of this bucket. [`LatencySeries::from_buckets`] replaces it by
+    /// the cumulative share of this bucket and all lower ones.
     weight: f64,
     /// True if the largest value in the bucket is known to be its upper edge.
     pub(super) reaches_edge: bool,
@@ -50,51 +59,53 @@ impl LatencyBucket {
     }
 }
 
+/// One distribution of latencies. A file may hold several, such as one for each host.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LatencySeries {
-    /// Empty where the format has one series without a name.
+    /// The name of the series. It is empty if the format has a single series without a name.
     pub name: String,
     /// How many values were measured, if the file says so.
     pub count: Option<f64>,
-    /// Sentences about what this series leaves out.
+    /// Sentences that warn the user about the limits of this measurement.
     pub notes: Vec<String>,
-    /// `None` if the file does not name it.
+    /// The unit of the buckets, or `None` if the file does not name it.
     pub(super) unit: Option<LatencyUnit>,
-    /// True if the tool itself reports any quantile, however few values it has.
+    /// True if every quantile counts as known, even with few values, because the measuring tool
+    /// reports it too.
     pub(super) has_any_quantile: bool,
-    /// In rising order, none of them empty.
+    /// The non-empty buckets in ascending order.
     pub(super) buckets: Vec<LatencyBucket>,
 }
 
 impl LatencySeries {
-    /// Takes buckets with counts, in any order. Counts with fractions are rates: they do not say how much was measured.
+    /// Builds a series from buckets with counts, in any order. Fractional counts are rates, so they
+    /// leave the number of measured values unknown.
     pub(super) fn from_buckets(
         name: &str,
         unit: Option<LatencyUnit>,
         mut buckets: Vec<LatencyBucket>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, FormatError> {
         let is_amount = |number: f64| number.is_finite() && number >= 0.0;
         buckets.retain(|bucket| bucket.weight != 0.0);
         let total: f64 = buckets.iter().map(|bucket| bucket.weight).sum();
         if !is_amount(total) || !buckets.iter().all(|bucket| is_amount(bucket.weight)) {
-            return Err("a count is negative or no number".into());
+            return Err(FormatError::InvalidCount);
         }
         if !buckets
             .iter()
             .all(|LatencyBucket { range, .. }| is_amount(range.low) && range.low <= range.high)
         {
-            return Err("a latency is negative, out of order or no number".into());
+            return Err(FormatError::InvalidLatency);
         }
+
         buckets.shared_sort_by(|one, other| {
             one.range
                 .low
                 .total_cmp(&other.range.low)
                 .then(one.range.high.total_cmp(&other.range.high))
         });
-        let count = buckets
-            .iter()
-            .all(|bucket| bucket.weight.fract() == 0.0)
-            .then_some(total);
+        let has_whole_counts = buckets.iter().all(|bucket| bucket.weight.fract() == 0.0);
+        let count = has_whole_counts.then_some(total);
         let mut so_far = 0.0;
         for bucket in &mut buckets {
             so_far += bucket.weight;
@@ -110,66 +121,74 @@ impl LatencySeries {
         })
     }
 
-    /// Takes pairs of a share and its latency, rising from 0 to 1.
+    /// Builds a series from `(share, latency)` pairs whose shares rise from 0 to 1.
     pub(super) fn from_quantiles(
         name: &str,
         unit: Option<LatencyUnit>,
         quantiles: &[(f64, f64)],
-    ) -> Result<Self, String> {
+    ) -> Result<Self, FormatError> {
         if !matches!(quantiles, [(0.0, _), .., (1.0, _)]) {
-            return Err("its quantiles do not reach from the minimum to the maximum".into());
+            return Err(FormatError::IncompleteQuantiles);
         }
-        let bucket = |pair: &[(f64, f64)]| LatencyBucket {
-            reaches_edge: true,
-            ..LatencyBucket::new(pair[0].1, pair[1].1, pair[1].0 - pair[0].0)
-        };
-        let series = Self::from_buckets(name, unit, quantiles.windows(2).map(bucket).collect())?;
-        Ok(Self {
-            count: None,
-            ..series
-        })
+
+        let mut buckets = Vec::new();
+        for pair in quantiles.windows(2) {
+            let (low_share, low) = pair[0];
+            let (high_share, high) = pair[1];
+            let mut bucket = LatencyBucket::new(low, high, high_share - low_share);
+            bucket.reaches_edge = true;
+            buckets.push(bucket);
+        }
+        let mut series = Self::from_buckets(name, unit, buckets)?;
+        series.count = None;
+        Ok(series)
     }
 
-    /// The quantile by nearest rank; `None` if too few values were measured for it. Without a count, p99 is the last.
+    /// Returns the nearest-rank quantile for a `share` from 0 to 1, or `None` if too few values
+    /// were measured for it. If the count is unknown, the highest known quantile is p99.
     pub fn quantile(&self, share: f64) -> Option<LatencyRange> {
         let is_known =
             share <= 0.5 || self.count.unwrap_or(100.0) * (1.0 - share) >= 1.0 - SHARE_TOLERANCE;
         (is_known || self.has_any_quantile).then(|| self.range_at(share))
     }
 
-    /// The largest value that was measured. Longer ones happen.
+    /// Returns the range of the largest measured value.
     pub fn max(&self) -> LatencyRange {
         self.range_at(1.0)
     }
 
-    /// True if it matters where in their buckets the values lie.
+    /// Returns true if some bucket is so wide that the [`BucketPosition`] matters.
     pub fn has_wide_buckets(&self) -> bool {
         self.buckets.iter().any(LatencyBucket::is_wide)
     }
 
-    /// One figure for the quantile, to draw delays from. A bucket without an upper edge counts as its lower edge.
+    /// Returns a single estimate of the quantile for a `share` from 0 to 1. A bucket without an
+    /// upper edge counts as its lower edge.
     pub fn value_at(&self, share: f64, position: BucketPosition) -> f64 {
         let index = self.index_at(share);
-        let bucket @ LatencyBucket {
-            range: LatencyRange { low, high },
-            weight,
-            ..
-        } = self.buckets[index];
-        let before = index
-            .checked_sub(1)
-            .map_or(0.0, |before| self.buckets[before].weight);
+        let bucket = self.buckets[index];
+        let LatencyRange { low, high } = bucket.range;
+        if high.is_infinite() {
+            return low;
+        }
+
         match position {
-            _ if high.is_infinite() => low,
             BucketPosition::LowerEdge if bucket.is_wide() => low,
             BucketPosition::UpperEdge if bucket.is_wide() => high,
             _ => {
-                low + (high - low)
-                    * ((share - before) / (weight - before).max(SHARE_TOLERANCE)).clamp(0.0, 1.0)
+                let share_below = if index == 0 {
+                    0.0
+                } else {
+                    self.buckets[index - 1].weight
+                };
+                let own_share = (bucket.weight - share_below).max(SHARE_TOLERANCE);
+                let fraction = ((share - share_below) / own_share).clamp(0.0, 1.0);
+                low + (high - low) * fraction
             }
         }
     }
 
-    pub(super) fn range_at(&self, share: f64) -> LatencyRange {
+    fn range_at(&self, share: f64) -> LatencyRange {
         let LatencyBucket {
             range,
             weight,
@@ -194,7 +213,7 @@ impl LatencySeries {
     }
 }
 
-/// One bucket for each distinct value.
+/// Returns one bucket for each distinct value, in ascending order.
 #[expect(
     clippy::cast_precision_loss,
     reason = "a file has far fewer than 2^53 values"
@@ -207,33 +226,32 @@ pub(super) fn buckets_of_values(mut values: Vec<f64>) -> Vec<LatencyBucket> {
         .collect()
 }
 
-/// The lines that hold more than a comment, trimmed, with their numbers from 1.
+/// Returns the trimmed lines that are neither blank nor comments, with their line numbers.
 pub(super) fn data_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     (1..)
         .zip(text.lines().map(str::trim))
         .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
 }
 
-/// Parses a finite number that is not negative. `line` is for the error.
-pub(super) fn parse_amount(word: &str, line: usize) -> Result<f64, String> {
-    let amount = word
-        .parse()
-        .ok()
-        .filter(|amount: &f64| amount.is_finite() && *amount >= 0.0);
-    amount.ok_or_else(|| format!("line {line} lacks a number of 0 or more"))
+/// Parses a finite, non-negative number. `line` is the line number that an error reports.
+pub(super) fn parse_amount(word: &str, line: usize) -> Result<f64, FormatError> {
+    match word.parse::<f64>() {
+        Ok(amount) if amount.is_finite() && amount >= 0.0 => Ok(amount),
+        _ => Err(FormatError::InvalidNumber(line)),
+    }
 }
 
-/// A number of JSON, which may be written as a string.
+/// Reads a JSON number, which may also be written as a string.
 pub(super) fn json_number(value: &serde_json::Value) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.parse().ok())
 }
 
-/// The items of a JSON array; none of anything else.
+/// Returns the items of a JSON array, or no items if `value` is something else.
 pub(super) fn json_items(value: &serde_json::Value) -> &[serde_json::Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// `name{label=value,…}`, or the name alone.
+/// Returns `name{label=value,…}`, or only the name if there are no labels.
 pub(super) fn labelled_name(name: &str, labels: &[String]) -> String {
     if labels.is_empty() {
         name.to_owned()

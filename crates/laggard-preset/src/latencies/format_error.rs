@@ -1,0 +1,62 @@
+//! The ways in which a file of a known format can be damaged.
+
+use thiserror::Error;
+
+use crate::problem::quoted;
+
+/// The reason why a file cannot be read, although its format was recognised.
+///
+/// Each message is a clause that completes "FILE looks like FORMAT, but …". Lines count from 1.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum FormatError {
+    /// Every series of the file is empty.
+    #[error("it holds no distribution of latencies")]
+    NoLatencies,
+    /// A number in this line is missing, negative or not finite.
+    #[error("line {0} lacks a number of 0 or more")]
+    InvalidNumber(usize),
+    /// The count of a bucket is negative or not finite.
+    #[error("a count is negative or no number")]
+    InvalidCount,
+    /// The edges of a bucket do not form a range of latencies.
+    #[error("a latency is negative, out of order or no number")]
+    InvalidLatency,
+    /// A table of quantiles lacks the minimum or the maximum.
+    #[error("its quantiles do not reach from the minimum to the maximum")]
+    IncompleteQuantiles,
+    /// A line of a `pgbench` log has too few or too many columns.
+    #[error("line {line} has {columns} columns, not 6 to 8")]
+    ColumnCount {
+        /// The number of the line.
+        line: usize,
+        /// The number of its columns.
+        columns: usize,
+    },
+    /// The `HdrHistogram` in this line cannot be decoded.
+    #[error("the histogram in line {0} is damaged")]
+    DamagedHistogram(usize),
+    /// An `HdrHistogram` log exceeds the limits on decompressed data at this line.
+    #[error("it unpacks to too much; take the lines before line {0}")]
+    LogTooLarge(usize),
+    /// An OpenTelemetry file is not a single JSON document. Holds the message of the JSON parser.
+    #[error("one export is wanted: {0}")]
+    InvalidExport(String),
+    /// The response to a Prometheus query is not JSON. Holds the message of the JSON parser.
+    #[error("{0}")]
+    InvalidJson(String),
+    /// The response to a Prometheus query is not an instant vector.
+    #[error("its result is no vector; ask /api/v1/query for one instant")]
+    NotAVector,
+    /// This line of Prometheus text cannot be parsed as a bucket.
+    #[error("line {0} is no bucket")]
+    InvalidBucket(usize),
+    /// A bucket of the native histogram with this name lacks an edge or its count.
+    #[error("a bucket of {} lacks a number", quoted(.0))]
+    IncompleteBucket(String),
+    /// The classic histogram with this name repeats an edge or does not end at infinity.
+    #[error("{} needs each edge once, up to +Inf", quoted(.0))]
+    InvalidEdges(String),
+    /// The counts of the classic histogram with this name decrease.
+    #[error("the counts of {} are not cumulative", quoted(.0))]
+    NotCumulative(String),
+}
