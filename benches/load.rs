@@ -10,7 +10,7 @@
 
 use std::{fmt::Write as _, time::Instant};
 
-use laggard_preset::{locate::DocumentTree, read::read_text};
+use laggard_preset::document::DocumentTree;
 
 const RUNS: usize = 200;
 
@@ -22,7 +22,6 @@ fn main() {
         measure("places found", || {
             DocumentTree::new("bench.yaml", bytes).is_ok()
         });
-        measure("and mirrored", || read_text("bench.yaml", bytes).is_ok());
         measure("and resolved", || {
             laggard_preset::parse("bench.yaml", bytes).is_ok()
         });

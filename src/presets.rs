@@ -9,8 +9,7 @@ use std::{
 };
 
 use laggard_preset::{
-    locate::DocumentTree,
-    path::DocumentPath,
+    document::{DocumentPath, DocumentTree},
     problem::{DocumentError, DocumentErrors, quoted},
 };
 use laggard_sim::scenario::Scenario;

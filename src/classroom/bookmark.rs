@@ -14,7 +14,7 @@ use std::{
 };
 
 use laggard_lab::{Snapshot, files::state_folder};
-use laggard_preset::files::describe_io_error;
+use laggard_preset::io::describe_io_error;
 use laggard_sim::scenario::{Scenario, ScriptStep};
 use serde::{Deserialize, Serialize};
 

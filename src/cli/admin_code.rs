@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal as _};
 
 use laggard_lab::{ServerInfo, files::state_folder};
-use laggard_preset::files::describe_io_error;
+use laggard_preset::io::describe_io_error;
 
 use crate::system::{WriteMode, write_whole_file};
 

@@ -11,10 +11,8 @@ use std::{
 
 use laggard_lab::files::user_folder;
 use laggard_preset::{
-    locate::DocumentTree,
-    path::DocumentPath,
+    document::{DocumentPath, DocumentTree, read_bytes},
     problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
-    read,
 };
 
 use super::{
@@ -93,7 +91,7 @@ fn read_file(path: &FilePath) -> Result<ScreenConfig, DocumentErrors> {
         }
         Ok(_) | Err(_) => {}
     }
-    parse(&name, &read::read_bytes(path)?)
+    parse(&name, &read_bytes(path)?)
 }
 
 /// Reads the settings of a file; reports all errors at once.

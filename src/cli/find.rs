@@ -10,7 +10,7 @@ use laggard_lab::search::{
     FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script,
 };
 use laggard_preset::{
-    locate::is_forbidden,
+    document::is_forbidden,
     problem::{nearest, quoted},
 };
 use laggard_run::check::pluralize;

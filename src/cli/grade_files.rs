@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_preset::read::read_bytes;
+use laggard_preset::document::read_bytes;
 use laggard_sim::SharedSort;
 
 use super::{given::is_journal, grade_args::NameSource};

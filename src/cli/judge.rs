@@ -9,7 +9,7 @@ use laggard_history::{
     formats::{HistoryParseError, MAX_BYTES},
     linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
 };
-use laggard_preset::{files::read_input, problem::quoted};
+use laggard_preset::{io::read_input, problem::quoted};
 
 use super::{
     args::JudgeArgs,

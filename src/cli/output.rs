@@ -10,7 +10,7 @@ use std::{
 };
 
 use laggard_preset::{
-    files::describe_io_error,
+    io::describe_io_error,
     problem::{DocumentErrors, RenderStyle, quoted},
 };
 

@@ -6,7 +6,7 @@ use std::{
 };
 
 use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
-use laggard_preset::files::describe_io_error;
+use laggard_preset::io::describe_io_error;
 use ratatui::layout::Size;
 use tokio::time::Instant;
 

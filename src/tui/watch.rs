@@ -11,7 +11,7 @@ use std::{
 };
 
 use laggard_lab::{LaboratoryRequest, ReloadReport, Snapshot};
-use laggard_preset::read::read_bytes;
+use laggard_preset::document::read_bytes;
 use laggard_sim::{KeyId, Seed, scenario::Scenario};
 
 use super::ui::{Ui, WatchNotice};

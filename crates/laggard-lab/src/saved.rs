@@ -10,8 +10,8 @@
 mod script_encoder;
 
 use laggard_preset::{
+    document::is_forbidden,
     file::{StepConfig, to_inline_yaml},
-    locate::is_forbidden,
 };
 use laggard_run::LoggedCommand;
 use laggard_sim::{

@@ -7,28 +7,22 @@
 //!
 //! It opens only the files that the user names, and reads no clock.
 
-mod changed;
-mod correction_trial;
+mod change;
+pub mod document;
 pub mod file;
-pub mod files;
+pub mod io;
 pub mod latencies;
-pub mod locate;
-mod misplaced_settings;
-pub mod path;
 pub mod problem;
-mod proposed_corrections;
 mod protocol;
-pub mod read;
-pub(crate) mod resolve;
-mod rules;
+mod read;
+mod resolve;
 pub mod schema;
-mod schema_alternative;
-mod schema_validator;
+mod suggest;
 pub mod systems;
 pub mod terms;
-mod unmodelled_settings;
+mod validate;
 
-pub use changed::{ChangeError, ChangeProblem, WithChanges};
+pub use change::{ChangeError, ChangeProblem, WithChanges};
 pub use problem::{DocumentError, DocumentErrors, RenderStyle, SourceFile, SourceRange};
 pub use protocol::protocol_changes;
 pub use resolve::{load, parse};

@@ -13,7 +13,7 @@ use laggard_sim::{
 use serde::Deserialize;
 
 use crate::{
-    path::PathRef,
+    document::PathRef,
     protocol::leaderless::LeaderlessConfig,
     resolve::{PresetResolver, ProtocolConfig as _},
 };

@@ -3,22 +3,21 @@
 use std::{fs::File, io::ErrorKind, path::Path as FilePath};
 
 use crate::{
+    document::{DocumentPath, DocumentTree, MAX_BYTES},
     file::Preset,
-    files::read_limited,
-    locate::{DocumentTree, MAX_BYTES},
-    path::DocumentPath,
+    io::read_limited,
     problem::{DocumentError, DocumentErrors, ErrorCollector, nearest},
     protocol::PROTOCOLS,
     schema::SCHEMA,
-    schema_validator,
     systems::{SystemProfile, profile_of},
+    validate,
 };
 
 /// Reads a preset from `text`, which is called `name` in problems.
-pub fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), DocumentErrors> {
+pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), DocumentErrors> {
     let mut locations = DocumentTree::new(name, text)?;
     let mut report = ErrorCollector::new(&locations);
-    schema_validator::check(&SCHEMA, &mut report);
+    validate::check(&SCHEMA, &mut report);
     report.finish()?;
     let mut preset: Preset = locations.read().map_err(|error| {
         let problem = DocumentError::general(format!("this cannot be read: {error}"));
@@ -59,7 +58,7 @@ fn is_alternative(key: &str, other: &str) -> bool {
 }
 
 /// Reads a preset from the file at `path`; `-` is standard input. Reads at most one byte more than [`MAX_BYTES`].
-pub fn read_path(path: &FilePath) -> Result<(Preset, DocumentTree), DocumentErrors> {
+pub(crate) fn read_path(path: &FilePath) -> Result<(Preset, DocumentTree), DocumentErrors> {
     let name = path.display().to_string();
     if name == "-" {
         let name = "standard input";

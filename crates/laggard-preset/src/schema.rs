@@ -29,8 +29,8 @@ mod tests {
     use super::*;
     use crate::{
         file::Preset,
-        rules::{KeyConstraint, constraints},
         systems::SYSTEM_ALIASES,
+        validate::rules::{KeyConstraint, constraints},
     };
 
     /// The schema as the file mirror has it now.

@@ -9,7 +9,7 @@
 use std::{env, fs, io, path::PathBuf};
 
 use laggard_lab::{files::state_folder, game::GameProgress};
-use laggard_preset::files::describe_io_error;
+use laggard_preset::io::describe_io_error;
 
 use crate::system::{IS_WEB_PAGE, WriteMode, write_whole_file};
 

@@ -3,9 +3,8 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_preset::{
+    document::{DocumentPath, DocumentTree, PathSegment},
     file::to_inline_yaml,
-    locate::DocumentTree,
-    path::{DocumentPath, PathSegment},
     problem::{DocumentError, DocumentErrors, quoted},
 };
 use laggard_run::script::step_command;

@@ -1,9 +1,8 @@
 //! Compares and copies the values of YAML documents. Layout, comments, quotes and aliases make no difference.
 
 use laggard_preset::{
+    document::{DocumentPath, DocumentTree, MAX_BYTES},
     file::to_inline_yaml,
-    locate::{DocumentTree, MAX_BYTES},
-    path::DocumentPath,
 };
 
 #[derive(Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_preset::files::describe_io_error;
+use laggard_preset::io::describe_io_error;
 use laggard_run::Timeline;
 use laggard_sim::{OperationId, RunPosition, SimDuration, action::Command};
 use serde::Serialize;

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_yaml::Value;
 
-use crate::locate::is_forbidden;
+use crate::document::is_forbidden;
 
 /// A part of a preset on one line.
 pub fn to_inline_yaml(part: &impl Serialize) -> String {

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     file::LatencyUnit,
-    files::{describe_io_error, read_input},
+    io::{describe_io_error, read_input},
     problem::quoted,
 };
 

@@ -16,8 +16,7 @@ use super::{
     series::{BucketPosition, LatencySeries},
 };
 use crate::{
-    locate::{DocumentTree, MAX_BYTES},
-    path::DocumentPath,
+    document::{DocumentPath, DocumentTree, MAX_BYTES},
     problem::{DocumentError, DocumentErrors, quoted},
     read::read_text,
 };

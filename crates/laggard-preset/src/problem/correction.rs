@@ -1,6 +1,6 @@
 //! Changes of a file that may remove a problem, and the help that offers those which pass a trial.
 
-use crate::path::DocumentPath;
+use crate::document::DocumentPath;
 
 /// One change of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]

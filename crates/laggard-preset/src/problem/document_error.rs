@@ -3,7 +3,7 @@
 use laggard_sim::{SharedSort, units::nearest};
 
 use super::correction::Corrections;
-use crate::path::DocumentPath;
+use crate::document::DocumentPath;
 
 /// After this many problems a file is not looked at any further.
 pub const MAX_PROBLEMS: usize = 100;

@@ -1,7 +1,7 @@
 //! Collects problems while a file is checked.
 
 use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange};
-use crate::{locate::DocumentTree, path::DocumentPath};
+use crate::document::{DocumentPath, DocumentTree};
 
 type LocateFn = fn(&DocumentTree, &DocumentPath) -> SourceRange;
 

@@ -4,7 +4,7 @@ pub(crate) use laggard_sim::action::ChainPolicy;
 use laggard_sim::action::{ErrorText, Protocol};
 
 use crate::{
-    path::PathRef,
+    document::PathRef,
     resolve::{PresetResolver, ProtocolConfig},
 };
 

@@ -13,11 +13,11 @@ use laggard_sim::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    document::PathRef,
     file::{
         AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, DurationOrOff, HintsConfig,
         OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either, settings::or_off,
     },
-    path::PathRef,
     resolve::{PresetResolver, ProtocolConfig},
 };
 

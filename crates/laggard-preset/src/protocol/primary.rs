@@ -14,8 +14,8 @@ use laggard_sim::{
 use serde::Deserialize;
 
 use crate::{
+    document::PathRef,
     file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, either::either},
-    path::PathRef,
     problem::quoted,
     resolve::{PresetResolver, ProtocolConfig},
 };

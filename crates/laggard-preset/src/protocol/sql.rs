@@ -15,8 +15,8 @@ use laggard_sim::{
 use serde::Deserialize;
 
 use crate::{
+    document::{BorrowedPath, PathRef},
     file::{ByteSize, LatencyConfig},
-    path::{BorrowedPath, PathRef},
     resolve::{PresetResolver, ProtocolConfig},
     systems::find_profile,
 };

@@ -9,8 +9,8 @@ use laggard_sim::{
 };
 
 use crate::{
+    document::PathRef,
     file::{PromoteStep, PromotionConfig},
-    path::PathRef,
     resolve::PresetResolver,
 };
 

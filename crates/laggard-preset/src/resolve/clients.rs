@@ -15,8 +15,8 @@ use laggard_sim::{
 
 use super::PresetResolver;
 use crate::{
+    document::PathRef,
     file::{ClientConfig, WorkloadConfig, WorkloadEnd},
-    path::PathRef,
     problem::quoted,
 };
 

@@ -11,8 +11,8 @@ use laggard_sim::{
 
 use super::PresetResolver;
 use crate::{
+    document::{DocumentPath, PathRef},
     file::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
-    path::{DocumentPath, PathRef},
 };
 
 /// The number of replicas where the preset states none.

@@ -16,11 +16,11 @@ use laggard_sim::{
 
 use super::{PresetResolver, script::ScriptState};
 use crate::{
+    document::{DocumentPath, PathRef},
     file::{
         ConsistencyLevelConfig, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
         PartitionStep, ReadStep, StepConfig, VersionPrecondition, WriteContext, WriteStep,
     },
-    path::{DocumentPath, PathRef},
     problem::quoted,
 };
 

@@ -11,11 +11,11 @@ use laggard_sim::{
 
 use super::PresetResolver;
 use crate::{
+    document::PathRef,
     file::{
         Bounds, ConditionConfig, ConditionFields, ConvergenceState, ExactOrBounds,
         ExpectedSiblings, ExpectedStaleness, ExpectedValues, Literal, TimeToConsistency,
     },
-    path::PathRef,
 };
 
 impl PresetResolver<'_> {

@@ -11,8 +11,8 @@ use laggard_sim::{
 
 use super::{PresetResolver, command::OperationFields};
 use crate::{
+    document::{BorrowedPath, PathRef},
     file::{CounterStep, InitialValue, SetElementStep, TypedInitialValue, VersionVectorKind},
-    path::{BorrowedPath, PathRef},
     problem::quoted,
 };
 

@@ -8,9 +8,9 @@ use laggard_sim::{
 
 use super::{LineMode, PresetResolver};
 use crate::{
+    document::{BorrowedPath, PathRef},
     file,
     file::{Lesson, StepConfig},
-    path::{BorrowedPath, PathRef},
     problem::{quoted, suggestion},
     terms::TERMS,
 };

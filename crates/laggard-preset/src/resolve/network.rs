@@ -12,11 +12,11 @@ use laggard_sim::{
 
 use super::{PresetResolver, resolver::NumberedItems};
 use crate::{
+    document::PathRef,
     file::{
         DistributionConfig, EmpiricalDistribution, LatencyConfig, LinkEndpoints, MixtureComponent,
         NetworkConfig, Quantile,
     },
-    path::PathRef,
     problem::{quoted, suggestion},
 };
 

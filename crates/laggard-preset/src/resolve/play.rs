@@ -9,10 +9,10 @@ use laggard_sim::{
 
 use super::{LineMode, PresetResolver};
 use crate::{
+    document::{BorrowedPath, PathRef},
     file::{LeastMoves, MoveConfig, MoveFields, PlayConfig, Preset, SignedDuration},
-    path::{BorrowedPath, PathRef},
     problem::{quoted, suggestion},
-    rules::command_actions,
+    validate::rules::command_actions,
 };
 
 /// The board of the game has room for this many.

@@ -21,12 +21,11 @@ use laggard_sim::{
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
 use crate::{
-    correction_trial::try_corrections,
+    document::{BorrowedPath, DocumentPath, DocumentTree, PathRef},
     file::{Preset, ReadStep, StepConfig, WorkloadKeys},
-    locate::DocumentTree,
-    path::{BorrowedPath, DocumentPath, PathRef},
     problem::{DocumentErrors, ErrorCollector, nearest, quoted},
     read::{read_path, read_text},
+    suggest::correction_trial::try_corrections,
 };
 
 /// The one key of a preset that names none.

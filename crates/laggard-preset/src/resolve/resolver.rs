@@ -17,8 +17,8 @@ use laggard_sim::{
 };
 
 use crate::{
+    document::{DocumentPath, PathRef},
     file::{Literal, SignedDuration, VersionVectorConfig},
-    path::{DocumentPath, PathRef},
     problem::{ErrorCollector, quoted, suggestion},
 };
 

@@ -14,11 +14,11 @@ use laggard_sim::{
 
 use super::{LineMode, PresetResolver};
 use crate::{
+    document::{DocumentPath, PathRef},
     file::{
         CompareStep, ConditionConfig, ExpectedValues, PartitionStep, PauseDuration, SkewStep,
         StepConfig,
     },
-    path::{DocumentPath, PathRef},
     problem::{quoted, suggestion},
 };
 

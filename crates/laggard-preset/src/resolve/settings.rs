@@ -15,12 +15,12 @@ use laggard_sim::{
 
 use super::{PresetResolver, clients::sorted_guarantees, network::delivery_order};
 use crate::{
+    document::{BorrowedPath, PathRef},
     file::{
         AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, GossipConfig,
         HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep,
         SnapshotInterval,
     },
-    path::{BorrowedPath, PathRef},
     problem::{quoted, suggestion},
 };
 

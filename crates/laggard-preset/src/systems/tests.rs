@@ -3,7 +3,7 @@
 use laggard_sim::{action::ClusterSettings, scenario::Scenario};
 
 use super::*;
-use crate::{locate::DocumentTree, problem::RenderStyle};
+use crate::{document::DocumentTree, problem::RenderStyle};
 
 fn scenario(text: &str) -> Scenario {
     crate::parse("test", text.as_bytes())

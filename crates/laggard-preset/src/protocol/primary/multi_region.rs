@@ -14,8 +14,8 @@ use laggard_sim::{
 use serde::Deserialize;
 
 use crate::{
+    document::{BorrowedPath, PathRef},
     file::ElectionConfig,
-    path::{BorrowedPath, PathRef},
     problem::quoted,
     resolve::{PresetResolver, ProtocolConfig},
 };

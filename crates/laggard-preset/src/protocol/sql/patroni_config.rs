@@ -6,7 +6,7 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use crate::{file::ByteSize, path::PathRef, resolve::PresetResolver};
+use crate::{document::PathRef, file::ByteSize, resolve::PresetResolver};
 
 /// A rewind by Patroni keeps a server away for at least this long (Patroni rule 11).
 const REWIND_TIME: SimDuration = SimDuration::secs(15);

@@ -6,8 +6,8 @@ use laggard_sim::{
 };
 
 use crate::{
+    document::PathRef,
     file::{AdminStep, SettingsStep},
-    path::PathRef,
     resolve::PresetResolver,
 };
 

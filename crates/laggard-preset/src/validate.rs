@@ -3,6 +3,9 @@
 //! Serde stops at its first error, which is worded for programmers. So this check comes first, and serde only reads files
 //! that it accepts.
 
+pub(crate) mod alternative;
+pub(crate) mod rules;
+
 use std::{collections::BTreeMap, rc::Rc};
 
 use laggard_sim::{SharedSort, units::UnitError};
@@ -10,17 +13,20 @@ use serde_json::Value as Json;
 use serde_yaml::Value;
 
 use crate::{
-    locate::{LocatedValue, NodeContent},
-    path::{BorrowedPath, PathRef, PathSegment},
+    document::{BorrowedPath, LocatedValue, NodeContent, PathRef, PathSegment},
     problem::{Corrections, ErrorCollector, quoted},
-    proposed_corrections::{for_unknown_key, for_wrong_value},
-    rules::{
-        KeyConstraint,
-        KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne},
-        constraints,
+    suggest::{
+        proposals::{for_unknown_key, for_wrong_value},
+        unmodelled_settings::unmodelled_help,
     },
-    schema_alternative::{SchemaAlternative, nouns, setting_names},
-    unmodelled_settings::unmodelled_help,
+    validate::{
+        alternative::{SchemaAlternative, nouns, setting_names},
+        rules::{
+            KeyConstraint,
+            KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne},
+            constraints,
+        },
+    },
 };
 
 /// Reports every value of the document that does not fit `schema`.

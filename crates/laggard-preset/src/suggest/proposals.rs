@@ -5,13 +5,11 @@ use serde_json::Value as Json;
 use serde_yaml::Value;
 
 use crate::{
-    locate::{DocumentTree, NodeContent},
-    misplaced_settings,
-    misplaced_settings::SettingLocation,
-    path::{DocumentPath, PathSegment},
+    document::{DocumentPath, DocumentTree, NodeContent, PathSegment},
     problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion},
-    schema_alternative::{SchemaAlternative, nouns, setting_names},
+    suggest::{misplaced_settings, misplaced_settings::SettingLocation},
     systems::find_profile,
+    validate::alternative::{SchemaAlternative, nouns, setting_names},
 };
 
 /// A longer value is left out of an example.

@@ -7,11 +7,11 @@ use serde_yaml::{Mapping, Value};
 use thiserror::Error;
 
 use crate::{
-    locate::DocumentTree,
+    document::DocumentTree,
     problem::{DocumentErrors, quoted},
     protocol,
-    rules::OPERATIONS,
     systems::find_profile,
+    validate::rules::OPERATIONS,
 };
 
 /// The settings that PostgreSQL and MariaDB share, and that no other protocol has.

@@ -3,7 +3,7 @@
 use serde_yaml::{Mapping, Value};
 
 use crate::{
-    path::{DocumentPath, PathSegment},
+    document::{DocumentPath, PathSegment},
     problem::{CorrectedValue, Correction, DocumentError, DocumentErrors},
     read::read_text,
 };

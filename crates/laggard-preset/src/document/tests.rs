@@ -7,7 +7,7 @@ use serde_yaml::Value;
 
 use super::*;
 use crate::{
-    path::DocumentPath,
+    document::DocumentPath,
     problem::{MAX_PROBLEMS, RenderStyle, SourceRange},
 };
 

@@ -6,7 +6,7 @@ use laggard_sim::SharedSort;
 use serde_yaml::Value;
 
 use crate::{
-    path::{DocumentPath, PathSegment},
+    document::{DocumentPath, PathSegment},
     problem::{SourceFile, SourceRange},
 };
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 use serde_json::Value as Json;
 
 use crate::{
-    path::{DocumentPath, PathSegment},
+    document::{DocumentPath, PathSegment},
     problem::normalized,
 };
 

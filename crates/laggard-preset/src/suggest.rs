@@ -1,0 +1,9 @@
+//! Finds the help that an error offers for an unknown setting or a value of the wrong kind.
+//!
+//! [`proposals`] derives candidate corrections from the schema. [`correction_trial`] then applies
+//! each to a copy of the file, and keeps those that cause no new error.
+
+pub(crate) mod correction_trial;
+mod misplaced_settings;
+pub(crate) mod proposals;
+pub(crate) mod unmodelled_settings;
