@@ -1,9 +1,11 @@
-//! An index of the places of all keys and values of a YAML text.
+//! A parsed YAML document that knows the position of every key and value.
 //!
-//! The types of a preset have no line numbers. With this index a later problem (an unknown replica, a quorum too large) can
-//! still point at its line. The index also refuses, in bounded time and memory, everything that no preset may have: other
-//! encodings, control characters, several documents, keys set twice, tags, merge keys, deep nesting, and aliases that unfold
-//! into very many values.
+//! The types of a preset have no line numbers. With a [`DocumentTree`], an error that is found
+//! later, such as an unknown replica, can still point at its line.
+//!
+//! Parsing takes bounded time and memory. It rejects encodings other than UTF-8, control
+//! characters, multiple documents, duplicate keys, tags, merge keys, deep nesting, and aliases that
+//! expand to too many values.
 
 mod build;
 mod deserializer;

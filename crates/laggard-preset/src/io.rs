@@ -1,4 +1,4 @@
-//! Input of a limited size, and errors of files in words.
+//! Reads input of limited size, and describes I/O errors to the user.
 
 use std::{
     fs::File,
@@ -6,8 +6,12 @@ use std::{
     path::Path,
 };
 
-/// Reads a file, or standard input for `-`. It stops one byte beyond `limit`, so that the caller
-/// can refuse a longer one.
+/// Reads the file at `path`, or standard input if `path` is `-`.
+///
+/// It reads at most `limit + 1` bytes, so that the caller can tell that a file is too long.
+///
+/// # Errors
+/// Fails if the file cannot be opened or read.
 pub fn read_input(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
     if path == Path::new("-") {
         read_limited(io::stdin(), limit)
@@ -23,6 +27,7 @@ pub(crate) fn read_limited(source: impl Read, limit: usize) -> io::Result<Vec<u8
     Ok(bytes)
 }
 
+/// Returns a short description of `error`, with plain wording for a full disk and similar limits.
 pub fn describe_io_error(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::StorageFull => "the disk is full".into(),

@@ -1,17 +1,18 @@
-//! Problems of a file with their places and help, and their rendering with the lines of the file.
+//! Errors in a YAML file, with their positions and suggestions.
 //!
-//! A problem is a mistake of the user, never a bug of the program.
+//! These errors are always mistakes of the user, never bugs of the program. An [`ErrorCollector`]
+//! gathers them while a file is checked, so that one run reports all of them.
 
 mod correction;
 mod document_error;
 mod render;
 mod report;
 
-pub use correction::{CorrectedValue, Correction, Corrections};
-pub(crate) use document_error::suggestion;
+pub(crate) use correction::{CorrectedValue, Correction, Corrections};
 pub use document_error::{
-    DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange, quoted,
+    DocumentError, DocumentErrors, RelatedRange, SourceFile, SourceRange, quoted,
 };
+pub(crate) use document_error::{MAX_PROBLEMS, suggestion};
 pub use laggard_sim::units::nearest;
 pub(crate) use laggard_sim::units::normalized;
 pub use render::RenderStyle;

@@ -1,4 +1,4 @@
-//! Reads the file of a preset and checks it against the schema.
+//! Reads the text of a preset into a [`Preset`], after validating it against the schema.
 
 use std::{fs::File, io::ErrorKind, path::Path as FilePath};
 
@@ -13,44 +13,44 @@ use crate::{
     validate,
 };
 
-/// Reads a preset from `text`, which is called `name` in problems.
+/// Reads a preset from `text`, which is called `name` in errors.
 pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), DocumentErrors> {
-    let mut locations = DocumentTree::new(name, text)?;
-    let mut report = ErrorCollector::new(&locations);
+    let mut document = DocumentTree::new(name, text)?;
+    let mut report = ErrorCollector::new(&document);
     validate::check(&SCHEMA, &mut report);
     report.finish()?;
-    let mut preset: Preset = locations.read().map_err(|error| {
+    let mut preset: Preset = document.read().map_err(|error| {
         let problem = DocumentError::general(format!("this cannot be read: {error}"));
-        DocumentErrors::one(locations.source().clone(), problem)
+        DocumentErrors::one(document.source().clone(), problem)
     })?;
     if let Some(system) = preset.system {
-        apply_profile(profile_of(system), &mut preset, &mut locations)?;
+        apply_profile(profile_of(system), &mut preset, &mut document)?;
     }
-    Ok((preset, locations))
+    Ok((preset, document))
 }
 
-/// Fills what the preset leaves out of `cluster` from the profile of its system. Maps are merged key by key; any other
-/// value of the preset replaces the default. Problems with a default point at `system`.
+/// Fills the gaps in `cluster` with the defaults of the preset's system. Maps are merged key by
+/// key, and any other value of the preset replaces the default.
 fn apply_profile(
     profile: &SystemProfile,
     preset: &mut Preset,
-    locations: &mut DocumentTree,
+    document: &mut DocumentTree,
 ) -> Result<(), DocumentErrors> {
     let defaults = DocumentTree::new(profile.name, profile.text.as_bytes())?;
-    preset.cluster = locations
+    preset.cluster = document
         .read_with_defaults("cluster", &defaults, is_alternative)
         .map_err(|error| {
             let path = DocumentPath::root().key("system");
-            let range = locations.value_range(&path);
+            let range = document.value_range(&path);
             let problem =
                 DocumentError::new(path, format!("this cannot be merged: {error}")).at(range);
-            DocumentErrors::one(locations.source().clone(), problem)
+            DocumentErrors::one(document.source().clone(), problem)
         })?;
-    locations.set_implied("system", defaults.paths().into_iter().collect());
+    document.set_implied("system", defaults.paths().into_iter().collect());
     Ok(())
 }
 
-/// Whether a map may have only one of the two keys, so that the preset's replaces the profile's.
+/// Returns true if the two keys exclude each other. The preset's key then replaces the profile's.
 fn is_alternative(key: &str, other: &str) -> bool {
     [PROTOCOLS, &["failover", "election"]]
         .iter()
@@ -69,13 +69,17 @@ pub(crate) fn read_path(path: &FilePath) -> Result<(Preset, DocumentTree), Docum
     read_text(&name, &read_bytes(path)?)
 }
 
-/// The bytes of the file at `path`, at most one more than [`MAX_BYTES`].
+/// Reads the file at `path`. It stops one byte after [`MAX_BYTES`], which is enough for
+/// [`DocumentTree::new`] to reject the file.
+///
+/// # Errors
+/// Fails if the file cannot be read. If it does not exist, the help suggests a similar name.
 pub fn read_bytes(path: &FilePath) -> Result<Vec<u8>, DocumentErrors> {
     read_file(path).map_err(|error| read_error(&path.display().to_string(), path, &error))
 }
 
 fn read_file(path: &FilePath) -> std::io::Result<Vec<u8>> {
-    // Opening a pipe would wait for a writer; opening a directory succeeds on some systems.
+    // Some systems can open a directory like a file, so this is checked first.
     if std::fs::metadata(path)?.is_dir() {
         return Err(ErrorKind::IsADirectory.into());
     }
@@ -106,7 +110,7 @@ fn read_error(name: &str, path: &FilePath, error: &std::io::Error) -> DocumentEr
     )
 }
 
-/// The file of the same folder with the nearest name.
+/// Returns the path of the file in the same folder whose name is most similar.
 fn nearest_file(path: &FilePath) -> Option<String> {
     let wanted = path.file_name()?.to_str()?;
     let folder = path.parent()?;
@@ -117,7 +121,7 @@ fn nearest_file(path: &FilePath) -> Option<String> {
     };
     let entries = std::fs::read_dir(here).ok()?.take(1000);
     let mut names: Vec<String> = entries
-        .filter_map(|it| it.ok()?.file_name().into_string().ok())
+        .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
         .collect();
     names.sort();
     let near = nearest(wanted, names.iter().map(String::as_str))?;

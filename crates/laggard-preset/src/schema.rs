@@ -1,7 +1,6 @@
-//! The JSON Schema of presets, for editors that complete and check YAML. A test makes it from the file mirror: the program need not
-//! be able to.
+//! The JSON Schema of presets, with which editors can complete and check YAML.
 //!
-//! The shape check reads the same schema, so what an editor accepts and what the program accepts cannot drift apart.
+//! This crate validates presets against the same schema, so it accepts exactly what editors accept.
 
 use std::sync::LazyLock;
 

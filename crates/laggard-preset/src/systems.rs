@@ -1,11 +1,10 @@
-//! The profiles of real systems: the documented default of each setting, with its source.
+//! The default settings of real systems, each with the document that states it.
 //!
-//! Each is a file `systems/NAME.yaml`. Its `cluster` is that of a preset; behind `#` each line names the document that
-//! states the default. Where a system documents nothing, or leaves the choice to its users, the comment begins with
-//! `chosen here:` and says why.
+//! A preset with `system: cassandra` takes every setting that it leaves out from that profile.
 //!
-//! `system: cassandra` in a preset lays the preset over the profile, `laggard systems` prints it, and `docs/systems.md`
-//! is made from it. `own_settings` names our cures in the words of the system.
+//! Each profile is a file `src/systems/NAME.yaml` whose `cluster` has the same form as in a preset.
+//! The comment on each line names the source of the default. If the system documents no default,
+//! the comment begins with `chosen here:` and gives our reason.
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
@@ -41,52 +40,53 @@ pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {
 /// The defaults of one system.
 #[derive(Debug, Deserialize)]
 pub struct SystemProfile {
-    /// As `system` takes it.
+    /// The name by which a preset's `system` selects this profile.
     #[serde(skip)]
     pub name: &'static str,
-    /// As people call it.
+    /// The name of the system for display.
     pub title: &'static str,
-    /// The documents that were read, with their editions.
+    /// The documents that the defaults come from, with their editions.
     pub reference: &'static str,
     /// Built-in presets that show what the system is known for.
     #[serde(borrow)]
     pub presets: Vec<&'static str>,
-    /// The system's own words for our settings, by `KEY=VALUE` or `KEY`. `{}` stands for the value, `{s}` and `{ms}` for a
-    /// duration in that unit. Empty for a system that nobody can install.
+    /// Templates that translate our settings into the system's own configuration, keyed by
+    /// `KEY=VALUE` or `KEY`. `{}` stands for the value, and `{s}` and `{ms}` for a duration in that
+    /// unit. It is empty for a system that cannot be installed.
     #[serde(default)]
     own_settings: BTreeMap<String, String>,
-    /// In the order of the file.
+    /// The defaults in the order of the file.
     #[serde(skip)]
     settings: Vec<DefaultSetting>,
-    /// The file.
+    /// The text of the profile's file.
     #[serde(skip)]
     pub(crate) text: &'static str,
 }
 
-/// One default.
+/// The default of one setting in one system.
 #[derive(Debug)]
 pub struct DefaultSetting {
-    /// Its place in a preset, from the top, with dots.
+    /// The dotted path of the setting in a preset.
     pub path: String,
-    /// As a preset writes it.
+    /// The default as YAML.
     pub value: &'static str,
-    /// The document that states it; or `chosen here:` and why, where the system documents nothing or its users must choose.
+    /// The document that states the default, or `chosen here:` and our reason if there is none.
     pub source: &'static str,
 }
 
 impl DefaultSetting {
-    /// Why we chose this default; `None` if a document states it.
+    /// Returns why we chose this default, or `None` if a document states it.
     pub fn our_reason(&self) -> Option<&'static str> {
         self.source.strip_prefix("chosen here: ")
     }
 
-    /// The path without the sections that most settings share: `leaderless.n`.
+    /// Returns the path without the prefixes that most settings share, as in `leaderless.n`.
     pub fn short_path(&self) -> &str {
         let path = self.path.strip_prefix("cluster.").unwrap_or(&self.path);
         path.strip_prefix("replication.").unwrap_or(path)
     }
 
-    /// Whether `path` would lie inside this setting if it were a map.
+    /// Returns true if `path` leads to something inside this setting.
     fn contains(&self, path: &str) -> bool {
         path.strip_prefix(&*self.path)
             .is_some_and(|rest| rest.starts_with('.'))
@@ -105,11 +105,12 @@ impl SystemProfile {
         }
     }
 
+    /// Returns the defaults in the order of the profile's file.
     pub fn settings(&self) -> impl Iterator<Item = &DefaultSetting> {
         self.settings.iter()
     }
 
-    /// The key of its section below `cluster.replication`.
+    /// Returns the key of the system's protocol under `cluster.replication`.
     pub(crate) fn protocol(&self) -> Option<&str> {
         self.settings().find_map(|setting| {
             setting
@@ -120,7 +121,8 @@ impl SystemProfile {
         })
     }
 
-    /// A change `PATH=VALUE` in the words of this system; `None` if it has no such setting.
+    /// Translates a change `PATH=VALUE` into this system's own configuration. Returns `None` if the
+    /// system has no such setting.
     pub fn own_setting(&self, set: &str) -> Option<String> {
         let inside = set
             .strip_prefix("cluster.replication.")
@@ -128,12 +130,13 @@ impl SystemProfile {
         let set = inside.map_or(set, |(_protocol, set)| set);
         let (key, value) = set.split_once('=')?;
         let template = self.own_settings.get(set).or(self.own_settings.get(key))?;
-        // The duration may stand in a map: `{timeout: 1s}`.
+
+        // The duration may be inside a map, as in `{timeout: 1s}`.
         let nanos = value
             .trim_end_matches('}')
             .rsplit(' ')
             .next()
-            .and_then(|it| parse_duration(it).ok());
+            .and_then(|word| parse_duration(word).ok());
         let in_units = |unit: u64| (nanos.unwrap_or(0) / unit).to_string();
         let text = template
             .replace("{s}", &in_units(1_000_000_000))
@@ -141,20 +144,23 @@ impl SystemProfile {
         Some(text.replace("{}", value))
     }
 
-    /// False if the real system cannot be set up as the change asks.
+    /// Returns true if the real system can be configured as `change` asks. For a system that cannot
+    /// be installed, it is always true.
     pub fn has_settings_for(&self, change: &PresetChange) -> bool {
         self.own_settings.is_empty() || change.set.iter().all(|set| self.own_setting(set).is_some())
     }
 
-    /// The setting at `path`, from the top, or the one that `path` lies in (`anti_entropy: off`); `None` if this system
-    /// has no such setting.
+    /// Returns the default for the dotted `path`, or `None` if this system has none. If the path
+    /// lies inside a feature that is switched off, returns that default, such as `anti_entropy:
+    /// off`.
     pub fn setting(&self, path: &str) -> Option<&DefaultSetting> {
         self.settings()
             .find(|setting| setting.path == path || setting.contains(path))
     }
 }
 
-/// Reads each line `key: value  # source`; the indentation of two blanks a level gives the path.
+/// Extracts the lines of the form `key: value  # source`. Their paths follow from the indentation,
+/// which is two spaces for each level.
 fn parse_settings(text: &'static str) -> Vec<DefaultSetting> {
     let mut path = Vec::new();
     let mut settings = Vec::new();
@@ -180,7 +186,7 @@ pub fn profile_of(system: DatabaseSystem) -> &'static SystemProfile {
     &PROFILES[system as usize]
 }
 
-/// The profile that `system` calls `name`.
+/// Returns the profile with this name or alias.
 pub fn find_profile(name: &str) -> Option<&'static SystemProfile> {
     let name = SYSTEM_ALIASES
         .iter()
@@ -189,9 +195,11 @@ pub fn find_profile(name: &str) -> Option<&'static SystemProfile> {
     PROFILES.iter().find(|profile| profile.name == name)
 }
 
-/// Every setting that some profile has, each once: in the order of the first profile that has it, after the
-/// setting before it there. A map in one profile may be a word in another (`anti_entropy: off`); then its inner settings
-/// are listed.
+/// Returns one default for each setting that any profile has, as the rows of a comparison table.
+///
+/// A setting comes after the one that precedes it in the first profile that has it. If a setting is
+/// a map in one profile and a keyword in another (`anti_entropy: off`), only its inner settings are
+/// listed.
 pub fn all_settings() -> Vec<&'static DefaultSetting> {
     let mut all: Vec<&DefaultSetting> = Vec::new();
     for profile in PROFILES.iter() {

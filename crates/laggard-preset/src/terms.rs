@@ -1,4 +1,5 @@
-//! The glossary, in `terms.yaml`: help lists its terms, and a course uses none before a lesson has introduced it.
+//! The glossary. The help screen lists its terms, and a course may only use a term after one of its
+//! lessons has introduced it.
 
 use std::sync::LazyLock;
 
@@ -7,24 +8,27 @@ use serde::Deserialize;
 /// A term and its meaning.
 #[derive(Debug, PartialEq, Deserialize)]
 pub struct GlossaryTerm {
+    /// The usual spelling of the term.
     pub name: &'static str,
     /// Other spellings, in texts or on the screen. `#` stands for a number, `*` for a name.
     #[serde(default, borrow)]
     pub aliases: Vec<&'static str>,
+    /// A short definition.
     pub meaning: &'static str,
 }
 
 /// All terms, the most common first.
-pub static TERMS: LazyLock<Vec<GlossaryTerm>> =
-    LazyLock::new(|| serde_yaml::from_str(include_str!("terms.yaml")).expect("a test reads it"));
+pub static TERMS: LazyLock<Vec<GlossaryTerm>> = LazyLock::new(|| {
+    serde_yaml::from_str(include_str!("terms.yaml")).expect("the embedded glossary is valid YAML")
+});
 
 impl GlossaryTerm {
-    /// Whether `text` has the term or an alias.
+    /// Returns true if `text` contains the term or an alias as whole words.
     pub fn is_in(&self, text: &str) -> bool {
         self.spellings().any(|pattern| occurs(pattern, text))
     }
 
-    /// Whether `text` is the term or an alias, in capitals or not.
+    /// Returns true if `text` is exactly the term or an alias, ignoring case.
     pub fn is_spelled(&self, text: &str) -> bool {
         self.spellings()
             .any(|pattern| strip_pattern(pattern, text.trim(), is_same_letter) == Some(""))
@@ -35,7 +39,8 @@ impl GlossaryTerm {
     }
 }
 
-/// Whether `text` has `pattern` as separate words. A pattern with a capital matches only in that spelling.
+/// Returns true if `text` contains `pattern` as whole words. Case only matters if the pattern has a
+/// capital letter.
 fn occurs(pattern: &str, text: &str) -> bool {
     let same = if pattern.contains(char::is_uppercase) {
         |a, b| a == b
@@ -49,12 +54,12 @@ fn occurs(pattern: &str, text: &str) -> bool {
     })
 }
 
-/// In capitals or not.
+/// Compares two characters and ignores their case.
 fn is_same_letter(a: char, b: char) -> bool {
     a.to_lowercase().eq(b.to_lowercase())
 }
 
-/// The rest of a text that begins with the pattern.
+/// Returns the rest of `text` if it begins with `pattern`. `same` compares two characters.
 fn strip_pattern<'a>(
     pattern: &str,
     mut text: &'a str,

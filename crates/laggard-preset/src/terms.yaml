@@ -1,5 +1,6 @@
-# The words of the field and of the screen, the most common first. Help lists them, and a course uses none before a lesson has
-# introduced it. `aliases` are other spellings, in texts or on the screen; `#` stands for a number, `*` for a name.
+# The glossary, with the most common terms first. The help screen lists them, and a course may only
+# use a term after one of its lessons has introduced it.
+# `aliases` are other spellings. In them, `#` stands for a number and `*` for a name.
 
 - name: replica
   aliases: [replicas, copy, copies]

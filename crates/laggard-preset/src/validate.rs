@@ -1,7 +1,7 @@
-//! Checks the names, kinds and units of a whole file against the JSON Schema, and reports all problems.
+//! Validates the names, types and units of a whole document against the JSON Schema.
 //!
-//! Serde stops at its first error, which is worded for programmers. So this check comes first, and serde only reads files
-//! that it accepts.
+//! Serde stops at its first error and words it for programmers. This check therefore runs first and
+//! reports all errors, and serde only reads documents that have passed it.
 
 pub(crate) mod alternative;
 pub(crate) mod rules;
@@ -14,7 +14,7 @@ use serde_yaml::Value;
 
 use crate::{
     document::{BorrowedPath, LocatedValue, NodeContent, PathRef, PathSegment},
-    problem::{Corrections, ErrorCollector, quoted},
+    problem::{Corrections, ErrorCollector, RelatedRange, quoted},
     suggest::{
         proposals::{for_unknown_key, for_wrong_value},
         unmodelled_settings::unmodelled_help,
@@ -43,7 +43,8 @@ pub(crate) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
 struct SchemaValidator<'a, 'b> {
     root: &'a Json,
     report: &'a mut ErrorCollector<'b>,
-    /// The forms of each part of the schema so far: a long script needs the same parts again and again.
+    /// The alternatives of each subschema, keyed by its address. A long script visits the same
+    /// subschemas many times.
     cache: BTreeMap<*const Json, Rc<[SchemaAlternative<'a>]>>,
 }
 
@@ -72,7 +73,8 @@ impl<'a> SchemaValidator<'a, '_> {
                 for form in forms.iter() {
                     match form.accepts_scalar(scalar, source) {
                         Ok(true) => return,
-                        refusal => unit_error = refusal.err().or(unit_error),
+                        Ok(false) => {}
+                        Err(error) => unit_error = Some(error),
                     }
                 }
             }
@@ -92,7 +94,7 @@ impl<'a> SchemaValidator<'a, '_> {
         forms
     }
 
-    /// Every way to write a value of `schema`: references followed, choices spread out.
+    /// Appends every form that a value of `schema` may take, following `$ref`, `anyOf` and `oneOf`.
     fn collect_alternatives(
         &self,
         schema: &'a Json,
@@ -124,7 +126,7 @@ impl<'a> SchemaValidator<'a, '_> {
     ) {
         let known = form.schema.get("properties").and_then(Json::as_object);
         let mut present = Vec::new();
-        let mut strangers = false;
+        let mut has_unknown_key = false;
         for (key, value) in map {
             let path = path.key(key);
             if let Some(schema) = known.and_then(|known| known.get(key)) {
@@ -137,27 +139,33 @@ impl<'a> SchemaValidator<'a, '_> {
             {
                 self.check_value(*value, schema, &path);
             } else {
-                strangers = true;
+                has_unknown_key = true;
                 self.report_unknown_key(key, form, &path);
             }
         }
-        // A misspelt setting would also count as a missing one.
-        if strangers {
+
+        // Stop here, or a misspelt setting would also be reported as missing.
+        if has_unknown_key {
             return;
         }
         self.check_required(&present, form, path);
-        let before = self.report.problems.len();
-        let is_count = |rule: &&KeyConstraint| matches!(rule, ExactlyOne { .. } | OneUnless { .. });
-        let rules = constraints(form.name).iter();
-        rules
-            .clone()
-            .filter(|rule| !is_count(rule))
-            .for_each(|it| self.check_constraint(it, &present, path));
-        // One problem for each mistake is enough.
-        if self.report.problems.len() == before {
-            rules
-                .filter(is_count)
-                .for_each(|it| self.check_constraint(it, &present, path));
+        self.check_constraints(constraints(form.name), &present, path);
+    }
+
+    fn check_constraints(&mut self, rules: &[KeyConstraint], present: &[&str], path: PathRef) {
+        let needs_exactly_one =
+            |rule: &KeyConstraint| matches!(rule, ExactlyOne { .. } | OneUnless { .. });
+
+        let errors_before = self.report.problems.len();
+        for rule in rules.iter().filter(|rule| !needs_exactly_one(rule)) {
+            self.check_constraint(rule, present, path);
+        }
+        // The general rules would only report the same mistake again.
+        if self.report.problems.len() > errors_before {
+            return;
+        }
+        for rule in rules.iter().filter(|rule| needs_exactly_one(rule)) {
+            self.check_constraint(rule, present, path);
         }
     }
 
@@ -171,11 +179,7 @@ impl<'a> SchemaValidator<'a, '_> {
                 .help = Some(help.to_owned());
             return;
         }
-        let corrections = for_unknown_key(
-            (key, &path.path()),
-            (form.schema, self.root),
-            self.report.document,
-        );
+        let corrections = for_unknown_key(key, &path.path(), form.schema, self.report.document);
         self.report
             .add_at_key(path, format!("unknown setting {}", quoted(key)))
             .offer(corrections);
@@ -205,7 +209,7 @@ impl<'a> SchemaValidator<'a, '_> {
     }
 
     fn check_constraint(&mut self, rule: &KeyConstraint, present: &[&str], path: PathRef) {
-        let there = |of: &[&'static str]| -> Vec<&'static str> {
+        let given = |of: &[&'static str]| -> Vec<&'static str> {
             of.iter()
                 .copied()
                 .filter(|key| present.contains(key))
@@ -218,8 +222,8 @@ impl<'a> SchemaValidator<'a, '_> {
                 .join(", ")
         };
         match *rule {
-            OneUnless { of, alone, .. } if present.contains(&alone) && there(of).is_empty() => {}
-            ExactlyOne { what, of } | OneUnless { what, of, .. } => match there(of)[..] {
+            OneUnless { of, alone, .. } if present.contains(&alone) && given(of).is_empty() => {}
+            ExactlyOne { what, of } | OneUnless { what, of, .. } => match given(of)[..] {
                 [] => {
                     let problem = self
                         .report
@@ -231,18 +235,18 @@ impl<'a> SchemaValidator<'a, '_> {
                 }
                 [_] => {}
             },
-            RequiresOne { key, of } if present.contains(&key) && there(of).is_empty() => {
+            RequiresOne { key, of } if present.contains(&key) && given(of).is_empty() => {
                 let message = format!("`{key}` needs {}", join_with_or(of));
                 self.report.add_at_key(&path.key(key), message);
             }
             RequiresOne { key, .. } if !present.contains(&key) => {}
             AtMostOne { of } | RequiresOne { of, .. } => {
-                if let [first, second, ..] = there(of)[..] {
+                if let [first, second, ..] = given(of)[..] {
                     self.add_conflict(first, second, "they exclude each other", path);
                 }
             }
-            OnlyWith { keys, of } if there(of).is_empty() => {
-                for key in there(keys) {
+            OnlyWith { keys, of } if given(of).is_empty() => {
+                for key in given(keys) {
                     let message = format!("`{key}` only makes sense beside {}", join_with_or(of));
                     self.report.add_at_key(&path.key(key), message);
                 }
@@ -251,23 +255,28 @@ impl<'a> SchemaValidator<'a, '_> {
         }
     }
 
+    /// Reports two keys that exclude each other. The error points at the later one in the file.
     fn add_conflict(&mut self, first: &str, second: &str, why: &str, path: PathRef) {
-        let locations = self.report.document;
-        let mut both =
-            [first, second].map(|name| (locations.key_range(&path.key(name).path()), name));
-        both.shared_sort_by_key(|(place, _)| place.start);
-        let [(other, first), (_, second)] = both;
+        let document = self.report.document;
+        let mut keys = [first, second];
+        let key_range = |key: &str| document.key_range(&path.key(key).path());
+        keys.shared_sort_by_key(|key| key_range(key).start);
+        let [first, second] = keys;
+
         let message = format!("both `{first}` and `{second}` are given: {why}");
         let problem = self.report.add_at_key(&path.key(second), message);
-        problem.related = Some((other, "the first".to_owned()));
+        problem.related = Some(RelatedRange {
+            range: key_range(first),
+            label: "the first".to_owned(),
+        });
         problem.help = Some("keep one of them here".to_owned());
     }
 
     fn check_list(&mut self, items: &[LocatedValue], schema: &'a Json, path: PathRef) {
         if let Some(item_schema) = schema.get("items") {
             if self.is_flat(items, item_schema) {
-                let locations = self.report.document;
-                let alone = |item: &LocatedValue| format!("[{}]", locations.source_text_of(*item));
+                let document = self.report.document;
+                let alone = |item: &LocatedValue| format!("[{}]", document.source_text_of(*item));
                 let sides = items.iter().map(alone).collect::<Vec<_>>().join(", ");
                 let help = format!("each side is a list of its own: `[{sides}]`");
                 let message = "expected a list of lists, found a list of names";
@@ -291,7 +300,8 @@ impl<'a> SchemaValidator<'a, '_> {
         }
     }
 
-    /// Whether these are names where lists of names should be.
+    /// Returns true if all `items` are scalars although each should be a list, as in `partition:
+    /// [a, b]`.
     fn is_flat(&mut self, items: &[LocatedValue], item_schema: &'a Json) -> bool {
         let is_name = |item: &LocatedValue| {
             matches!(self.report.document.content(*item), NodeContent::Scalar(_))
@@ -303,6 +313,7 @@ impl<'a> SchemaValidator<'a, '_> {
             .all(|form| form.has_type("array"))
     }
 
+    /// Reports a value that has none of the `forms` that `schema` allows.
     fn add_mismatch(
         &mut self,
         content: &NodeContent,
@@ -323,16 +334,18 @@ impl<'a> SchemaValidator<'a, '_> {
             problem.help = error.help().or(help);
             return;
         }
+
         let corrections = Corrections {
             otherwise: help,
             ..for_wrong_value(content, forms, &path.path())
         };
-        if let (NodeContent::Scalar(Value::String(text)), false) =
-            (content, corrections.choices.is_empty())
+        if let NodeContent::Scalar(Value::String(text)) = content
+            && !corrections.choices.is_empty()
         {
             let message = format!("{} is not a choice here", quoted(text));
             return self.report.add_at_value(path, message).offer(corrections);
         }
+
         let expected = nouns(forms).join(" or ");
         let message = format!(
             "expected {expected}, found {}",
@@ -346,7 +359,7 @@ impl<'a> SchemaValidator<'a, '_> {
         }
     }
 
-    /// Help for common slips that change the kind of a value.
+    /// Returns help for common typing mistakes that make YAML read a value as another type.
     fn syntax_hint(
         &self,
         content: &NodeContent,
@@ -355,11 +368,11 @@ impl<'a> SchemaValidator<'a, '_> {
     ) -> Option<&'static str> {
         let takes = |kind| forms.iter().any(|form| form.has_type(kind));
         let is_comment = || {
-            let locations = self.report.document;
-            let behind = locations
+            let document = self.report.document;
+            let behind = document
                 .source()
                 .text
-                .get(locations.key_range(&path.path()).end..)
+                .get(document.key_range(&path.path()).end..)
                 .unwrap_or_default();
             behind.trim_start_matches([':', ' ']).starts_with('#')
         };
@@ -408,11 +421,13 @@ impl<'a> SchemaValidator<'a, '_> {
     }
 }
 
+/// Returns the first paragraph of the schema's description, on one line.
 fn description(schema: &Json) -> Option<String> {
     let text = schema.get("description")?.as_str()?;
     Some(text.split("\n\n").next().unwrap_or(text).replace('\n', " "))
 }
 
+/// Returns the words "in PATH" for the end of a message, or nothing for the root.
 fn location_suffix(path: PathRef) -> String {
     let path = path.path().to_string();
     if path.is_empty() {

@@ -1,5 +1,7 @@
-//! Builds the [`DocumentTree`] from bytes. Refuses everything but plain UTF-8 text before the parser starts, and collects
-//! the parser's events without recursion.
+//! Builds a [`DocumentTree`] from bytes.
+//!
+//! The bytes are checked to be plain UTF-8 text before the YAML parser sees them. The parser's
+//! events are collected without recursion, so deep nesting cannot overflow the stack.
 
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
@@ -12,46 +14,62 @@ use super::{
 };
 use crate::problem::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, quoted};
 
-/// A list or map that has begun and not ended.
+/// A list or map whose end the parser has not reached yet.
 struct OpenCollection {
-    /// Its range ends with its last value so far. A block has no closing bracket and ends there.
+    /// The collection so far. Its range ends with its latest value, because a collection in block
+    /// style has no closing bracket.
     node: DocumentNode,
+    /// The parser's id of its anchor, or 0 if it has none.
     anchor: usize,
-    /// The latest key, while its value is missing; `None` in a list.
-    key: Option<(String, ByteRange)>,
+    /// The key that is waiting for its value. Always `None` in a list.
+    key: Option<PendingKey>,
 }
 
-/// An error that ends the parsing.
+struct PendingKey {
+    name: String,
+    range: ByteRange,
+}
+
+/// An error after which parsing cannot continue.
 type ParseError = Box<DocumentError>;
 
 #[derive(Default)]
 struct DocumentBuilder {
     source: SourceFile,
-    /// Byte offset of each character, if some character is longer than a byte.
+    /// The byte offset of each character. `None` for ASCII text, where both counts are equal.
     offsets: Option<Vec<usize>>,
     nodes: Vec<DocumentNode>,
     /// The node of each anchor, once its value has ended.
     anchors: BTreeMap<usize, usize>,
-    /// Anchored texts that no alias has used so far.
+    /// The anchored scalars that no alias has referred to yet.
     unused_anchors: BTreeMap<usize, ByteRange>,
     open: Vec<OpenCollection>,
     root: Option<LocatedValue>,
-    /// Keys that are set twice. The parsing goes on, to report all of them.
+    /// The errors so far. Parsing continues after a duplicate key, so that all of them are
+    /// reported.
     errors: Vec<DocumentError>,
 }
 
 impl DocumentTree {
-    /// Indexes `text`, which is called `name` in problems.
+    /// Parses `text`, which is called `name` in errors.
+    ///
+    /// # Errors
+    /// Fails if the text is empty or not YAML, exceeds a limit, or uses one of the features that
+    /// the [module documentation](crate::document) lists.
     pub fn new(name: &str, text: &[u8]) -> Result<Self, DocumentErrors> {
         let source = decode(name, text)?;
         let text = source.text.as_str();
-        let offsets =
-            (!text.is_ascii()).then(|| text.char_indices().map(|(offset, _)| offset).collect());
+        let offsets = if text.is_ascii() {
+            None
+        } else {
+            Some(text.char_indices().map(|(offset, _)| offset).collect())
+        };
         let mut builder = DocumentBuilder {
             source: source.clone(),
             offsets,
             ..DocumentBuilder::default()
         };
+
         match builder.run(text) {
             Err(problem) => builder.errors.push(*problem),
             Ok(()) if builder.root.is_none() => builder.errors.push(*builder.empty_error()),
@@ -60,20 +78,19 @@ impl DocumentTree {
         if let Some(problems) = DocumentErrors::new(builder.source, builder.errors) {
             return Err(problems);
         }
+
         let root = builder
             .root
             .expect("a document without a root has been reported as empty");
-        let lines = [0]
-            .into_iter()
-            .chain(text.match_indices('\n').map(|(newline, _)| newline + 1))
-            .collect();
+        let mut lines = vec![0];
+        lines.extend(text.match_indices('\n').map(|(newline, _)| newline + 1));
         Ok(Self {
             source,
             nodes: builder.nodes,
             root,
             lines,
             implied: BTreeSet::new(),
-            implied_by: (0, 0),
+            implied_by: ByteRange::default(),
         })
     }
 }
@@ -84,7 +101,9 @@ impl DocumentBuilder {
         let mut documents = 0;
         while let Some(event) = parser.next_event() {
             let (event, span) = event.map_err(|error| self.syntax_error(&error))?;
-            documents += usize::from(matches!(event, Event::DocumentStart(_)));
+            if matches!(event, Event::DocumentStart(_)) {
+                documents += 1;
+            }
             if documents > 1 {
                 let help = "one document is wanted: remove this line, or put the rest into a file of its own";
                 return Err(self.error_with_help(
@@ -101,9 +120,9 @@ impl DocumentBuilder {
     fn syntax_error(&self, error: &ScanError) -> ParseError {
         let at = self.offset(error.marker().index());
         let why = error.info();
-        // The scanner looks ahead and meets a limit of its own before the nesting is counted here.
+        // The scanner reads ahead, so it may hit its own nesting limit before `begin` checks ours.
         if why == "recursion limit exceeded" {
-            return self.too_deep_error((at, at + 1));
+            return self.too_deep_error(ByteRange::at(at));
         }
         match find_mistake(&self.source.text, at, why) {
             Some(SyntaxMistake {
@@ -111,7 +130,7 @@ impl DocumentBuilder {
                 message,
                 help,
             }) => self.error_with_help(range, &message, &help),
-            None => self.error_at((at, at + 1), &format!("this is not YAML: {why}")),
+            None => self.error_at(ByteRange::at(at), &format!("this is not YAML: {why}")),
         }
     }
 
@@ -144,27 +163,39 @@ impl DocumentBuilder {
         anchor: usize,
         range: ByteRange,
     ) -> Result<(), ParseError> {
-        let Some(map) = self.open.last_mut().filter(|open| open.expects_key()) else {
-            if self.open.is_empty() && text.is_empty() && style == ScalarStyle::Plain {
-                return Err(self.empty_error());
-            }
-            if anchor != 0 {
-                self.unused_anchors.insert(anchor, range);
-            }
-            let content = NodeContent::Scalar(scalar_value(text, style));
-            return self.add_node(
-                DocumentNode {
-                    content,
-                    range,
-                    value_count: 1,
-                },
-                anchor,
-            );
+        if let Some(map) = self.open.last_mut()
+            && map.expects_key()
+        {
+            map.key = Some(PendingKey {
+                name: text.to_owned(),
+                range,
+            });
+            map.node.range.end = range.end;
+            return self.check_key(text, style, range);
+        }
+
+        if self.open.is_empty() && text.is_empty() && style == ScalarStyle::Plain {
+            return Err(self.empty_error());
+        }
+        if anchor != 0 {
+            self.unused_anchors.insert(anchor, range);
+        }
+        let node = DocumentNode {
+            content: NodeContent::Scalar(scalar_value(text, style)),
+            range,
+            value_count: 1,
         };
-        map.key = Some((text.to_owned(), range));
-        map.node.range.1 = range.1;
-        if self.source.text[range.0..range.1].contains('\n') {
-            // The two versions of YAML read this differently.
+        self.add_node(node, anchor)
+    }
+
+    fn check_key(
+        &self,
+        text: &str,
+        style: ScalarStyle,
+        range: ByteRange,
+    ) -> Result<(), ParseError> {
+        if self.source.text[range.start..range.end].contains('\n') {
+            // YAML 1.1 and 1.2 read a key with a line break differently.
             return Err(self.error_at(range, "a key must stand on one line with its `:`"));
         }
         match (style, text) {
@@ -207,16 +238,17 @@ impl DocumentBuilder {
     }
 
     /// Closes the innermost list or map.
-    fn end(&mut self, (_, end): ByteRange) -> Result<(), ParseError> {
+    fn end(&mut self, range: ByteRange) -> Result<(), ParseError> {
         let Some(OpenCollection {
             mut node, anchor, ..
         }) = self.open.pop()
         else {
             return Ok(());
         };
-        // Nothing closes a block: the parser ends it where the next thing begins.
-        if self.source.text[..end].ends_with([']', '}']) {
-            node.range.1 = node.range.1.max(end);
+        // Only a closing bracket extends the range. A collection in block style has none, and the
+        // parser reports its end where the next value begins.
+        if self.source.text[..range.end].ends_with([']', '}']) {
+            node.range.end = node.range.end.max(range.end);
         }
         self.add_node(node, anchor)
     }
@@ -259,16 +291,21 @@ impl DocumentBuilder {
         parent.value_count = parent
             .value_count
             .saturating_add(self.nodes[node].value_count);
-        parent.range.1 = parent.range.1.max(range.1);
+        parent.range.end = parent.range.end.max(range.end);
         let too_many = parent.value_count > MAX_VALUES;
+
         match &mut parent.content {
             NodeContent::Scalar(_) => {}
             NodeContent::List(items) => items.push(child),
             NodeContent::Map(entries) => {
-                let Some((name, key)) = key.take() else {
+                let Some(PendingKey { name, range: key }) = key.take() else {
                     return Ok(());
                 };
-                let between = self.source.text.get(key.1..range.0).unwrap_or_default();
+                let between = self
+                    .source
+                    .text
+                    .get(key.end..range.start)
+                    .unwrap_or_default();
                 if between
                     .split_once(':')
                     .is_some_and(|(before, _)| before.contains('\n'))
@@ -276,21 +313,20 @@ impl DocumentBuilder {
                     return Err(self.error_at(key, "a key must stand on one line with its `:`"));
                 }
                 match entries.entry(name) {
-                    Entry::Vacant(entry) => _ = entry.insert(LocatedValue { key, ..child }),
+                    Entry::Vacant(entry) => {
+                        entry.insert(LocatedValue { key, ..child });
+                    }
                     Entry::Occupied(first) => {
-                        let related = Some((
-                            self.source.range(first.get().key),
-                            "first set here".to_owned(),
-                        ));
+                        let first_range = first.get().key.locate(&self.source);
                         let message = format!("{} is set twice", quoted(first.key()));
-                        self.errors.push(DocumentError {
-                            related,
-                            ..*self.error_at(key, &message)
-                        });
+                        let error = self.error_at(key, &message);
+                        self.errors
+                            .push(error.related_to(first_range, "first set here"));
                     }
                 }
             }
         }
+
         if self.errors.len() >= MAX_PROBLEMS {
             return Err(self.error_at(range, "too many keys are set twice to read on"));
         }
@@ -305,7 +341,8 @@ impl DocumentBuilder {
         Ok(())
     }
 
-    /// Reports anchors without an alias: in `say: &c is down`, `&c` is probably text.
+    /// Reports anchors that no alias uses. In `say: &c is down`, the `&c` was probably meant as
+    /// text.
     fn report_unused_anchors(&mut self) {
         for range in std::mem::take(&mut self.unused_anchors)
             .into_values()
@@ -348,17 +385,18 @@ impl DocumentBuilder {
     }
 
     fn error_at(&self, range: ByteRange, message: &str) -> ParseError {
-        Box::new(DocumentError::general(message).at(self.source.range(range)))
+        Box::new(DocumentError::general(message).at(range.locate(&self.source)))
     }
 
     fn error_with_help(&self, range: ByteRange, message: &str, help: &str) -> ParseError {
         Box::new(self.error_at(range, message).help(help))
     }
 
-    /// Bytes of a span, which the parser counts in characters.
+    /// Converts a span of the parser, which counts characters, to byte offsets.
     fn range(&self, span: Span) -> ByteRange {
         let start = self.offset(span.start.index());
-        (start, self.offset(span.end.index()).max(start))
+        let end = self.offset(span.end.index()).max(start);
+        ByteRange { start, end }
     }
 
     fn offset(&self, characters: usize) -> usize {
@@ -378,35 +416,38 @@ impl OpenCollection {
     }
 }
 
-/// The value of a plain or quoted scalar, as `serde_yaml` reads it. Only texts that may be a number, a truth value or null
-/// go through `serde_yaml`, which is slow.
+/// Returns the value that `serde_yaml` would give a scalar. Because `serde_yaml` is slow, it is
+/// only called for text that might be a number, a boolean or null.
 pub(super) fn scalar_value(text: &str, style: ScalarStyle) -> Value {
-    let word = || Value::String(text.to_owned());
+    let string = || Value::String(text.to_owned());
+    if style != ScalarStyle::Plain {
+        return string();
+    }
     let Some(first) = text.chars().next() else {
-        return if style == ScalarStyle::Plain {
-            Value::Null
-        } else {
-            word()
-        };
+        return Value::Null;
     };
-    if style != ScalarStyle::Plain || !may_not_be_text(first, text) {
-        return word();
+    if !may_not_be_text(first, text) {
+        return string();
     }
-    if text.len() < 18 && first != '0' && text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return text
-            .parse::<u64>()
-            .map_or_else(|_| word(), |number| Value::Number(number.into()));
+
+    let is_short_decimal =
+        text.len() < 18 && first != '0' && text.bytes().all(|byte| byte.is_ascii_digit());
+    if is_short_decimal && let Ok(number) = text.parse::<u64>() {
+        return Value::Number(number.into());
     }
+
     match serde_yaml::from_str(text) {
         Ok(value @ (Value::Null | Value::Bool(_) | Value::Number(_))) => value,
-        // A whole number beyond 64 bits: the reader has no value for it, and none of our settings wants it.
+        // `serde_yaml` rejects integers beyond 64 bits. As a float, such a number gets the usual
+        // error about its type.
         Err(_) if text.contains(|c: char| c.is_ascii_digit()) => {
             Value::Number(text.parse().unwrap_or(f64::INFINITY).into())
         }
-        _ => word(),
+        _ => string(),
     }
 }
 
+/// Returns true if a plain scalar might be a number, a boolean or null.
 fn may_not_be_text(first: char, text: &str) -> bool {
     if first.is_ascii_digit() || "+-.".contains(first) {
         text.chars()
@@ -418,7 +459,7 @@ fn may_not_be_text(first: char, text: &str) -> bool {
     }
 }
 
-/// The text without its byte order mark.
+/// Checks the size and encoding of a file, and returns its text without a byte order mark.
 fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
     let refuse = |message: &str, help: &str| {
         let problem = DocumentError::general(format!("`{name}` is {message}")).help(help);
@@ -431,37 +472,35 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
         return refuse("UTF-16 text", "save it as UTF-8");
     }
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
-    let text = str::from_utf8(bytes).or_else(|error| str::from_utf8(&bytes[..error.valid_up_to()]));
-    let text = text.unwrap_or_default();
+    let text = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
     let source = |text: &str| SourceFile {
         name: name.to_owned(),
         text: text.to_owned(),
     };
-    // The first fault of either kind is the one worth naming.
-    let (at, message) = match (
-        text.char_indices().find(|(_, c)| is_forbidden(*c)),
-        bytes.get(text.len()),
-    ) {
-        (Some((at, c)), _) => (
+
+    // `text` ends before the first invalid byte, so this finds the earliest fault of either kind.
+    let forbidden = text.char_indices().find(|(_, c)| is_forbidden(*c));
+    let (at, message) = if let Some((at, character)) = forbidden {
+        let code = u32::from(character);
+        (
             at,
-            format!(
-                "the control character U+{:04X} is not allowed",
-                u32::from(c)
-            ),
-        ),
-        (None, Some(byte)) => (text.len(), format!("byte 0x{byte:02x} is not UTF-8 text")),
-        (None, None) => return Ok(source(text)),
+            format!("the control character U+{code:04X} is not allowed"),
+        )
+    } else if let Some(byte) = bytes.get(text.len()) {
+        (text.len(), format!("byte 0x{byte:02x} is not UTF-8 text"))
+    } else {
+        return Ok(source(text));
     };
+
     let problem = DocumentError::general(message)
-        .help("YAML text in UTF-8 is wanted; is this a binary file?");
-    // Only the text before the fault is shown: the rest may be anything.
-    Err(DocumentErrors::one(
-        source(&text[..at]),
-        problem.at(source(text).range((at, at + 1))),
-    ))
+        .help("YAML text in UTF-8 is wanted; is this a binary file?")
+        .at(ByteRange::at(at).locate(&source(text)));
+    // Only the text before the fault is shown, because the rest may be binary data.
+    Err(DocumentErrors::one(source(&text[..at]), problem))
 }
 
-/// Characters that YAML forbids, and line breaks that its two versions read differently.
+/// Returns true for characters that a document may not contain: those that YAML forbids, and line
+/// breaks that YAML 1.1 and 1.2 read differently.
 pub fn is_forbidden(c: char) -> bool {
     match c {
         '\t' | '\n' | '\r' => false,

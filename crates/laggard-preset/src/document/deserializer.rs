@@ -1,8 +1,9 @@
-//! Reads a [`DocumentTree`] into typed values through serde, so that a text is parsed once. A scalar stays as written
-//! where a type wants text: `1.50` is not `1.5`.
+//! A serde deserializer for [`DocumentTree`], so that a text needs to be parsed only once.
 //!
-//! The compiler repeats the generic code for each of some hundred types. So it is short, and a type that wants a map is
-//! offered nothing else.
+//! Where a type expects a string, a scalar keeps its spelling: `1.50` does not become `1.5`.
+//!
+//! The generic methods are compiled once for each of several hundred types. To limit the code size
+//! they are kept short, and a type that expects a map is never offered another kind of value.
 
 use std::iter::once;
 
@@ -17,11 +18,12 @@ use serde_yaml::Value;
 
 use super::{DocumentTree, LocatedValue, NodeContent, tree::entries_in_order};
 
-/// The name of the enum whose variant is the kind of the value: see `file::either`.
+/// The name of the enum in `file::either` whose variant is selected by the kind of the value.
 const BY_KIND: &str = "ValueByKind";
 
 impl DocumentTree {
-    /// The document as a `T`. Errors name no place: check the document against the schema first.
+    /// Deserializes the whole document. Its errors have no position, so validate the document
+    /// against the schema first.
     pub(crate) fn read<T: for<'de> Deserialize<'de>>(&self) -> Result<T, Error> {
         T::deserialize(ValueDeserializer {
             document: self,
@@ -30,8 +32,9 @@ impl DocumentTree {
         })
     }
 
-    /// The value under the top-level `key`. Its maps take each key that they lack from the same map of `defaults`, unless
-    /// they have an alternative to it.
+    /// Deserializes the value under the top-level `key`, merged with the same value of `defaults`.
+    ///
+    /// A map takes over each key that it lacks, unless it has a key that `is_alternative` to it.
     pub(crate) fn read_with_defaults<T: Default + for<'de> Deserialize<'de>>(
         &self,
         key: &str,
@@ -43,14 +46,16 @@ impl DocumentTree {
             value: defaults.root,
             is_alternative,
         });
-        let top = ValueDeserializer {
+        let root = ValueDeserializer {
             document: self,
             value: self.root,
             defaults,
+        };
+        let entries = root.entries().unwrap_or_default();
+        match entries.into_iter().find(|(name, _)| *name == key) {
+            Some((_, value)) => T::deserialize(value),
+            None => Ok(T::default()),
         }
-        .entries();
-        let value = top.into_iter().flatten().find(|(name, _)| *name == key);
-        value.map_or_else(|| Ok(T::default()), |(_, value)| T::deserialize(value))
     }
 }
 
@@ -61,12 +66,12 @@ struct ValueDeserializer<'a> {
     defaults: Option<MapDefaults<'a>>,
 }
 
-/// A value of another document, with the keys that a map lacks.
+/// A value in another document that provides the keys which a map lacks.
 #[derive(Clone, Copy)]
 struct MapDefaults<'a> {
     document: &'a DocumentTree,
     value: LocatedValue,
-    /// True if a map with the first key takes no default for the second.
+    /// Returns true if a map that has the first key must not get a default for the second.
     is_alternative: fn(&str, &str) -> bool,
 }
 
@@ -87,7 +92,7 @@ impl<'a> ValueDeserializer<'a> {
         self.document.content(self.value)
     }
 
-    /// A scalar as written, without its quotes.
+    /// Returns a scalar as it is spelled, without its quotes.
     fn text(self) -> Option<&'a str> {
         match self.content() {
             NodeContent::Scalar(Value::String(text)) => Some(text),
@@ -96,6 +101,7 @@ impl<'a> ValueDeserializer<'a> {
         }
     }
 
+    /// Returns the name of the variant of `ValueByKind` for this value.
     fn kind(self) -> &'static str {
         match self.content() {
             NodeContent::Scalar(Value::Number(_)) => "Number",
@@ -125,7 +131,8 @@ impl<'a> ValueDeserializer<'a> {
         )
     }
 
-    /// The entries of a map in the order of the file, then those that come from the defaults.
+    /// Returns the entries of a map in the order of the file, followed by the defaults that it
+    /// lacks.
     fn entries(self) -> Option<Vec<(&'a str, Self)>> {
         let NodeContent::Map(own) = self.content() else {
             return None;
@@ -144,25 +151,19 @@ impl<'a> ValueDeserializer<'a> {
                 },
             ));
         }
-        for (
-            key,
-            MapDefaults {
-                document,
-                value,
-                is_alternative,
-            },
-        ) in defaults
-        {
-            if !own.keys().any(|other| is_alternative(other, key)) {
-                entries.push((
-                    key,
-                    Self {
-                        document,
-                        value,
-                        defaults: None,
-                    },
-                ));
+        for (key, default) in defaults {
+            if own
+                .keys()
+                .any(|own_key| (default.is_alternative)(own_key, key))
+            {
+                continue;
             }
+            let value = Self {
+                document: default.document,
+                value: default.value,
+                defaults: None,
+            };
+            entries.push((key, value));
         }
         Some(entries)
     }
@@ -192,6 +193,7 @@ impl IntoDeserializer<'_, Error> for ValueDeserializer<'_> {
     }
 }
 
+/// Implements each of the given `Deserializer` methods with `visit_scalar`.
 macro_rules! scalars {
     ($($read:ident)*) => {
         $(fn $read<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {

@@ -1,46 +1,46 @@
-//! The path of a value in a document: the keys and positions from the top.
+//! Paths that identify a value in a document.
 
 use std::fmt;
 
-/// One step down.
+/// One step of a [`DocumentPath`].
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PathSegment {
-    /// Into a map, by key, as written in the file (without quotes).
+    /// The key of a map entry, without quotes.
     Key(String),
-    /// Into a list, by position from zero.
+    /// The index of a list item, counted from 0.
     Index(usize),
 }
 
-/// The way from the top of a document to a value; empty for the document itself.
+/// The keys and indices that lead from the top of a document to a value.
 ///
-/// Shown as `script[3].write.level`, positions counted from one, as people count.
+/// It is displayed as `script[3].write.level`. In that form, indices count from 1.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct DocumentPath(pub Vec<PathSegment>);
 
 impl DocumentPath {
-    /// The document itself.
+    /// Returns the empty path, which stands for the whole document.
     pub const fn root() -> Self {
         Self(Vec::new())
     }
 
-    /// The value under `key` of the map here.
+    /// Returns the path of the entry `key` in the map at this path.
     #[must_use]
     pub fn key(&self, key: impl Into<String>) -> Self {
         self.child(PathSegment::Key(key.into()))
     }
 
-    /// The item at `index` (from zero) of the list here.
+    /// Returns the path of the item at `index`, counted from 0, in the list at this path.
     #[must_use]
     pub fn index(&self, index: usize) -> Self {
         self.child(PathSegment::Index(index))
     }
 
-    /// The path without its last step; `None` at the root.
+    /// Returns this path without its last segment, or `None` for the root.
     pub fn parent(&self) -> Option<Self> {
         self.0.split_last().map(|(_, rest)| Self(rest.to_vec()))
     }
 
-    /// The keys on the way, without the positions in lists.
+    /// Returns the keys of this path and skips its list indices.
     pub fn keys(&self) -> impl Iterator<Item = &str> {
         self.0.iter().filter_map(|segment| match segment {
             PathSegment::Key(key) => Some(&**key),
@@ -55,8 +55,8 @@ impl DocumentPath {
     }
 }
 
-/// A path that borrows its parents, so that a walk through a document allocates nothing. Only a problem needs a
-/// [`DocumentPath`].
+/// A path that borrows its parent, so that walking through a document allocates nothing. It is
+/// converted to a [`DocumentPath`] only when there is an error to report.
 #[derive(Clone, Copy)]
 pub(crate) enum BorrowedPath<'a> {
     Root,

@@ -1,10 +1,12 @@
-//! Explains common YAML mistakes. The parser names the broken rule; this file says what to write instead. Other mistakes
-//! keep the message of the parser.
+//! Explains common YAML mistakes.
+//!
+//! The parser only names the rule that was broken. This module recognises the usual causes and says
+//! what to write instead. Any other mistake keeps the parser's message.
 
 use super::ByteRange;
 use crate::problem::quoted;
 
-/// A message that replaces that of the parser.
+/// An explanation that replaces the parser's message.
 pub(super) struct SyntaxMistake {
     pub(super) range: ByteRange,
     pub(super) message: String,
@@ -13,29 +15,30 @@ pub(super) struct SyntaxMistake {
 
 /// Finds the mistake for which the parser stopped at byte `at` of `text` with the message `why`.
 pub(super) fn find_mistake(text: &str, at: usize, why: &str) -> Option<SyntaxMistake> {
-    // A line that begins with `%` is a directive. The parser may notice only later that it is invalid.
-    let directive = || {
-        if text.starts_with('%') {
-            Some(0)
-        } else {
-            text.find("\n%").map(|newline| newline + 1)
-        }
-    };
-    let is_directive = ["directive", "<document start>"]
-        .iter()
-        .any(|word| why.contains(word));
-    let at = if is_directive {
-        directive().unwrap_or(at)
+    // YAML takes a line that begins with `%` for a directive, and may report the error only later.
+    let is_about_directive = why.contains("directive") || why.contains("<document start>");
+    let at = if is_about_directive {
+        first_directive(text).unwrap_or(at)
     } else {
         at
     };
+
     let line = SourceLine::around(text, at);
-    tab(text, at, why)
-        .or_else(|| opening(line, at))
-        .or_else(|| colon(line, at))
-        .or_else(|| quote(line, at, why))
-        .or_else(|| spacing(text, line, why))
-        .or_else(|| structure(text, line, at, why))
+    misplaced_tab(text, at, why)
+        .or_else(|| reserved_first_character(line, at))
+        .or_else(|| unquoted_colon(line, at))
+        .or_else(|| bad_quoting(line, at, why))
+        .or_else(|| missing_blank(text, line, why))
+        .or_else(|| bad_structure(text, line, at, why))
+}
+
+/// Returns the offset of the first line that begins with `%`.
+fn first_directive(text: &str) -> Option<usize> {
+    if text.starts_with('%') {
+        Some(0)
+    } else {
+        text.find("\n%").map(|newline| newline + 1)
+    }
 }
 
 impl SyntaxMistake {
@@ -48,7 +51,7 @@ impl SyntaxMistake {
     }
 }
 
-/// One line of the text and where it begins.
+/// One line of the text. The offsets that its methods take and return refer to the whole text.
 #[derive(Clone, Copy)]
 struct SourceLine<'a> {
     text: &'a str,
@@ -64,16 +67,16 @@ impl<'a> SourceLine<'a> {
         }
     }
 
-    /// The nearest line above that is neither blank nor a comment.
+    /// Returns the nearest line above that is neither blank nor a comment.
     fn above(self, text: &'a str) -> Option<Self> {
         let before = |line: &Self| Some(Self::around(text, line.start.checked_sub(1)?));
         std::iter::successors(before(&self), before).find(|line| {
-            let said = line.text.trim_start();
-            !said.is_empty() && !said.starts_with('#')
+            let content = line.text.trim_start();
+            !content.is_empty() && !content.starts_with('#')
         })
     }
 
-    /// The offset of its first character after blanks and the dashes of list items.
+    /// Returns the offset of the first character after the indentation and any list dashes.
     fn content(self) -> usize {
         let mut rest = self.text.trim_start();
         while let Some(item) = rest.strip_prefix("- ") {
@@ -82,7 +85,7 @@ impl<'a> SourceLine<'a> {
         self.start + self.text.len() - rest.len()
     }
 
-    /// The part before the byte `at`, which may lie in the line break.
+    /// Returns the part of the line before the offset `at`, which may point at the line break.
     fn before(self, at: usize) -> &'a str {
         self.text.get(..at - self.start).unwrap_or(self.text)
     }
@@ -96,7 +99,7 @@ impl<'a> SourceLine<'a> {
         before.matches(['{', '[']).count() > before.matches(['}', ']']).count()
     }
 
-    /// The value around or after the byte `at`, and its offset.
+    /// Returns the offset and the text of the value that contains or follows the offset `at`.
     fn value(self, at: usize) -> (usize, &'a str) {
         let before = self.before(at);
         let in_brackets = self.is_in_brackets(at);
@@ -115,14 +118,13 @@ impl<'a> SourceLine<'a> {
         } else {
             value.find(" #")
         };
-        (
-            start + rest.len() - value.len(),
-            value[..end.unwrap_or(value.len())].trim_end(),
-        )
+        let offset = start + rest.len() - value.len();
+        let end = end.unwrap_or(value.len());
+        (offset, value[..end].trim_end())
     }
 }
 
-/// Help for a text that needs quotes; shows a short text in its quotes.
+/// Returns the advice to put `text` in quotes. A short text is shown in its quoted form.
 fn quoting_help(text: &str) -> String {
     const MAX_SHOWN: usize = 36;
     let bare = ['"', '\'']
@@ -143,43 +145,52 @@ fn quoting_help(text: &str) -> String {
     }
 }
 
-/// A tab where YAML wants blanks. The parser may stop right behind it, or at the end of the line above.
-fn tab(text: &str, at: usize, why: &str) -> Option<SyntaxMistake> {
+/// Recognises a tab where YAML requires blanks. The parser may stop right after the tab, or at the
+/// end of the line above it.
+fn misplaced_tab(text: &str, at: usize, why: &str) -> Option<SyntaxMistake> {
     let line = SourceLine::around(text, at);
-    let indents = |tab: usize| SourceLine::around(text, tab).before(tab).trim().is_empty();
-    let near = at.saturating_sub(usize::from(text[..at].ends_with('\t')));
-    let tab = match line
-        .text
-        .find('\t')
-        .map(|tab| line.start + tab)
-        .filter(|tab| indents(*tab))
-    {
-        Some(tab) if why.contains("tab") => tab,
-        _ if text[near..].starts_with('\t') => near,
-        _ if why.contains("tab") => near + text[near..].find('\t')?,
-        _ => return None,
+    let is_indentation = |tab: usize| SourceLine::around(text, tab).before(tab).trim().is_empty();
+    let blames_tab = why.contains("tab");
+    let near = if text[..at].ends_with('\t') {
+        at - 1
+    } else {
+        at
     };
-    let help = if indents(tab) {
+
+    let tab = if blames_tab
+        && let Some(column) = line.text.find('\t')
+        && is_indentation(line.start + column)
+    {
+        line.start + column
+    } else if text[near..].starts_with('\t') {
+        near
+    } else if blames_tab {
+        near + text[near..].find('\t')?
+    } else {
+        return None;
+    };
+
+    let help = if is_indentation(tab) {
         "indent with blanks, two for each level"
     } else {
         "write a blank instead"
     };
     Some(SyntaxMistake::new(
-        (tab, tab + 1),
+        ByteRange::at(tab),
         "a tab stands where YAML takes only blanks",
         help,
     ))
 }
 
-/// A text that begins with a character that means something else there.
-fn opening(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
+/// Recognises unquoted text whose first character has a special meaning in YAML.
+fn reserved_first_character(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     let (start, value) = line.value(at);
     let before = line.before(at);
     let first = value.chars().next()?;
     let is_text = match first {
         '%' | '@' | '`' => start == at,
         '*' | '&' | '|' | '>' | ',' | ']' | '}' | '?' | '-' => start == at && before.contains(": "),
-        // The parser took it for a list or a map, and stops at what follows that.
+        // The parser read a list or a map, and stopped at the text after its closing bracket.
         '{' | '[' => {
             start < at && !line.is_in_brackets(at) && before.trim_end().ends_with(['}', ']'])
         }
@@ -188,7 +199,8 @@ fn opening(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     if !is_text {
         return None;
     }
-    let range = (start, start + 1);
+
+    let range = ByteRange::at(start);
     if first == '-' {
         let help = format!(
             "begin it on the next line; if it is text, {}",
@@ -221,20 +233,27 @@ fn opening(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     ))
 }
 
-/// `say: Alice: hello`
-fn colon(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
+/// Recognises unquoted text that contains a colon, as in `say: Alice: hello`.
+fn unquoted_colon(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     let (start, value) = line.value(at);
     let ends_a_name = line
         .from(at)
         .strip_prefix(':')
         .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
     let is_in_value = start < at && at < start + value.len() && line.before(at).contains(": ");
+    if !ends_a_name || !is_in_value || value.starts_with(['[', '{']) {
+        return None;
+    }
     let message = "text that has a `:` before a blank needs quotes";
-    (ends_a_name && is_in_value && !value.starts_with(['[', '{']))
-        .then(|| SyntaxMistake::new((at, at + 1), message, quoting_help(value)))
+    Some(SyntaxMistake::new(
+        ByteRange::at(at),
+        message,
+        quoting_help(value),
+    ))
 }
 
-fn quote(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
+/// Recognises text after a closing quote, an unknown escape, and a quote that is never closed.
+fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
     let (message, help) = if why.contains("trailing content after") {
         (
             "the text goes on after its closing quote",
@@ -255,15 +274,15 @@ fn quote(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
     } else {
         return None;
     };
-    Some(SyntaxMistake::new((at, at + 1), message, help))
+    Some(SyntaxMistake::new(ByteRange::at(at), message, help))
 }
 
-/// A blank that is missing: `seed:1`, `-say: hello`.
-fn spacing(text: &str, line: SourceLine<'_>, why: &str) -> Option<SyntaxMistake> {
+/// Recognises a missing blank, as in `seed:1` or `-say: hello`.
+fn missing_blank(text: &str, line: SourceLine<'_>, why: &str) -> Option<SyntaxMistake> {
     let missing = |at: usize, sign: char, written: String| {
         let message = format!("a blank is missing after this `{sign}`");
         Some(SyntaxMistake::new(
-            (at, at + 1),
+            ByteRange::at(at),
             message,
             format!("write {}", quoted(&written)),
         ))
@@ -279,30 +298,34 @@ fn spacing(text: &str, line: SourceLine<'_>, why: &str) -> Option<SyntaxMistake>
     if !why.contains("mapping values") && !why.contains("expect ':'") {
         return None;
     }
-    // The parser notices it only at the next `:`, or at the end.
-    [Some(line), line.above(text)]
-        .into_iter()
-        .flatten()
-        .find_map(|line| {
-            let (name, value) = line.from(line.content()).trim_end().split_once(':')?;
-            let is_name = !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
-            let is_glued = is_name && !value.is_empty() && !value.starts_with(' ');
-            if is_glued {
-                missing(line.content() + name.len(), ':', format!("{name}: {value}"))
-            } else {
-                None
-            }
-        })
+    let glued_value = |line: SourceLine<'_>| {
+        let (name, value) = line.from(line.content()).trim_end().split_once(':')?;
+        let is_name = !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
+        if !is_name || value.is_empty() || value.starts_with(' ') {
+            return None;
+        }
+        missing(line.content() + name.len(), ':', format!("{name}: {value}"))
+    };
+    // The parser may notice the mistake only in the next line.
+    glued_value(line).or_else(|| glued_value(line.above(text)?))
 }
 
-/// Lines that do not stand where they belong, brackets that are not closed.
-fn structure(text: &str, line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
+/// Recognises wrong indentation and brackets that are not closed.
+fn bad_structure(text: &str, line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
     let begins = line.start + line.text.len() - line.text.trim_start().len();
-    let here = |message: &str, help: &str| Some(SyntaxMistake::new((at, at + 1), message, help));
+    let here =
+        |message: &str, help: &str| Some(SyntaxMistake::new(ByteRange::at(at), message, help));
     if why.contains("mapping values") && line.above(text).is_some() {
         let message = "this stands deeper than the setting above, which has its value already";
         let help = "begin it in the column of the setting above; if it is more of a text, put all of that in quotes";
-        Some(SyntaxMistake::new((begins, at), message, help))
+        Some(SyntaxMistake::new(
+            ByteRange {
+                start: begins,
+                end: at,
+            },
+            message,
+            help,
+        ))
     } else if why.contains("did not find expected key") && begins == at {
         let help = "begin it in the column of the settings or steps that it belongs with";
         here(

@@ -1,4 +1,4 @@
-//! The index against hand-made texts, hostile ones, and the typed reader's own idea of a document.
+//! Tests the document tree with examples, with hostile input, and against `serde_yaml`.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -11,12 +11,12 @@ use crate::{
     problem::{MAX_PROBLEMS, RenderStyle, SourceRange},
 };
 
-/// The text found at each path of `yaml`, one line each: path, key, value.
+/// Returns one line for each path of `yaml`, with the position and text of its key and its value.
 fn check(yaml: &str) -> String {
     match DocumentTree::new("test.yaml", yaml.as_bytes()) {
         Err(problems) => problems.render(RenderStyle::Plain),
-        Ok(locations) => {
-            let text = &locations.source().text;
+        Ok(document) => {
+            let text = &document.source().text;
             let shown = |place: SourceRange| {
                 format!(
                     "{}:{} {:?}",
@@ -28,11 +28,11 @@ fn check(yaml: &str) -> String {
             let line = |path: &DocumentPath| {
                 format!(
                     "{path} | {} | {}\n",
-                    shown(locations.key_range(path)),
-                    shown(locations.value_range(path))
+                    shown(document.key_range(path)),
+                    shown(document.value_range(path))
                 )
             };
-            locations
+            document
                 .paths()
                 .iter()
                 .skip(1)
@@ -44,7 +44,7 @@ fn check(yaml: &str) -> String {
 }
 
 #[test]
-fn every_key_and_value_has_its_place() {
+fn every_key_and_value_has_a_position() {
     assert_eq!(
         check("a: 1\nb:\n  - x\n  - {c: 'y z', d: }\ne: |\n  long\n  text\nf:\n"),
         r#"a | 1:1 "a" | 1:4 "1"
@@ -72,7 +72,7 @@ fn wide_characters_windows_lines_and_a_byte_order_mark_do_not_shift_places() {
 }
 
 #[test]
-fn an_alias_stands_where_it_is_used_and_unfolds_into_what_it_stands_for() {
+fn an_alias_has_its_own_position_and_the_content_of_its_anchor() {
     assert_eq!(
         check("a: &x {b: 1}\nc: *x\n"),
         "a | 1:1 \"a\" | 1:4 \"&x {b: 1}\"\n\
@@ -84,20 +84,20 @@ fn an_alias_stands_where_it_is_used_and_unfolds_into_what_it_stands_for() {
 
 #[test]
 fn a_path_that_leads_nowhere_falls_back_to_its_nearest_ancestor() {
-    let locations = DocumentTree::new("test.yaml", b"a: {b: 1}\n").unwrap();
+    let document = DocumentTree::new("test.yaml", b"a: {b: 1}\n").unwrap();
     let missing = DocumentPath::root().key("a").key("nope").index(3);
     assert_eq!(
-        locations.value_range(&missing),
-        locations.value_range(&DocumentPath::root().key("a"))
+        document.value_range(&missing),
+        document.value_range(&DocumentPath::root().key("a"))
     );
     assert_eq!(
-        locations.key_range(&missing),
-        locations.key_range(&DocumentPath::root().key("a"))
+        document.key_range(&missing),
+        document.key_range(&DocumentPath::root().key("a"))
     );
-    assert_eq!(locations.source_text(&missing), None);
+    assert_eq!(document.source_text(&missing), None);
 }
 
-/// The problems of `yaml`, without the drawing: line, column, message.
+/// Returns the errors of `yaml`, each as `line:column message`.
 fn refused(yaml: impl AsRef<[u8]>) -> String {
     let problems = DocumentTree::new("test.yaml", yaml.as_ref()).unwrap_err();
     let lines: Vec<String> = problems
@@ -112,7 +112,7 @@ fn refused(yaml: impl AsRef<[u8]>) -> String {
 }
 
 #[test]
-fn what_no_preset_may_hold_is_refused_with_its_place() {
+fn unsupported_yaml_is_refused_with_its_position() {
     assert_eq!(refused(""), "`test.yaml` is empty");
     assert_eq!(refused("# only a comment\n"), "`test.yaml` is empty");
     assert_eq!(refused("---\n"), "`test.yaml` is empty");
@@ -191,7 +191,7 @@ fn deep_nesting_is_refused_where_it_gets_too_deep() {
     );
 }
 
-/// Nine levels of nine aliases each: 387,420,489 values in a few lines.
+/// Returns nine levels of nine aliases each, which expand to 387,420,489 values.
 fn billion_laughs() -> String {
     let mut yaml = "a0: &a0 ha\n".to_owned();
     for level in 1..=9 {
@@ -224,17 +224,17 @@ fn a_text_beyond_the_limit_is_refused_unread() {
 }
 
 #[test]
-fn a_slip_in_a_large_text_is_told_without_delay() {
+fn a_mistake_in_a_large_text_is_reported_quickly() {
     let far = format!("a: b\n{}  c: d\n", "\n".repeat(MAX_BYTES - 20));
     assert!(
         refused(far)
             .ends_with("this stands deeper than the setting above, which has its value already")
     );
-    let mut idle = "[".to_owned();
+    let mut unused_anchors = "[".to_owned();
     for anchor in 1..MAX_VALUES {
-        write!(idle, "&{anchor} x,").unwrap();
+        write!(unused_anchors, "&{anchor} x,").unwrap();
     }
-    assert_eq!(refused(idle + "]").lines().count(), MAX_PROBLEMS);
+    assert_eq!(refused(unused_anchors + "]").lines().count(), MAX_PROBLEMS);
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -243,10 +243,18 @@ enum Style {
     Flow,
 }
 
-/// A document to print.
+#[derive(Debug, Clone, Copy)]
+enum Quotes {
+    /// No quotes if the text allows that, otherwise single quotes.
+    Avoided,
+    Single,
+    Double,
+}
+
+/// A random document, with the style in which each part is to be written.
 #[derive(Debug, Clone)]
 enum Tree {
-    Scalar(String, u8),
+    Scalar(String, Quotes),
     List(Vec<Self>, Style),
     Map(BTreeMap<String, Self>, Style),
 }
@@ -254,7 +262,12 @@ enum Tree {
 fn tree() -> impl Strategy<Value = Tree> {
     let doubtful = prop::sample::select(DOUBTFUL).prop_map(str::to_owned);
     let text = prop_oneof!["[a-z0-9 :#\u{e9}\u{1f600}\"'\\-]{0,8}", doubtful];
-    let scalar = (text, 0..3_u8).prop_map(|(text, style)| Tree::Scalar(text, style));
+    let quotes = prop_oneof![
+        Just(Quotes::Avoided),
+        Just(Quotes::Single),
+        Just(Quotes::Double)
+    ];
+    let scalar = (text, quotes).prop_map(|(text, quotes)| Tree::Scalar(text, quotes));
     scalar.prop_recursive(5, 40, 5, |inner| {
         prop_oneof![
             (
@@ -271,16 +284,20 @@ fn tree() -> impl Strategy<Value = Tree> {
     })
 }
 
-/// Prints a tree in the styles it asks for, lines ended by `newline`.
+/// Appends `tree` to `out` as YAML. `around` is the style of the enclosing collection.
 fn print(tree: &Tree, indent: usize, around: Style, newline: &str, out: &mut String) {
     let start = format!("{newline}{}", " ".repeat(indent));
     let flow = |style: Style, empty: bool| empty || [style, around].contains(&Style::Flow);
     match tree {
-        Tree::Scalar(text, 0) if text.chars().all(char::is_alphanumeric) && !text.is_empty() => {
+        Tree::Scalar(text, Quotes::Avoided)
+            if text.chars().all(char::is_alphanumeric) && !text.is_empty() =>
+        {
             *out += text;
         }
-        Tree::Scalar(text, 0) if DOUBTFUL.contains(&text.as_str()) => *out += text,
-        Tree::Scalar(text, 2) => write!(out, "\"{}\"", text.replace('"', "\\\"")).unwrap(),
+        Tree::Scalar(text, Quotes::Avoided) if DOUBTFUL.contains(&text.as_str()) => *out += text,
+        Tree::Scalar(text, Quotes::Double) => {
+            write!(out, "\"{}\"", text.replace('"', "\\\"")).unwrap()
+        }
         Tree::Scalar(text, _) => write!(out, "'{}'", text.replace('\'', "''")).unwrap(),
         Tree::List(items, style) if flow(*style, items.is_empty()) => {
             out.push('[');
@@ -318,7 +335,7 @@ fn print(tree: &Tree, indent: usize, around: Style, newline: &str, out: &mut Str
     }
 }
 
-/// Scalars that are easily taken for something else.
+/// Plain scalars whose type is easy to get wrong.
 const DOUBTFUL: &[&str] = &[
     "~",
     "null",
@@ -363,14 +380,15 @@ const DOUBTFUL: &[&str] = &[
     "2026-01-01",
 ];
 
-fn same(locations: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
-    match (locations.content(found), value) {
+/// Returns true if `found` has the same content as the `value` of `serde_yaml`.
+fn same(document: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
+    match (document.content(found), value) {
         (NodeContent::List(found), Value::Sequence(items)) => {
             found.len() == items.len()
                 && found
                     .iter()
                     .zip(items)
-                    .all(|(found, item)| same(locations, *found, item))
+                    .all(|(found, item)| same(document, *found, item))
         }
         (NodeContent::Map(found), Value::Mapping(entries)) => {
             found.len() == entries.len()
@@ -382,7 +400,7 @@ fn same(locations: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
                     };
                     found
                         .get(&key)
-                        .is_some_and(|found| same(locations, *found, value))
+                        .is_some_and(|found| same(document, *found, value))
                 })
         }
         (NodeContent::Scalar(found), value) => found == value,
@@ -406,21 +424,21 @@ fn a_number_beyond_all_bounds_is_still_a_number() {
 
 proptest! {
     #[test]
-    fn the_index_and_the_typed_reader_see_the_same_tree(tree in tree(), windows: bool) {
+    fn the_tree_matches_that_of_serde_yaml(tree in tree(), windows: bool) {
         let mut yaml = String::new();
         print(&tree, 0, Style::Block, if windows { "\r\n" } else { "\n" }, &mut yaml);
-        let locations = DocumentTree::new("test.yaml", yaml.as_bytes()).unwrap();
+        let document = DocumentTree::new("test.yaml", yaml.as_bytes()).unwrap();
         let value: Value = serde_yaml::from_str(&yaml).unwrap();
-        prop_assert!(same(&locations, locations.root, &value), "{yaml}\n{value:?}\n{locations:?}");
+        prop_assert!(same(&document, document.root, &value), "{yaml}\n{value:?}\n{document:?}");
     }
 
     #[test]
-    fn no_bytes_make_the_index_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn arbitrary_bytes_cause_no_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         let _ = DocumentTree::new("test.yaml", &bytes);
     }
 
     #[test]
-    fn no_near_yaml_makes_the_index_panic(text in "[-a:?!&*<>|%@`'\"#,\\[\\]{} \t\n\r\\.~\u{e9}0]{0,60}") {
+    fn yaml_like_text_causes_no_panic(text in "[-a:?!&*<>|%@`'\"#,\\[\\]{} \t\n\r\\.~\u{e9}0]{0,60}") {
         if let Err(problems) = DocumentTree::new("test.yaml", text.as_bytes()) {
             prop_assert!(!problems.render(RenderStyle::Plain).is_empty());
         }

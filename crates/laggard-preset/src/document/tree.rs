@@ -1,4 +1,4 @@
-//! The values of a document with their places.
+//! The values of a document and their positions in its text.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,26 +10,27 @@ use crate::{
     problem::{SourceFile, SourceRange},
 };
 
-/// The longest text that is read, in bytes: 1 MiB.
+/// The maximum size of a document in bytes (1 MiB).
 pub const MAX_BYTES: usize = 1 << 20;
 
-/// How many lists and maps may lie inside each other.
+/// The maximum depth to which lists and maps may be nested.
 pub const MAX_NESTING: usize = 64;
 
-/// The largest number of values in a document, with aliases unfolded.
+/// The maximum number of values in a document, after aliases are expanded.
 pub const MAX_VALUES: usize = 100_000;
 
-/// The tree of a document's values with their places.
+/// The values of a YAML document, each with its position in the text.
 #[derive(Debug)]
 pub struct DocumentTree {
     pub(super) source: SourceFile,
     pub(super) nodes: Vec<DocumentNode>,
-    /// The document itself.
+    /// The top-level value.
     pub(crate) root: LocatedValue,
-    /// Where each line begins, in bytes.
+    /// The byte offset at which each line begins.
     pub(super) lines: Vec<usize>,
-    /// Paths that this text brings in without writing them, and the range of the value that does.
+    /// The paths of the defaults that the preset's `system` provides.
     pub(super) implied: BTreeSet<DocumentPath>,
+    /// The position that errors about an implied default point at, which is the value of `system`.
     pub(super) implied_by: ByteRange,
 }
 
@@ -37,34 +38,53 @@ pub struct DocumentTree {
 #[derive(Debug)]
 pub(super) struct DocumentNode {
     pub(super) content: NodeContent,
-    /// Its own place, not that of an alias.
+    /// The position where the value is written out, even if aliases repeat it elsewhere.
     pub(super) range: ByteRange,
-    /// How many values are in here, itself included, aliases unfolded.
+    /// The number of values in this node, including itself, after aliases are expanded.
     pub(super) value_count: usize,
 }
 
 #[derive(Debug)]
 pub(crate) enum NodeContent {
-    /// As `serde_yaml` reads it.
+    /// A scalar with the type that `serde_yaml` would give it.
     Scalar(Value),
     List(Vec<LocatedValue>),
     Map(BTreeMap<String, LocatedValue>),
 }
 
-/// Bytes of the text, from and to.
-pub(super) type ByteRange = (usize, usize);
+/// A range of byte offsets in the text, without `end`. Unlike `Range`, it is `Copy` and ordered.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ByteRange {
+    pub(super) start: usize,
+    pub(super) end: usize,
+}
 
-/// A value in its place, to be looked into with [`DocumentTree::content`].
+impl ByteRange {
+    /// Returns the range of the single byte at `offset`.
+    pub(super) const fn at(offset: usize) -> Self {
+        Self {
+            start: offset,
+            end: offset + 1,
+        }
+    }
+
+    /// Adds the line and column that this range has in `source`.
+    pub(super) fn locate(self, source: &SourceFile) -> SourceRange {
+        source.range(self.start, self.end)
+    }
+}
+
+/// A reference to a value at one position. [`DocumentTree::content`] returns its content.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct LocatedValue {
     pub(super) node: usize,
-    /// For an alias the place of the alias itself.
+    /// The position of the value. For an alias, this is the position of the alias itself.
     pub(super) range: ByteRange,
-    /// The place of its key; its own place if it stands in no map.
+    /// The position of its key, or of the value itself if it is not in a map.
     pub(super) key: ByteRange,
 }
 
-/// The entries of a map as they stand in the file.
+/// Returns the entries of a map in the order of the file.
 pub(super) fn entries_in_order(
     entries: &BTreeMap<String, LocatedValue>,
 ) -> Vec<(&str, LocatedValue)> {
@@ -77,40 +97,41 @@ pub(super) fn entries_in_order(
 }
 
 impl DocumentTree {
-    /// The name and the text.
+    /// Returns the name and the text of the document.
     pub const fn source(&self) -> &SourceFile {
         &self.source
     }
 
-    /// The place of the value at `path`, or of its nearest ancestor that exists. A value that was left empty is where
-    /// its key is.
+    /// Returns the position of the value at `path`, or of its nearest existing ancestor. An empty
+    /// value has the position of its key.
     pub fn value_range(&self, path: &DocumentPath) -> SourceRange {
         let LocatedValue { key, range, .. } = self.find_nearest(path);
-        self.place(path, if range.0 == range.1 { key } else { range })
+        self.source_range(path, if range.start == range.end { key } else { range })
     }
 
-    /// The place of the key that `path` ends in; of the value, if it ends in a position or the key does not exist.
+    /// Returns the position of the last key of `path`. If the path ends in a list index, returns
+    /// the position of that item. If the path does not exist, uses its nearest existing ancestor.
     pub fn key_range(&self, path: &DocumentPath) -> SourceRange {
-        self.place(path, self.find_nearest(path).key)
+        self.source_range(path, self.find_nearest(path).key)
     }
 
-    /// The place of `range`, unless `path` is implied by a value elsewhere.
-    fn place(&self, path: &DocumentPath, range: ByteRange) -> SourceRange {
-        self.source.range(if self.is_implied(path) {
-            self.implied_by
+    /// Locates `range`, or the value of `system` if `path` is one of that system's defaults.
+    fn source_range(&self, path: &DocumentPath, range: ByteRange) -> SourceRange {
+        if self.is_implied(path) {
+            self.implied_by.locate(&self.source)
         } else {
-            range
-        })
+            range.locate(&self.source)
+        }
     }
 
-    /// The text of the value at `path` as it stands in the file, quotes and all; `None` if there is no such value.
+    /// Returns the text of the value at `path` exactly as it is written, including any quotes.
     pub fn source_text(&self, path: &DocumentPath) -> Option<&str> {
         self.find_exact(path)
             .map(|value| self.source_text_of(value))
     }
 
-    /// The text at `path` of a scalar that YAML takes for something else than text, such as a number: where text is
-    /// wanted `2.50` is not `2.5`. `None` if it is text.
+    /// Returns the source text of the scalar at `path` if YAML reads it as something other than a
+    /// string. This keeps the spelling of a number, such as `2.50`.
     pub fn non_text_scalar(&self, path: &DocumentPath) -> Option<&str> {
         let found = self.find_exact(path)?;
         match self.content(found) {
@@ -123,7 +144,8 @@ impl DocumentTree {
         }
     }
 
-    /// The scalar at `path` as text, without its quotes; `None` if there is none, or nothing, a list or a map.
+    /// Returns the scalar at `path` as text without quotes, or `None` if the value is missing,
+    /// null, a list or a map.
     pub fn scalar_text(&self, path: &DocumentPath) -> Option<String> {
         match self.content(self.find_exact(path)?) {
             NodeContent::Scalar(Value::String(text)) => Some(text.clone()),
@@ -133,18 +155,20 @@ impl DocumentTree {
         }
     }
 
-    /// Whether the document is a map of settings.
+    /// Returns true if the top-level value is a map.
     pub fn is_map(&self) -> bool {
         matches!(self.content(self.root), NodeContent::Map(_))
     }
 
-    /// The line that the value at `path` begins on, from one: quicker than a whole place.
+    /// Returns the line on which the value at `path` begins, counted from 1. This is faster than
+    /// [`Self::value_range`].
     pub fn line(&self, path: &DocumentPath) -> usize {
-        let (start, _) = self.find_nearest(path).range;
+        let start = self.find_nearest(path).range.start;
         self.lines.partition_point(|line| *line <= start)
     }
 
-    /// The keys of the map at `path` in the order of the file; none if there is no map.
+    /// Returns the keys of the map at `path` in the order of the file, or nothing if there is no
+    /// map.
     pub fn keys_in_order(&self, path: &DocumentPath) -> Vec<&str> {
         let Some(found) = self.find_exact(path) else {
             return Vec::new();
@@ -158,7 +182,7 @@ impl DocumentTree {
             .collect()
     }
 
-    /// Every path of the document, aliases unfolded.
+    /// Returns the sorted paths of all values, including those that aliases repeat.
     pub fn paths(&self) -> Vec<DocumentPath> {
         let mut paths = Vec::new();
         let mut open = vec![(DocumentPath::root(), self.root.node)];
@@ -166,19 +190,14 @@ impl DocumentTree {
             match &self.nodes[node].content {
                 NodeContent::Scalar(_) => {}
                 NodeContent::List(items) => {
-                    open.extend(
-                        items
-                            .iter()
-                            .enumerate()
-                            .map(|(index, item)| (path.index(index), item.node)),
-                    );
+                    for (index, item) in items.iter().enumerate() {
+                        open.push((path.index(index), item.node));
+                    }
                 }
                 NodeContent::Map(entries) => {
-                    open.extend(
-                        entries
-                            .iter()
-                            .map(|(key, value)| (path.key(key), value.node)),
-                    );
+                    for (key, value) in entries {
+                        open.push((path.key(key), value.node));
+                    }
                 }
             }
             paths.push(path);
@@ -187,26 +206,27 @@ impl DocumentTree {
         paths
     }
 
-    /// Reports problems at any of `paths` that this text leaves out at the value of the top-level `key`.
+    /// Declares that the top-level setting `key` provides defaults for `paths`. An error about such
+    /// a default then points at the value of `key`.
     pub(crate) fn set_implied(&mut self, key: &str, paths: BTreeSet<DocumentPath>) {
         self.implied_by = self.find_nearest(&DocumentPath::root().key(key)).range;
         self.implied = paths;
     }
 
-    /// True if the value at `path` is a default that this text brings in without writing it.
+    /// Returns true if the value at `path` is a default that the text does not state itself.
     pub(crate) fn is_implied(&self, path: &DocumentPath) -> bool {
         self.implied.contains(path) && self.find_exact(path).is_none()
     }
 
-    /// A value's text as it stands in the file, quotes and all.
+    /// Returns the text of `value` exactly as it is written, including any quotes.
     pub(crate) fn source_text_of(&self, value: LocatedValue) -> &str {
-        let (start, end) = value.range;
+        let ByteRange { start, end } = value.range;
         self.source.text.get(start..end).unwrap_or_default()
     }
 
-    /// The source of a scalar, without its anchor; for an alias the source of the anchored scalar.
+    /// Returns the source text of a scalar without its anchor. An alias is followed to its anchor.
     pub(crate) fn scalar_source(&self, value: LocatedValue) -> &str {
-        let (start, end) = self.nodes[value.node].range;
+        let ByteRange { start, end } = self.nodes[value.node].range;
         let text = self.source.text.get(start..end).unwrap_or_default();
         let anchored = text
             .strip_prefix('&')
@@ -214,7 +234,7 @@ impl DocumentTree {
         anchored.map_or(text, |(_, text)| text.trim_start())
     }
 
-    /// The content of a value; for an alias that of the anchored value.
+    /// Returns the content of `value`. An alias is followed to its anchor.
     pub(crate) fn content(&self, value: LocatedValue) -> &NodeContent {
         &self.nodes[value.node].content
     }
@@ -225,13 +245,16 @@ impl DocumentTree {
             .try_fold(self.root, |found, segment| self.child(found, segment))
     }
 
-    /// The value at `path`, or its nearest ancestor that exists.
+    /// Returns the value at `path`, or its nearest existing ancestor.
     fn find_nearest(&self, path: &DocumentPath) -> LocatedValue {
-        let descend = |found, segment| self.child(found, segment).ok_or(found);
-        path.0
-            .iter()
-            .try_fold(self.root, descend)
-            .unwrap_or_else(|ancestor| ancestor)
+        let mut nearest = self.root;
+        for segment in &path.0 {
+            let Some(child) = self.child(nearest, segment) else {
+                break;
+            };
+            nearest = child;
+        }
+        nearest
     }
 
     fn child(&self, parent: LocatedValue, segment: &PathSegment) -> Option<LocatedValue> {

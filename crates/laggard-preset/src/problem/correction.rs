@@ -1,50 +1,58 @@
-//! Changes of a file that may remove a problem, and the help that offers those which pass a trial.
+//! Edits that might fix an error, and the help text that offers them.
 
 use crate::document::DocumentPath;
 
-/// One change of a file.
+/// One edit of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Correction {
-    /// The place of the new value. An index behind the end of a list appends to it.
+pub(crate) struct Correction {
+    /// The path of the new value. An index past the end of a list appends to the list.
     pub target: DocumentPath,
     pub value: CorrectedValue,
-    /// The words that offer it.
+    /// The text that offers this edit to the user.
     pub help: String,
 }
 
+/// The value that a [`Correction`] writes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum CorrectedValue {
-    /// The value of the wrong setting, which goes away.
+pub(crate) enum CorrectedValue {
+    /// The value of the wrong setting, which is removed from its old place.
     Moved,
-    /// YAML to write as it stands.
+    /// YAML that the user can write exactly like this.
     Exact(String),
-    /// YAML that shows a shape: its names need not be those of the file.
+    /// YAML that only shows the expected shape. The names in it need not exist in the file.
     Example(String),
 }
 
-/// The changes for one problem.
+/// The candidate edits for one error. A candidate passes if applying it causes no new error.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Corrections {
-    /// Weak guesses, tried first. One that passes is the whole help; the help never mentions the others.
+pub(crate) struct Corrections {
+    /// Weak guesses, which are tried first. The first that passes is the whole help. If none
+    /// passes, they are not mentioned.
     pub guesses: Vec<Correction>,
-    /// The likeliest first. One that passes is the whole help; else the help says why the first setting does not fit.
+    /// Probable fixes, the most likely first. The first that passes is the whole help. If none
+    /// passes, the help may explain why the first moved setting does not fit.
     pub likely: Vec<Correction>,
-    /// Every word that may stand in the place of the wrong one.
+    /// All keywords that the schema allows in place of the wrong one.
     pub choices: Vec<Correction>,
-    /// Other kinds of values that may stand there: `a whole number`.
+    /// The other kinds of value that the schema allows there, such as `a whole number`.
     pub other_kinds: Vec<&'static str>,
-    /// The first that passes follows the choices.
+    /// Examples of the expected shape. The first that passes is shown after the choices.
     pub examples: Vec<Correction>,
     /// The help if nothing passes.
     pub otherwise: Option<String>,
 }
 
 impl Corrections {
-    /// `trial` returns the problem that a correction would bring, or `None` if it passes.
-    pub fn help(&self, mut trial: impl FnMut(&Correction) -> Option<String>) -> Option<String> {
+    /// Returns the help text. `trial` returns the message of the error that a correction would
+    /// cause, or `None` if the correction passes.
+    pub(crate) fn help(
+        &self,
+        mut trial: impl FnMut(&Correction) -> Option<String>,
+    ) -> Option<String> {
         if let Some(guess) = self.guesses.iter().find(|guess| trial(guess).is_none()) {
             return Some(guess.help.clone());
         }
+
         let mut refusal = None;
         for correction in &self.likely {
             let Some(problem) = trial(correction) else {
@@ -57,6 +65,7 @@ impl Corrections {
                 ));
             }
         }
+
         let mut choices = Vec::new();
         for choice in &self.choices {
             if let Some(problem) = trial(choice) {
@@ -65,11 +74,12 @@ impl Corrections {
                 choices.push(&*choice.help);
             }
         }
+
         let example = self
             .examples
             .iter()
             .find(|example| trial(example).is_none())
-            .map(|it| it.help.clone());
+            .map(|example| example.help.clone());
         let list = choices.join(", ");
         let kinds = self.other_kinds.join(" or ");
         Some(match (choices.len(), example) {
@@ -83,7 +93,7 @@ impl Corrections {
 }
 
 impl Correction {
-    /// The keys down to the target, without positions in lists: `script.write.at`.
+    /// Returns the keys of the target without list indices, such as `script.write.at`.
     fn setting(&self) -> String {
         self.target.keys().collect::<Vec<_>>().join(".")
     }

@@ -1,15 +1,15 @@
-//! A problem, its place and its help.
+//! The error types, and helpers that word their messages.
 
 use laggard_sim::{SharedSort, units::nearest};
 
 use super::correction::Corrections;
 use crate::document::DocumentPath;
 
-/// After this many problems a file is not looked at any further.
-pub const MAX_PROBLEMS: usize = 100;
+/// The number of errors after which the rest of a file is not checked.
+pub(crate) const MAX_PROBLEMS: usize = 100;
 
-/// A stretch of a file. Lines and columns count from one, columns in characters; offsets are bytes from the start
-/// of [`SourceFile::text`], `end` exclusive.
+/// A range in a file. Lines and columns count from 1, and columns count characters. Offsets count
+/// bytes from the start of [`SourceFile::text`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SourceRange {
     /// Line of the first character.
@@ -32,9 +32,9 @@ pub struct SourceFile {
 }
 
 impl SourceFile {
-    /// The place of the bytes from `start` to `end`, which are moved down to the nearest character boundaries and
-    /// into the text.
-    pub fn range(&self, (start, end): (usize, usize)) -> SourceRange {
+    /// Returns the range of the bytes from `start` up to `end`. Each offset is first limited to the
+    /// length of the text and rounded down to a character boundary.
+    pub fn range(&self, start: usize, end: usize) -> SourceRange {
         let start = floor_char_boundary(&self.text, start);
         let end = floor_char_boundary(&self.text, end).max(start);
         let before = &self.text[..start];
@@ -55,25 +55,34 @@ fn floor_char_boundary(text: &str, offset: usize) -> usize {
         .unwrap_or(0)
 }
 
-/// One mistake.
+/// A second position that helps to explain an error.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RelatedRange {
+    /// The position.
+    pub range: SourceRange,
+    /// The label that is shown there, such as "first set here".
+    pub label: String,
+}
+
+/// One mistake in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DocumentError {
-    /// The value or setting concerned.
+    /// The path of the wrong value or setting.
     pub path: DocumentPath,
-    /// One line without a full stop.
+    /// What is wrong, in one line without a full stop.
     pub message: String,
     /// The expected value, or a thing to try.
     pub help: Option<String>,
-    /// Where; `None` when the file as a whole is the problem.
+    /// The position of the mistake, or `None` if it concerns the file as a whole.
     pub range: Option<SourceRange>,
-    /// Another place that matters, and why: "first set here".
-    pub related: Option<(SourceRange, String)>,
-    /// The changes that `help` chooses from, until they have been tried.
-    pub corrections: Option<Box<Corrections>>,
+    /// Another position that matters, such as the first of two duplicate keys.
+    pub related: Option<RelatedRange>,
+    /// The candidates from which `help` is chosen. They are removed once they have been tried.
+    pub(crate) corrections: Option<Box<Corrections>>,
 }
 
 impl DocumentError {
-    /// A problem without place or help.
+    /// Creates an error without a position or help.
     pub fn new(path: DocumentPath, message: impl Into<String>) -> Self {
         Self {
             path,
@@ -85,18 +94,18 @@ impl DocumentError {
         }
     }
 
-    /// A problem of no particular setting.
+    /// Creates an error that concerns no particular setting.
     pub fn general(message: impl Into<String>) -> Self {
         Self::new(DocumentPath::root(), message)
     }
 
-    /// Helps with the likeliest of the `corrections`, and keeps all for a trial.
-    pub fn offer(&mut self, corrections: Corrections) {
+    /// Sets the help to the most likely of the `corrections`, and keeps them all for a later trial.
+    pub(crate) fn offer(&mut self, corrections: Corrections) {
         self.help = corrections.help(|_| None);
         self.corrections = Some(Box::new(corrections));
     }
 
-    /// The same, at a place.
+    /// Sets the position of the error.
     #[must_use]
     pub fn at(self, place: SourceRange) -> Self {
         Self {
@@ -105,7 +114,7 @@ impl DocumentError {
         }
     }
 
-    /// The same, with what to try.
+    /// Sets the help text.
     #[must_use]
     pub fn help(self, help: impl Into<String>) -> Self {
         Self {
@@ -114,7 +123,18 @@ impl DocumentError {
         }
     }
 
-    /// The same; helps with the nearest of the `valid` names, or with all of them if none is near.
+    /// Sets a second position that helps to explain the error.
+    #[must_use]
+    pub fn related_to(mut self, range: SourceRange, label: impl Into<String>) -> Self {
+        self.related = Some(RelatedRange {
+            range,
+            label: label.into(),
+        });
+        self
+    }
+
+    /// Sets the help to the `valid` name that is closest to `written`, or to a list of all valid
+    /// names if none is close.
     #[must_use]
     pub fn did_you_mean<'a>(
         self,
@@ -129,7 +149,7 @@ impl DocumentError {
     }
 }
 
-/// Everything that is wrong with one file: at least one problem, in the order of their places.
+/// All errors of one file, in the order of their positions. There is at least one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DocumentErrors {
     pub(super) source: SourceFile,
@@ -137,13 +157,16 @@ pub struct DocumentErrors {
 }
 
 impl DocumentErrors {
-    /// `None` if there is no problem.
+    /// Sorts the errors by position. Returns `None` if `list` is empty.
     pub fn new(source: SourceFile, mut list: Vec<DocumentError>) -> Option<Self> {
         list.shared_sort_by_key(|problem| problem.range.map(|place| place.start));
-        (!list.is_empty()).then_some(Self { source, list })
+        if list.is_empty() {
+            return None;
+        }
+        Some(Self { source, list })
     }
 
-    /// A single problem.
+    /// Wraps a single error.
     pub fn one(source: SourceFile, problem: DocumentError) -> Self {
         Self {
             source,
@@ -151,7 +174,7 @@ impl DocumentErrors {
         }
     }
 
-    /// A single problem of the file `name`, which has no text to show.
+    /// Wraps a single error about the file `name`, whose text is not available.
     pub fn unreadable(name: &str, problem: DocumentError) -> Self {
         Self::one(
             SourceFile {
@@ -162,24 +185,25 @@ impl DocumentErrors {
         )
     }
 
-    /// The problems; never empty.
+    /// Returns the errors. The slice is never empty.
     pub fn list(&self) -> &[DocumentError] {
         &self.list
     }
 
-    /// The file concerned.
+    /// Returns the file that the errors refer to.
     pub const fn source(&self) -> &SourceFile {
         &self.source
     }
 }
 
-/// A list of valid names longer than this is no help.
+/// The largest number of valid names that a help text lists.
 const MAX_NAMES: usize = 24;
 
 /// Names longer than this are cut when quoted.
 const MAX_QUOTED_LENGTH: usize = 40;
 
-/// "did you mean `latency`?", or the whole list if no name is near and the list is short.
+/// Returns a help text such as "did you mean `latency`?". If no valid name is close to `written`,
+/// it lists all of them, unless there are too many.
 pub(crate) fn suggestion<'a>(
     written: &str,
     valid: impl IntoIterator<Item = &'a str> + Clone,
@@ -196,7 +220,7 @@ pub(crate) fn suggestion<'a>(
     }
 }
 
-/// A name from the file between backquotes, cut if very long, with anything unprintable escaped.
+/// Puts `name` in backquotes for a message. Shortens a long name and escapes control characters.
 pub fn quoted(name: &str) -> String {
     let mut shown: String = name.chars().take(MAX_QUOTED_LENGTH).collect();
     if shown.len() < name.len() {
@@ -217,28 +241,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slip_of_the_finger_finds_its_name() {
+    fn a_typo_finds_the_intended_name() {
         let valid = ["latency", "loss", "duplicate", "reorder", "read", "at"];
-        let found = [
-            "latncy", "lost", "Latency", "dup", "re-order", "reorderd", "raed", "xyz", "a", "t", "",
-        ]
-        .map(|written| nearest(written, valid).unwrap_or("-"));
-        assert_eq!(
-            found,
-            [
-                "latency",
-                "loss",
-                "latency",
-                "duplicate",
-                "reorder",
-                "reorder",
-                "read",
-                "-",
-                "at",
-                "at",
-                "-"
-            ]
-        );
+        for (written, expected) in [
+            ("latncy", Some("latency")),
+            ("lost", Some("loss")),
+            ("Latency", Some("latency")),
+            ("dup", Some("duplicate")),
+            ("re-order", Some("reorder")),
+            ("reorderd", Some("reorder")),
+            ("raed", Some("read")),
+            ("xyz", None),
+            ("a", Some("at")),
+            ("t", Some("at")),
+            ("", None),
+        ] {
+            assert_eq!(nearest(written, valid), expected, "{written}");
+        }
     }
 
     #[test]

@@ -1,18 +1,18 @@
-//! Draws problems with the lines of the file they stand in.
+//! Formats errors together with the lines of the file that they refer to.
 
-use std::fmt;
+use std::{fmt, ops::Range};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
-use super::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange};
+use super::{DocumentError, DocumentErrors, MAX_PROBLEMS, RelatedRange, SourceFile, SourceRange};
 
-/// Problems beyond this many are only counted.
+/// The number of errors that are shown in full. The rest are only counted.
 const MAX_SHOWN: usize = 20;
 
-/// Columns that a drawing may take.
+/// The width of the output in columns.
 const WIDTH: usize = 100;
 
-/// Whether a drawing may hold colour escapes.
+/// Whether the output of [`DocumentErrors::render`] contains colours.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RenderStyle {
     /// Text only, for files, pipes and tests.
@@ -22,7 +22,7 @@ pub enum RenderStyle {
 }
 
 impl DocumentErrors {
-    /// Draws them for a terminal; ends with a newline.
+    /// Formats the errors for a terminal. The text ends with a newline.
     pub fn render(&self, style: RenderStyle) -> String {
         let Self {
             source,
@@ -34,7 +34,7 @@ impl DocumentErrors {
         }
         .term_width(WIDTH);
         let shown = problems.iter().take(MAX_SHOWN);
-        let mut drawn: Vec<String> = shown
+        let mut blocks: Vec<String> = shown
             .map(|problem| {
                 renderer
                     .render(&[group(source, problem)])
@@ -48,13 +48,13 @@ impl DocumentErrors {
             } else {
                 "at least "
             };
-            drawn.push(format!(
+            blocks.push(format!(
                 "and {at_least}{} more problems in {}",
                 problems.len() - MAX_SHOWN,
                 source.name
             ));
         }
-        drawn.join("\n\n") + "\n"
+        blocks.join("\n\n") + "\n"
     }
 }
 
@@ -68,44 +68,41 @@ fn group<'a>(source: &'a SourceFile, problem: &'a DocumentError) -> Group<'a> {
         .elements(problem.help.as_ref().map(|help| Level::HELP.message(help)))
 }
 
-/// The first lines of both places; the lines between them are folded.
+/// Returns the excerpt of the file that shows the first line of `place` and of the related range.
 fn snippet<'a>(
     source: &'a SourceFile,
     place: SourceRange,
-    other: Option<&'a (SourceRange, String)>,
+    related: Option<&'a RelatedRange>,
 ) -> Snippet<'a, annotate_snippets::Annotation<'a>> {
-    let second = other.map_or(place, |(place, _)| *place);
-    let own = line_around(&source.text, place);
-    let others = line_around(&source.text, second);
-    let start = own.0.min(others.0);
-    let end = own.1.max(others.1);
-    let within = |place: SourceRange, line_end: usize| {
-        place.start - start..place.end.min(line_end).max(place.start) - start
+    let related_place = related.map_or(place, |related| related.range);
+    let line = line_around(&source.text, place);
+    let related_line = line_around(&source.text, related_place);
+    let start = line.start.min(related_line.start);
+    let end = line.end.max(related_line.end);
+
+    // An annotation covers only the first line of its range, and counts from the excerpt's start.
+    let span = |place: SourceRange, line: &Range<usize>| {
+        let span_end = place.end.min(line.end).max(place.start);
+        place.start - start..span_end - start
     };
-    let context = AnnotationKind::Context.span(within(second, others.1));
+    let context = AnnotationKind::Context.span(span(related_place, &related_line));
     Snippet::source(&source.text[start..end])
         .path(source.name.as_str())
-        .line_start(place.line.min(second.line))
-        .annotation(AnnotationKind::Primary.span(within(place, own.1)))
-        .annotations(other.map(|(_, why)| context.label(why.as_str())))
+        .line_start(place.line.min(related_place.line))
+        .annotation(AnnotationKind::Primary.span(span(place, &line)))
+        .annotations(related.map(|related| context.label(related.label.as_str())))
 }
 
-/// Where the line that `place` starts in begins and ends, its line break excluded.
-fn line_around(text: &str, place: SourceRange) -> (usize, usize) {
+/// Returns the byte range of the line in which `place` starts, without its line break.
+fn line_around(text: &str, place: SourceRange) -> Range<usize> {
     let start = text[..place.start]
         .rfind('\n')
         .map_or(0, |newline| newline + 1);
-    let end = text[place.start..]
+    let newline = text[place.start..]
         .find('\n')
         .map_or(text.len(), |newline| place.start + newline);
-    (
-        start,
-        start
-            + text[start..end]
-                .trim_end_matches('\r')
-                .len()
-                .max(place.start - start),
-    )
+    let end = start + text[start..newline].trim_end_matches('\r').len();
+    start..end.max(place.start)
 }
 
 impl fmt::Display for DocumentErrors {

@@ -1,11 +1,9 @@
-//! Collects problems while a file is checked.
+//! Collects errors while a file is checked.
 
 use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange};
 use crate::document::{DocumentPath, DocumentTree};
 
-type LocateFn = fn(&DocumentTree, &DocumentPath) -> SourceRange;
-
-/// Collects the problems of a file, so that one reading reports all of them.
+/// Collects the errors of a document, so that all of them can be reported at once.
 #[derive(Debug)]
 pub struct ErrorCollector<'a> {
     pub(crate) document: &'a DocumentTree,
@@ -13,47 +11,65 @@ pub struct ErrorCollector<'a> {
 }
 
 impl<'a> ErrorCollector<'a> {
-    pub const fn new(locations: &'a DocumentTree) -> Self {
+    /// Creates an empty collector for errors in `document`.
+    pub const fn new(document: &'a DocumentTree) -> Self {
         Self {
-            document: locations,
+            document,
             problems: Vec::new(),
         }
     }
 
-    /// Adds a problem with the value at `path` and returns it, for its help.
+    /// Adds an error that points at the value at `path`. Returns it, so that the caller can add
+    /// help.
     pub fn add_at_value(
         &mut self,
         path: impl Into<DocumentPath>,
         message: impl Into<String>,
     ) -> &mut DocumentError {
-        self.add(path.into(), message.into(), DocumentTree::value_range)
+        let path = path.into();
+        let range = self.document.value_range(&path);
+        self.add(path, message.into(), range)
     }
 
-    /// A problem with the key that ends `path`, or with the item, if it ends in a position.
+    /// Adds an error that points at the last key of `path`, or at the item if `path` ends in an
+    /// index. Returns it, so that the caller can add help.
     pub fn add_at_key(
         &mut self,
         path: impl Into<DocumentPath>,
         message: impl Into<String>,
     ) -> &mut DocumentError {
-        self.add(path.into(), message.into(), DocumentTree::key_range)
+        let path = path.into();
+        let range = self.document.key_range(&path);
+        self.add(path, message.into(), range)
     }
 
-    fn add(&mut self, path: DocumentPath, message: String, locate: LocateFn) -> &mut DocumentError {
+    fn add(
+        &mut self,
+        path: DocumentPath,
+        message: String,
+        range: SourceRange,
+    ) -> &mut DocumentError {
         let index = self.problems.len();
-        let range = locate(self.document, &path);
+
         self.problems
             .push(DocumentError::new(path, message).at(range));
         &mut self.problems[index]
     }
 
-    /// True after [`MAX_PROBLEMS`]. A check that may find a problem in every value asks this first: each place costs a
-    /// walk through the text.
+    /// Returns true once so many errors were found that checking should stop. Locating an error
+    /// scans the text, so a check that might fail for every value should call this first.
     pub const fn is_full(&self) -> bool {
         self.problems.len() >= MAX_PROBLEMS
     }
 
-    /// Fails with all problems in the order of the file, if there are any.
+    /// Ends the check.
+    ///
+    /// # Errors
+    /// Returns all collected errors in the order of the file, if there are any.
     pub fn finish(self) -> Result<(), DocumentErrors> {
-        DocumentErrors::new(self.document.source().clone(), self.problems).map_or(Ok(()), Err)
+        match DocumentErrors::new(self.document.source().clone(), self.problems) {
+            Some(errors) => Err(errors),
+            None => Ok(()),
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! Presets in, mirrors or drawn problems out.
+//! Tests that valid presets are read correctly and that invalid ones get helpful errors.
 
 use std::fmt::Write as _;
 
@@ -18,7 +18,7 @@ const EVERYTHING: &str = include_str!("tests/everything.yaml");
 
 mod hostile;
 
-/// The problems of `yaml`, drawn; or `fine`.
+/// Returns the rendered errors of `yaml`, or `fine` if it has none.
 fn check(yaml: &str) -> String {
     match read_text("test.yaml", yaml.as_bytes()) {
         Ok(_) => "fine\n".to_owned(),
@@ -28,7 +28,7 @@ fn check(yaml: &str) -> String {
 
 #[test]
 fn a_preset_is_read_as_it_was_written() {
-    let (preset, locations) = read_text("test.yaml", SPLIT_BRAIN.as_bytes()).unwrap();
+    let (preset, document) = read_text("test.yaml", SPLIT_BRAIN.as_bytes()).unwrap();
     assert_eq!(preset.title, "Split brain");
     assert!(
         matches!(&preset.cluster.replicas, Some(ReplicasConfig::Listed(names)) if names.len() == 3)
@@ -55,15 +55,15 @@ fn a_preset_is_read_as_it_was_written() {
         .key("key");
     assert_eq!(
         (
-            locations.value_range(&key).line,
-            locations.value_range(&key).column
+            document.value_range(&key).line,
+            document.value_range(&key).column
         ),
         (18, 29)
     );
 }
 
 #[test]
-fn everything_that_can_be_said_is_read() {
+fn every_kind_of_setting_is_accepted() {
     assert_eq!(check(SPLIT_BRAIN), "fine\n");
     assert_eq!(check(EVERYTHING), "fine\n");
     assert_eq!(check("title: 3\ncluster: {replicas: 5}\n"), "fine\n");
@@ -99,7 +99,7 @@ fn a_misspelt_setting_names_the_nearest() {
 }
 
 #[test]
-fn every_problem_of_a_file_is_told_at_once() {
+fn all_errors_of_a_file_are_reported_at_once() {
     assert_eq!(
         check(
             "titel: T\ncluster: {replicas: many}\nclients:\n\
@@ -240,7 +240,7 @@ error: expected a map, found text
 }
 
 #[test]
-fn settings_that_belong_together_are_missed() {
+fn settings_that_need_each_other_are_reported() {
     assert_eq!(
         check(
             "title: T\nscript:\n  - {at: 3s}\n  - {say: a, answer: b, within: 3s}\n  - {predict: What?}\n  - set: {}\n\
@@ -405,7 +405,7 @@ error: a second document begins here
 }
 
 #[test]
-fn a_text_has_one_reader_however_close_it_is_written() {
+fn compact_yaml_can_be_both_read_and_changed() {
     let text = "title: T\u{e9}\u{1f600}\nscript: [{predict: P, choices: {a: 1, b:}}]\n";
     assert_eq!(check(text), "fine\n");
     let scenario = crate::parse("test.yaml", text.as_bytes()).unwrap();
@@ -461,12 +461,12 @@ fn a_path_that_cannot_be_read_says_why() {
             .replace(&folder.display().to_string(), "DIR"),
     };
     assert_eq!(check("split-brain.yaml"), "Split brain");
-    let drawn = ["split_brian.yaml", "nothing-like-it", ".", "huge.yaml"]
+    let rendered = ["split_brian.yaml", "nothing-like-it", ".", "huge.yaml"]
         .map(check)
         .join("\n");
     std::fs::remove_dir_all(&folder).unwrap();
     assert_eq!(
-        drawn,
+        rendered,
         r"error: there is no file `DIR/split_brian.yaml`
  |
  = help: did you mean `DIR/split-brain.yaml`?
@@ -490,7 +490,6 @@ fn an_endless_file_is_refused_at_once() {
     assert!(read_path(FilePath::new("/dev/zero")).is_err());
 }
 
-/// A thousand steps.
 #[test]
 fn a_long_script_is_read() {
     let steps = "  - {at: 1s, write: {by: alice, key: cart, value: jam}, claim: {replica: a, key: cart, holds: jam}}\n";

@@ -1,4 +1,4 @@
-//! Suggests the right setting for a wrong one: a synonym, or a setting in the wrong place.
+//! Finds the setting that the user meant by a synonym, or by a valid name in the wrong place.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -7,9 +7,11 @@ use serde_json::Value as Json;
 use crate::{
     document::{DocumentPath, PathSegment},
     problem::normalized,
+    schema::SCHEMA,
 };
 
-/// Other words for settings, and the settings that they may mean, the likeliest first.
+/// Each entry has words that users write, and the settings that they may mean, the most likely
+/// first.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["nodes", "servers", "machines", "hosts"], &["replicas"]),
     (&["users", "people"], &["clients"]),
@@ -64,7 +66,7 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["copies", "replication_factor", "rf"], &["n"]),
 ];
 
-/// Examples for settings with an unexpected shape.
+/// An example for each setting whose shape users often get wrong.
 const EXAMPLES: &[(&str, &str)] = &[
     (
         "lesson",
@@ -94,7 +96,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("when", "when: {elapsed: 5s}"),
 ];
 
-/// A setting as it may be written.
+/// Returns an example of `setting`, including its name.
 pub(crate) fn example(setting: &str) -> Option<&'static str> {
     EXAMPLES
         .iter()
@@ -102,67 +104,79 @@ pub(crate) fn example(setting: &str) -> Option<&'static str> {
         .map(|(_, example)| *example)
 }
 
-/// The settings that an unknown word may mean, the likeliest first.
+/// Returns the settings that an unknown word may mean, the most likely first.
 pub(crate) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
     let written = normalized(written);
     let row = SYNONYMS
         .iter()
         .find(|(words, _)| words.contains(&written.as_str()));
-    row.into_iter().flat_map(|(_, names)| names.iter().copied())
+    let names = row.map_or(&[][..], |(_, names)| *names);
+    names.iter().copied()
 }
 
-/// The place of a setting in the schema, and its name there.
+/// The place where a setting belongs, relative to the map at which the search began.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct SettingLocation {
     path: Vec<PathSegment>,
     name: String,
 }
 
-/// A new item at the end of a list.
+/// The path segment for a new item at the end of a list.
 const ITEM: PathSegment = PathSegment::Index(usize::MAX);
 
 impl SettingLocation {
-    /// The nearest place of a setting or synonym below a part of the schema. Of several that are equally near: the one in
-    /// a step or in its `set`, or else the only one whose map `is_written` in the file.
+    /// Returns the nearest place within the subschema `below` for the setting `written` or for a
+    /// synonym of it. `is_written` says whether the file already has the map of a candidate.
     pub(crate) fn of(
         written: &str,
-        (below, root): (&Json, &Json),
+        below: &Json,
         is_written: impl Fn(&Self) -> bool,
     ) -> Option<Self> {
-        let home = |name: &str| {
-            let paths = find_paths(name, below, root).into_iter();
-            let mut found: Vec<Self> = paths
-                .map(|path| Self {
-                    path,
-                    name: name.to_owned(),
-                })
-                .collect();
-            let key = |name: &str| PathSegment::Key(name.to_owned());
-            let is_in_step =
-                |home: &Self| home.path == [key("set")] || home.path == [key("script"), ITEM];
-            let set = found.iter().position(is_in_step);
-            if set.is_none() && found.len() > 1 {
-                found.retain(&is_written);
-            }
-            let one = set.or((found.len() == 1).then_some(0))?;
-            Some(found.swap_remove(one))
-        };
-        // These settings describe the map in which they stand: a `name` deep in the file is not the preset's title.
-        let mut meanings =
-            synonyms(written).filter(|name| !["title", "about", "note", "after"].contains(name));
-        home(written).or_else(|| meanings.find_map(home))
+        if let Some(location) = Self::of_exact_name(written, below, &is_written) {
+            return Some(location);
+        }
+        // These settings describe the map that contains them, so they must not be moved. A `name`
+        // deep in the file is not the title of the preset.
+        synonyms(written)
+            .filter(|name| !["title", "about", "note", "after"].contains(name))
+            .find_map(|name| Self::of_exact_name(name, below, &is_written))
     }
 
-    /// The path of the setting in a file, where the part of the schema stands at `base`. A list gets a new item.
+    /// If several places are equally near, prefers one in a step, or else the only one whose map
+    /// the file already has.
+    fn of_exact_name(name: &str, below: &Json, is_written: impl Fn(&Self) -> bool) -> Option<Self> {
+        let mut found: Vec<Self> = find_paths(name, below)
+            .into_iter()
+            .map(|path| Self {
+                path,
+                name: name.to_owned(),
+            })
+            .collect();
+        if let Some(index) = found.iter().position(Self::is_in_step) {
+            return Some(found.swap_remove(index));
+        }
+        if found.len() > 1 {
+            found.retain(is_written);
+        }
+        if found.len() == 1 { found.pop() } else { None }
+    }
+
+    /// Returns true if the setting belongs directly in a step, or in the `set` of a step.
+    fn is_in_step(&self) -> bool {
+        let key = |name: &str| PathSegment::Key(name.to_owned());
+        self.path == [key("set")] || self.path == [key("script"), ITEM]
+    }
+
+    /// Returns the full path of the setting, given the path `base` at which the search began.
     pub(crate) fn target(&self, base: &DocumentPath) -> DocumentPath {
         DocumentPath([&base.0[..], &self.path].concat()).key(&self.name)
     }
 
-    /// A sentence with an example, in which the setting has this value.
+    /// Returns a help text that says where the setting belongs and shows it there with `value`.
     pub(crate) fn suggestion(&self, value: &str) -> String {
         let mut example = format!("{}: {value}", self.name);
-        for turn in self.path.iter().rev() {
-            example = match turn {
+        for segment in self.path.iter().rev() {
+            example = match segment {
                 PathSegment::Key(key) if example.starts_with('[') => format!("{key}: {example}"),
                 PathSegment::Key(key) => format!("{key}: {{{example}}}"),
                 PathSegment::Index(_) => format!("[{{{example}}}]"),
@@ -176,44 +190,47 @@ impl SettingLocation {
     }
 }
 
-/// The shortest paths from a part of the schema down to a setting of this name.
-fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<PathSegment>> {
+/// Searches the subschema `below` breadth-first, and returns the shortest paths to maps that have a
+/// setting called `name`.
+fn find_paths(name: &str, below: &Json) -> Vec<Vec<PathSegment>> {
     let mut seen = BTreeSet::new();
-    let mut next = VecDeque::from([(below, Vec::new())]);
+    let mut queue = VecDeque::from([(below, Vec::new())]);
     let mut found: Vec<Vec<PathSegment>> = Vec::new();
-    while let Some((schema, way)) = next.pop_front() {
+    while let Some((schema, path)) = queue.pop_front() {
         if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
-            let part = reference.rsplit('/').next().unwrap_or_default();
-            if seen.insert((part, way.first().cloned())) {
-                next.push_front((&root["$defs"][part], way));
+            let part = reference.rsplit('/').queue().unwrap_or_default();
+            if seen.insert((part, path.first().cloned())) {
+                queue.push_front((&SCHEMA["$defs"][part], path));
             }
         } else if let Some(forms) = ["anyOf", "oneOf"]
             .iter()
             .find_map(|many| schema.get(many)?.as_array())
         {
-            forms
-                .iter()
-                .rev()
-                .for_each(|form| next.push_front((form, way.clone())));
+            for form in forms.iter().rev() {
+                queue.push_front((form, path.clone()));
+            }
         } else if let Some(items) = schema.get("items") {
-            next.push_front((items, [way, vec![ITEM]].concat()));
+            queue.push_front((items, [path, vec![ITEM]].concat()));
         } else if let Some(settings) = schema.get("properties").and_then(Json::as_object) {
-            let depth = |way: &[PathSegment]| way.iter().filter(|turn| **turn != ITEM).count();
+            let depth =
+                |path: &[PathSegment]| path.iter().filter(|segment| **segment != ITEM).count();
             if found
                 .first()
-                .is_some_and(|first| depth(first) < depth(&way))
+                .is_some_and(|first| depth(first) < depth(&path))
             {
                 break;
             }
             if settings.contains_key(name) {
-                found.push(way);
+                found.push(path);
             } else {
-                // Outside a step nobody means the `set` of a step.
-                let leads = |key: &&String| way.is_empty() || *key != "set";
-                let deeper =
-                    |key: &String| [way.clone(), vec![PathSegment::Key(key.clone())]].concat();
-                let keys = settings.keys().filter(leads);
-                next.extend(keys.map(|key| (&settings[key], deeper(key))));
+                for (key, setting) in settings {
+                    // `set` is only a candidate if the search began at its own step.
+                    if key != "set" || path.is_empty() {
+                        let mut deeper = path.clone();
+                        deeper.push(PathSegment::Key(key.clone()));
+                        queue.push_back((setting, deeper));
+                    }
+                }
             }
         }
     }
@@ -227,7 +244,7 @@ mod tests {
     use crate::schema::schema;
 
     #[test]
-    fn every_word_means_a_setting_that_there_is() {
+    fn every_synonym_names_an_existing_setting() {
         let text = schema().to_string();
         for (words, names) in SYNONYMS {
             for name in *names {
@@ -262,11 +279,11 @@ mod tests {
     #[test]
     fn a_setting_is_found_where_it_belongs() {
         let schema = schema();
-        let told = |written: &str| {
-            SettingLocation::of(written, (&schema, &schema), |_| false)
-                .map(|home| home.suggestion("1"))
+        let suggest = |written: &str| {
+            SettingLocation::of(written, &schema, |_| false)
+                .map(|location| location.suggestion("1"))
         };
-        for (written, home) in [
+        for (written, location) in [
             ("replicas", "cluster: {replicas: 1}"),
             ("nodes", "cluster: {replicas: 1}"),
             ("leaderless", "cluster: {replication: {leaderless: 1}}"),
@@ -277,9 +294,12 @@ mod tests {
                 "cluster: {replication: {leaderless: {anti_entropy: 1}}}",
             ),
         ] {
-            let told = told(written).unwrap_or_default();
-            assert!(told.ends_with(&format!("`{home}`")), "{written}: {told}");
+            let help = suggest(written).unwrap_or_default();
+            assert!(
+                help.ends_with(&format!("`{location}`")),
+                "{written}: {help}"
+            );
         }
-        assert_eq!(told("xyzzy"), None);
+        assert_eq!(suggest("xyzzy"), None);
     }
 }

@@ -1,5 +1,7 @@
-//! Proposes corrections for an unknown setting or a value of the wrong kind. It knows only the schema:
-//! [`correction_trial`](crate::correction_trial) finds out which of them the whole file accepts.
+//! Proposes corrections for an unknown setting or a value of the wrong kind.
+//!
+//! The proposals follow from the schema alone. [`correction_trial`](super::correction_trial) finds
+//! out which of them are valid in the whole file.
 
 use serde_json::Value as Json;
 use serde_yaml::Value;
@@ -7,22 +9,25 @@ use serde_yaml::Value;
 use crate::{
     document::{DocumentPath, DocumentTree, NodeContent, PathSegment},
     problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion},
+    schema::SCHEMA,
     suggest::{misplaced_settings, misplaced_settings::SettingLocation},
     systems::find_profile,
     validate::alternative::{SchemaAlternative, nouns, setting_names},
 };
 
-/// A longer value is left out of an example.
+/// The maximum length of a value that an example repeats, in bytes.
 const MAX_SHOWN: usize = 40;
 
 const NUMBER_WORDS: [&str; 10] = [
     "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
 ];
 
-/// For the unknown `key` at `path`, in a map of the schema `map`: a synonym, else a similar name, else another place.
+/// Proposes corrections for the unknown `key` at `path`, in a map whose schema is `map`. A synonym
+/// is preferred, then a similar name, then the same name in another place.
 pub(crate) fn for_unknown_key(
-    (key, path): (&str, &DocumentPath),
-    (map, root): (&Json, &Json),
+    key: &str,
+    path: &DocumentPath,
+    map: &Json,
     document: &DocumentTree,
 ) -> Corrections {
     let here = path.parent().unwrap_or_default();
@@ -36,17 +41,19 @@ pub(crate) fn for_unknown_key(
     let mut likely: Vec<Correction> = synonyms
         .map(|name| renamed(name, format!("here it is called `{name}`")))
         .collect();
-    let elsewhere = other_places((key, path), (map, root), document).into_iter();
+    let elsewhere = other_places(key, path, map, document).into_iter();
     let (same_name, other_name): (Vec<_>, Vec<_>) =
         elsewhere.partition(|moved| moved.target.keys().last() == Some(key));
     let similar = nearest(key, valid.iter().copied()).map(|name| renamed(name, did_you_mean(name)));
     let mut guesses = Vec::new();
-    match (&*likely, similar) {
-        ([], Some(similar)) if same_name.is_empty() => likely.push(similar),
-        // The name of a real setting is seldom a slip.
-        ([], Some(similar)) => guesses.push(similar),
-        ([], None) if same_name.is_empty() => guesses = other_name,
-        _ => {}
+    if likely.is_empty() {
+        match similar {
+            Some(similar) if same_name.is_empty() => likely.push(similar),
+            // The key is valid elsewhere, so it is more likely misplaced than misspelt.
+            Some(similar) => guesses.push(similar),
+            None if same_name.is_empty() => guesses = other_name,
+            None => {}
+        }
     }
     likely.extend(same_name);
     Corrections {
@@ -57,114 +64,132 @@ pub(crate) fn for_unknown_key(
     }
 }
 
-/// The nearest place of the setting or a synonym below its map, and the nearest below the top of the file.
+/// Proposes to move the setting. It searches below the setting's own map first, and then the whole
+/// schema.
 fn other_places(
-    (key, path): (&str, &DocumentPath),
-    (map, root): (&Json, &Json),
+    key: &str,
+    path: &DocumentPath,
+    map: &Json,
     document: &DocumentTree,
 ) -> Vec<Correction> {
-    let written = document.source_text(path).unwrap_or_default();
-    // Only such a value means the same between braces.
-    let is_inline = document.key_range(path).line == document.value_range(path).line
-        && (written.starts_with(['[', '{', '"', '\''])
-            || !written.contains([',', '[', ']', '{', '}']));
-    let is_short = written.len() <= MAX_SHOWN && !written.contains('\n');
-    let shown = if is_inline && is_short {
-        written
-    } else {
-        "\u{2026}"
-    };
-    // `system: postgres` stands for the section of that name.
-    let system = document.scalar_text(&DocumentPath::root().key("system"));
+    let shown_value = value_for_example(path, document);
+
+    // `system: postgres` counts as if the file had the section `cluster.replication.postgres`.
+    let root = DocumentPath::root();
+    let system = document.scalar_text(&root.key("system"));
     let profile = system.as_deref().and_then(find_profile);
-    let system_section = profile.map(|it| {
-        DocumentPath::root()
-            .key("cluster")
-            .key("replication")
-            .key(it.name)
-    });
-    let place = |(base, below): (DocumentPath, &Json)| {
-        let is_written = |home: &SettingLocation| {
-            let is_there = |map: DocumentPath| {
-                document.source_text(&map).is_some() || Some(map) == system_section
-            };
-            home.target(&base).parent().is_some_and(is_there)
-        };
-        let home = SettingLocation::of(key, (below, root), is_written)?;
-        let target = home.target(&base);
-        let help = home.suggestion(shown);
-        Some(Correction {
-            target,
-            value: CorrectedValue::Moved,
-            help,
-        })
-    };
-    let bases = [
-        (path.parent().unwrap_or_default(), map),
-        (DocumentPath::root(), root),
-    ];
-    bases.into_iter().filter_map(place).collect()
+    let system_section =
+        profile.map(|profile| root.key("cluster").key("replication").key(profile.name));
+    let is_in_file =
+        |map: DocumentPath| document.source_text(&map).is_some() || Some(map) == system_section;
+
+    let mut corrections = Vec::new();
+    for (base, schema) in [(path.parent().unwrap_or_default(), map), (root, &*SCHEMA)] {
+        let is_written =
+            |location: &SettingLocation| location.target(&base).parent().is_some_and(is_in_file);
+        if let Some(location) = SettingLocation::of(key, schema, is_written) {
+            corrections.push(Correction {
+                target: location.target(&base),
+                value: CorrectedValue::Moved,
+                help: location.suggestion(shown_value),
+            });
+        }
+    }
+    corrections
 }
 
-/// For the value at `path`, which has none of the `forms`.
+/// Returns the text of the value at `path` if it is short and would mean the same between braces.
+/// Otherwise returns an ellipsis.
+fn value_for_example<'a>(path: &DocumentPath, document: &'a DocumentTree) -> &'a str {
+    let text = document.source_text(path).unwrap_or_default();
+    let is_on_key_line = document.key_range(path).line == document.value_range(path).line;
+    let fits_in_braces =
+        text.starts_with(['[', '{', '"', '\'']) || !text.contains([',', '[', ']', '{', '}']);
+    let is_short = text.len() <= MAX_SHOWN && !text.contains('\n');
+    if is_on_key_line && fits_in_braces && is_short {
+        text
+    } else {
+        "\u{2026}"
+    }
+}
+
+/// Proposes corrections for the value at `path`, which has none of the allowed `forms`.
 pub(crate) fn for_wrong_value(
     content: &NodeContent,
     forms: &[SchemaAlternative<'_>],
     path: &DocumentPath,
 ) -> Corrections {
-    let exact = |yaml: &str, help| Correction {
-        target: path.clone(),
-        value: CorrectedValue::Exact(yaml.to_owned()),
-        help,
-    };
     let mut corrections = Corrections::default();
-    let takes_map = forms.iter().any(|form| form.has_type("object"));
-    match (content, path.0.last()) {
-        (NodeContent::Scalar(Value::String(word)), last) => {
+    match content {
+        NodeContent::Scalar(Value::String(word)) => {
             let choices = forms.iter().flat_map(SchemaAlternative::choices);
-            let number = NUMBER_WORDS
-                .iter()
-                .position(|name| word.eq_ignore_ascii_case(name));
-            let number = number.filter(|_| forms.iter().any(|form| form.has_type("integer")));
-            let similar =
-                nearest(word, choices.clone()).map(|name| exact(name, did_you_mean(name)));
-            let digits =
-                number.map(|n| exact(&n.to_string(), format!("write it in digits: `{n}`")));
-            corrections.likely = similar.into_iter().chain(digits).collect();
-            corrections.choices = choices.map(|name| exact(name, quoted(name))).collect();
-            // A setting that stands as a bare word.
-            if let Some(name) = nearest(
-                word,
-                forms.iter().flat_map(|form| setting_names(form.schema)),
-            ) {
-                let value =
-                    misplaced_settings::example(name).and_then(|example| example.split_once(": "));
-                for value in value.map(|(_, value)| value).into_iter().chain(["{}"]) {
-                    let shown = match last {
-                        Some(PathSegment::Key(key)) => format!("{key}: {{{name}: {value}}}"),
-                        Some(PathSegment::Index(_)) | None => format!("{name}: {value}"),
-                    };
-                    corrections.examples.push(example(
-                        path.clone(),
-                        &format!("{{{name}: {value}}}"),
-                        &shown,
-                    ));
-                }
+            if let Some(name) = nearest(word, choices.clone()) {
+                corrections
+                    .likely
+                    .push(exact(path, name, did_you_mean(name)));
+            }
+            if forms.iter().any(|form| form.has_type("integer"))
+                && let Some(number) = NUMBER_WORDS
+                    .iter()
+                    .position(|name| word.eq_ignore_ascii_case(name))
+            {
+                let help = format!("write it in digits: `{number}`");
+                corrections
+                    .likely
+                    .push(exact(path, &number.to_string(), help));
+            }
+            corrections.choices = choices
+                .map(|name| exact(path, name, quoted(name)))
+                .collect();
+            corrections.examples = bare_word_as_key(word, forms, path);
+        }
+        NodeContent::Scalar(Value::Null) => {
+            if let Some(PathSegment::Key(key)) = path.0.last()
+                && forms.iter().any(|form| form.has_type("object"))
+            {
+                let help = format!("for its defaults write `{key}: {{}}`");
+                corrections.likely.push(exact(path, "{}", help));
             }
         }
-        (NodeContent::Scalar(Value::Null), Some(PathSegment::Key(key))) if takes_map => {
-            corrections
-                .likely
-                .push(exact("{}", format!("for its defaults write `{key}: {{}}`")));
-        }
-        (NodeContent::Scalar(_) | NodeContent::List(_) | NodeContent::Map(_), _) => {}
+        NodeContent::Scalar(_) | NodeContent::List(_) | NodeContent::Map(_) => {}
     }
+
     corrections.examples.extend(example_of_setting(path));
     corrections.other_kinds = nouns(forms.iter().filter(|form| form.choices().next().is_none()));
     corrections
 }
 
-/// The example of the setting at `path`, or of the list that has its item there.
+/// Proposes to turn a bare word into the key of a map, so that `replication: primary` becomes
+/// `replication: {primary: {}}`.
+fn bare_word_as_key(
+    word: &str,
+    forms: &[SchemaAlternative<'_>],
+    path: &DocumentPath,
+) -> Vec<Correction> {
+    let settings = forms.iter().flat_map(|form| setting_names(form.schema));
+    let Some(name) = nearest(word, settings) else {
+        return Vec::new();
+    };
+    let with_value = |value: &str| {
+        let entry = format!("{name}: {value}");
+        let map = format!("{{{entry}}}");
+        match path.0.last() {
+            Some(PathSegment::Key(key)) => example(path.clone(), &map, &format!("{key}: {map}")),
+            Some(PathSegment::Index(_)) | None => example(path.clone(), &map, &entry),
+        }
+    };
+
+    let mut examples = Vec::new();
+    if let Some(known) = misplaced_settings::example(name)
+        && let Some((_, value)) = known.split_once(": ")
+    {
+        examples.push(with_value(value));
+    }
+    examples.push(with_value("{}"));
+    examples
+}
+
+/// Returns the example for the setting at `path`. For a list item, that is the example of its list.
 fn example_of_setting(path: &DocumentPath) -> Option<Correction> {
     let last_key = path
         .0
@@ -176,6 +201,14 @@ fn example_of_setting(path: &DocumentPath) -> Option<Correction> {
         shown.split_once(": ")?.1,
         shown,
     ))
+}
+
+fn exact(target: &DocumentPath, yaml: &str, help: String) -> Correction {
+    Correction {
+        target: target.clone(),
+        value: CorrectedValue::Exact(yaml.to_owned()),
+        help,
+    }
 }
 
 fn example(target: DocumentPath, yaml: &str, shown: &str) -> Correction {

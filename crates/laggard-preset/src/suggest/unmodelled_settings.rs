@@ -1,8 +1,10 @@
-//! Words for features of real systems that the simulation does not have. Their error says so, and suggests no other setting.
+//! Names of features that real systems have and the simulation lacks.
+//!
+//! The error for such a setting says that it is not modelled, instead of suggesting a similar name.
 
 use crate::problem::normalized;
 
-/// The words, with blanks between them, and what the simulation has in their place.
+/// Each entry has a list of names, separated by spaces, and the help text for them.
 const UNMODELLED: &[(&str, &str)] = &[
     (
         "ttl time_to_live expire expires expiry expiration evict eviction cache",
@@ -50,7 +52,7 @@ const UNMODELLED: &[(&str, &str)] = &[
     ),
 ];
 
-/// The help for a word that is not modelled; `None` for all others.
+/// Returns the help text if `written` names a feature that is not modelled.
 pub(crate) fn unmodelled_help(written: &str) -> Option<&'static str> {
     let written = normalized(written);
     UNMODELLED
@@ -73,7 +75,7 @@ mod tests {
             .values()
             .chain([&schema]);
         for settings in maps.filter_map(|map| map["properties"].as_object()) {
-            // The lock of Patroni expires; a `ttl` anywhere else is meant for a value.
+            // Patroni has a real setting called `ttl`, for its leader lock.
             for name in settings
                 .keys()
                 .filter(|name| *name != "ttl" || !settings.contains_key("loop_wait"))

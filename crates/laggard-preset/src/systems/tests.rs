@@ -1,4 +1,5 @@
-//! What is printed of a profile is what is applied, and whatever a preset says comes before it.
+//! Tests that the listed defaults of a profile are the ones applied, and that a preset can override
+//! each of them.
 
 use laggard_sim::{action::ClusterSettings, scenario::Scenario};
 
@@ -14,7 +15,7 @@ fn settings_of(text: &str) -> ClusterSettings {
     scenario(text).settings
 }
 
-/// A preset of `title` and one more setting, at a path with dots.
+/// Returns a preset with the top-level entry `first`, and with `value` at the dotted `path`.
 fn with(first: &str, path: &str, value: &str) -> String {
     let mut yaml = value.to_owned();
     for key in path.split('.').rev() {
@@ -31,7 +32,7 @@ fn a_title_and_a_system_are_a_preset() {
 }
 
 #[test]
-fn a_profile_is_what_its_printed_values_written_out_would_be() {
+fn naming_a_system_equals_writing_out_its_defaults() {
     for profile in PROFILES.iter() {
         let by_name = settings_of(&format!("{{title: T, system: {}}}", profile.name));
         let cluster = profile.text.find("cluster:").unwrap();
@@ -48,8 +49,11 @@ fn a_profile_is_what_its_printed_values_written_out_would_be() {
     }
 }
 
-/// Some other value that the setting at `path` may have beside the profile's others.
-#[expect(clippy::match_same_arms, reason = "a table by setting")]
+/// Returns a value other than `value` for the setting at `path` that fits the rest of the profile.
+#[expect(
+    clippy::match_same_arms,
+    reason = "the arms form a table with one row for each setting"
+)]
 fn another(path: &str, value: &str) -> &'static str {
     match (path.strip_prefix("cluster.").unwrap_or(path), value) {
         ("replication.leaderless.n", _) => "2",
@@ -144,7 +148,7 @@ fn every_default_can_be_overridden() {
                     format!("{:?}", changed.settings) != usual,
                     "{text} changes nothing"
                 ),
-                // Nothing stands in the way but what belongs to it.
+                // Only a setting that others depend on may be refused.
                 Err(problems) => {
                     assert!(NEEDS_MORE.contains(&&*setting.path), "{text}\n{problems}");
                 }
@@ -153,7 +157,7 @@ fn every_default_can_be_overridden() {
     }
 }
 
-/// Settings that another one must follow.
+/// The settings that cannot be changed without also changing another one.
 const NEEDS_MORE: &[&str] = &[
     "cluster.replication.multi_region.between",
     "cluster.replication.leaderless.n",
@@ -206,7 +210,7 @@ fn every_value_of_a_profile_has_a_path_and_a_source() {
 }
 
 #[test]
-fn what_a_preset_says_stands() {
+fn the_settings_of_a_preset_override_the_profile() {
     let read =
         settings_of("{title: T, system: dynamo, cluster: {replication: {leaderless: {read: 1}}}}");
     let dynamo = settings_of("{title: T, system: dynamo}");
@@ -232,7 +236,7 @@ fn what_a_preset_says_stands() {
 }
 
 #[test]
-fn another_protocol_leaves_nothing_of_the_profiles() {
+fn another_protocol_replaces_that_of_the_profile() {
     let settings =
         settings_of("{title: T, system: redis, cluster: {replication: {leaderless: {n: 2}}}}");
     assert!(settings.leaderless().is_some());
@@ -284,7 +288,7 @@ fn a_name_like_a_number_stays_as_it_is_written_behind_an_anchor() {
 }
 
 #[test]
-fn an_alias_is_what_it_stands_for() {
+fn aliases_work_together_with_a_profile() {
     let text = "{title: T, system: dynamo, about: &one one, cluster: {replicas: &r [a, b, c], replication: {leaderless: \
                 {write: *one, read: *one}}}}";
     assert_eq!(
@@ -303,8 +307,8 @@ fn a_problem_with_a_default_points_at_the_system() {
 
 #[test]
 fn an_unknown_system_finds_the_nearest() {
-    let told = crate::parse("test", b"{title: T, system: casandra}")
+    let message = crate::parse("test", b"{title: T, system: casandra}")
         .unwrap_err()
         .to_string();
-    assert!(told.contains("did you mean `cassandra`?"), "{told}");
+    assert!(message.contains("did you mean `cassandra`?"), "{message}");
 }

@@ -1,4 +1,4 @@
-//! The forms that the JSON Schema allows for one value, and their names in problems.
+//! The forms that the JSON Schema allows for one value, and their names in error messages.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::file::VersionPrecondition;
 /// One way in which a value may be written.
 #[derive(Clone, Copy)]
 pub(crate) struct SchemaAlternative<'a> {
-    /// The definition's name; the root's title otherwise.
+    /// The name of the schema definition that this form belongs to, such as `StepConfig`.
     pub(crate) name: &'a str,
     pub(crate) schema: &'a Json,
 }
@@ -25,19 +25,19 @@ impl<'a> SchemaAlternative<'a> {
         self.keyword("type") == Some(kind)
     }
 
-    /// The words that may be written.
+    /// Returns the keywords that this form allows.
     pub(crate) fn choices(&self) -> impl Iterator<Item = &'a str> + Clone + use<'a> {
-        let many = self
-            .schema
-            .get("enum")
-            .and_then(Json::as_array)
-            .into_iter()
-            .flatten();
-        many.chain(self.schema.get("const"))
+        let listed = self.schema["enum"]
+            .as_array()
+            .map_or(&[][..], Vec::as_slice);
+        listed
+            .iter()
+            .chain(self.schema.get("const"))
             .filter_map(Json::as_str)
     }
 
-    /// True if the scalar, which the file spells as `source`, has this form. An error if only its number or its unit is wrong.
+    /// Returns whether the scalar has this form. `source` is its spelling in the file. Fails if the
+    /// form is a quantity and the scalar's number or unit is invalid.
     pub(crate) fn accepts_scalar(&self, value: &Value, source: &str) -> Result<bool, UnitError> {
         let Some(unit) = self.keyword("x-unit") else {
             return Ok(self.accepts_plain(value));
@@ -63,7 +63,7 @@ impl<'a> SchemaAlternative<'a> {
             _ if self.choices().next().is_some() => {
                 self.choices().any(|word| value.as_str() == Some(word))
             }
-            // YAML takes `1` and `true` for other things; where only text can stand, they are text.
+            // Where a string is expected, scalars such as `1` and `true` are read as strings too.
             Some("string") => !value.is_null(),
             Some("integer") => value.is_u64(),
             Some("number") => value.as_f64().is_some_and(f64::is_finite),
@@ -72,6 +72,7 @@ impl<'a> SchemaAlternative<'a> {
         }
     }
 
+    /// Returns true if this form is a value that a key can hold.
     pub(crate) fn is_value(&self) -> bool {
         matches!(self.keyword("x-unit"), Some("value" | "outcome"))
     }
@@ -100,7 +101,7 @@ impl<'a> SchemaAlternative<'a> {
     }
 }
 
-/// The names of the forms, each once.
+/// Returns the distinct names of the forms, such as "a duration" or "a map".
 pub(crate) fn nouns<'a>(
     forms: impl IntoIterator<Item = &'a SchemaAlternative<'a>>,
 ) -> Vec<&'static str> {
@@ -112,7 +113,7 @@ pub(crate) fn nouns<'a>(
         .collect()
 }
 
-/// The settings of a map of the schema.
+/// Returns the names of the settings that the schema of a map allows.
 pub(crate) fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
     map["properties"]
         .as_object()

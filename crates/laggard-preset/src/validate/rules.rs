@@ -1,6 +1,6 @@
 //! Rules between the keys of a map: settings that exclude or need each other.
 //!
-//! [`schema_validator`](crate::schema_validator) checks them, and the JSON Schema has them for editors.
+//! The validator checks these rules, and the JSON Schema includes them for editors.
 
 use std::sync::LazyLock;
 
@@ -12,37 +12,40 @@ use crate::protocol::PROTOCOLS;
 /// A rule over the keys of one kind of map.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum KeyConstraint {
-    /// Exactly one of the keys must be there; `what` is what such a key is called: "action".
+    /// Exactly one of the keys must be present. `what` names such a key in errors, as in "action".
     ExactlyOne {
         what: &'static str,
         of: &'static [&'static str],
     },
-    /// The same; but `alone` may stand without any of them, as well as beside one.
+    /// Like `ExactlyOne`, except that the keys may all be missing if `alone` is present.
     OneUnless {
         what: &'static str,
         of: &'static [&'static str],
         alone: &'static str,
     },
-    /// No more than one of the keys may be there.
+    /// At most one of the keys may be present.
     AtMostOne { of: &'static [&'static str] },
-    /// If `key` is there, so must be exactly one of the others.
+    /// If `key` is present, exactly one key in `of` must be present too.
     RequiresOne {
         key: &'static str,
         of: &'static [&'static str],
     },
-    /// Each of `keys` may only stand where one of the others stands.
+    /// Each of `keys` is only allowed if some key in `of` is present.
     OnlyWith {
         keys: &'static [&'static str],
         of: &'static [&'static str],
     },
 }
 
-/// The rules of the map that the schema calls `name`.
-#[expect(clippy::too_many_lines, reason = "a table")]
+/// Returns the rules for the map whose definition in the schema is called `name`.
+#[expect(
+    clippy::too_many_lines,
+    reason = "a table with one entry for each kind of map"
+)]
 pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
     match name {
-        "StepConfig" => &STEP,
-        "ConditionFields" => &TEST,
+        "StepConfig" => &STEP_RULES,
+        "ConditionFields" => &CONDITION_RULES,
         "PlayConfig" => &[
             ExactlyOne {
                 what: "list of means",
@@ -169,7 +172,7 @@ pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
     }
 }
 
-static STEP: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
+static STEP_RULES: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
     vec![
         OneUnless {
             what: "action",
@@ -210,7 +213,7 @@ static STEP: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
     ]
 });
 
-static TEST: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
+static CONDITION_RULES: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
     vec![
         ExactlyOne {
             what: "test",
@@ -251,7 +254,7 @@ static TEST: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
     ]
 });
 
-/// The operations of clients.
+/// The keys of the steps in which a client sends a request.
 pub(crate) const OPERATIONS: [&str; 7] = [
     "write",
     "read",
@@ -268,7 +271,7 @@ static ANSWERING_STEPS: LazyLock<Vec<&str>> =
 
 /// The actions of a step, of which it has exactly one.
 static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let links = [
+    let clients_and_network = [
         "join",
         "leave",
         "new_key",
@@ -282,25 +285,33 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     ];
     let settings = ["set", "promote", "admin", "workload"];
     let faults = NodeFault::ALL.map(|fault| fault.info().name);
-    [&OPERATIONS[..], &links, &settings, &WORDS, &faults].concat()
+    [
+        &OPERATIONS[..],
+        &clients_and_network,
+        &settings,
+        &PASSIVE_ACTIONS,
+        &faults,
+    ]
+    .concat()
 });
 
-/// The actions that give no command: they speak or wait.
-const WORDS: [&str; 8] = [
+/// The actions that only show text or wait, and give the simulation no command.
+const PASSIVE_ACTIONS: [&str; 8] = [
     "say", "predict", "judge", "compare", "goal", "hint", "pause", "until",
 ];
 
-/// The names of the actions that give a command.
+/// Returns the names of the actions that give the simulation a command.
 pub(crate) fn command_actions() -> Vec<&'static str> {
     ACTIONS
         .iter()
         .copied()
-        .filter(|action| !WORDS.contains(action))
+        .filter(|action| !PASSIVE_ACTIONS.contains(action))
         .collect()
 }
 
+/// The keys that select the test of a condition, of which it has exactly one.
 static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let places = [
+    let states = [
         "converged",
         "replica",
         "primary",
@@ -322,5 +333,5 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "upholds",
         "violated",
     ];
-    [&places[..], &counts, &measures, &["all", "any", "not"]].concat()
+    [&states[..], &counts, &measures, &["all", "any", "not"]].concat()
 });

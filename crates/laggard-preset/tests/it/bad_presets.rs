@@ -1,12 +1,12 @@
-//! Bad presets in, drawn problems out: every kind of mistake says what, where, and what to try.
+//! Snapshots of the errors for invalid presets. Each must say what is wrong, where, and what to try.
 
 mod corrections;
 
 use std::fmt::Write as _;
 
-use laggard_preset::problem::RenderStyle;
+use laggard_preset::RenderStyle;
 
-/// The problems of the preset `yaml`, drawn; or `fine`.
+/// Returns the rendered errors of the preset `yaml`, or `fine` if it has none.
 fn check(yaml: &[u8]) -> String {
     match laggard_preset::parse("test.yaml", yaml) {
         Ok(_) => "fine".to_owned(),
@@ -14,6 +14,7 @@ fn check(yaml: &[u8]) -> String {
     }
 }
 
+/// Defines one snapshot test for each `name: preset;`.
 macro_rules! refuses {
     ($($name:ident: $yaml:expr;)*) => {
         $(#[test]
@@ -76,7 +77,7 @@ refuses! {
     several_at_once: "title: ''\ncluster: {replicas: [ams, lon], replication: {leaderless: {n: 4}}}\nclients: [{name: bob, at: nyc}]\nscript:\n  - write: {by: bob, key: cart, value: jam, level: three}\n  - crash: lno\nexpect:\n  - {replica: ams, key: card, holds: jam}\n";
 }
 
-/// What people write that YAML takes for something else, and what they are told to write.
+/// Each script has a common mistake that makes YAML read it differently than its author meant.
 #[test]
 fn slips_of_habit() {
     let script = [
@@ -109,8 +110,8 @@ fn slips_of_habit() {
         "  - partition: [[a, b], [c]\n  - heal: all",
         "% a comment",
     ];
-    let told = script.map(|script| check(format!("title: T\nscript:\n{script}\n").as_bytes()));
-    insta::assert_snapshot!(told.join("\n"));
+    let errors = script.map(|script| check(format!("title: T\nscript:\n{script}\n").as_bytes()));
+    insta::assert_snapshot!(errors.join("\n"));
 }
 
 #[test]

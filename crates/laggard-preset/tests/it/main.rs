@@ -1,3 +1,3 @@
-//! The tests of presets that are wrong.
+//! Integration tests for the errors of invalid presets.
 
 mod bad_presets;

@@ -1,4 +1,4 @@
-//! Whatever bytes come, the reader answers with a preset or with problems that can be drawn.
+//! For any input, the reader returns either a preset or errors that can be rendered.
 
 use laggard_testkit::runs;
 use proptest::prelude::*;
@@ -6,7 +6,7 @@ use serde_yaml::Value;
 
 use super::*;
 
-/// Texts of the largest size that is read, each the worst case of something.
+/// Each text is close to the size limit and is the worst case for some part of the reader.
 #[test]
 fn the_largest_texts_are_answered_without_delay() {
     let full = |piece: &str| piece.repeat(MAX_BYTES / piece.len());
@@ -37,6 +37,7 @@ fn the_largest_texts_are_answered_without_delay() {
         format!("about: {}", "x".repeat(MAX_BYTES - 10)),
         format!("about: '{}'", "\u{e9}".repeat(MAX_BYTES / 2 - 10)),
     ];
+    // The quick suite tries every fifth text.
     let step = if runs(0, 1) == 0 { 5 } else { 1 };
     for text in texts.into_iter().step_by(step) {
         let problems = read_text("test.yaml", text.as_bytes()).unwrap_err();
@@ -54,8 +55,8 @@ proptest! {
         let _ = read_text("test.yaml", &bytes);
     }
 
-    /// Bytes of valid presets replaced, removed and repeated: whatever comes of it, it is a preset, or has problems
-    /// that can be drawn, and the shape check finds everything that serde would.
+    /// Edits random bytes of a valid preset. Any resulting error must come from the validator,
+    /// because serde's errors have no position.
     #[test]
     fn a_mangled_preset_is_read_or_refused(
         everything: bool,
@@ -68,15 +69,15 @@ proptest! {
             text.replace_range(start..end, &new);
         }
         if let Err(problems) = read_text("test.yaml", text.as_bytes()) {
-            let drawn = problems.render(RenderStyle::Plain);
-            prop_assert!(!drawn.contains("this cannot be read"), "{drawn}\n{text}");
+            let rendered = problems.render(RenderStyle::Plain);
+            prop_assert!(!rendered.contains("this cannot be read"), "{rendered}\n{text}");
         }
     }
 
-    /// A value somewhere in a valid preset replaced by one of another kind: the shape check alone must find whatever
-    /// serde would object to.
+    /// Replaces random values of a valid preset by values of other kinds. The validator must find
+    /// every error that serde would.
     #[test]
-    fn the_shape_check_leaves_nothing_for_serde_to_find(
+    fn the_validator_leaves_nothing_for_serde_to_find(
         everything: bool,
         changes in prop::collection::vec((any::<prop::sample::Index>(), any::<prop::sample::Index>()), 1..3),
     ) {
@@ -87,17 +88,17 @@ proptest! {
         }
         let yaml = serde_yaml::to_string(&preset).unwrap();
         if let Err(problems) = read_text("test.yaml", yaml.as_bytes()) {
-            let drawn = problems.render(RenderStyle::Plain);
-            prop_assert!(!drawn.contains("this cannot be read"), "{drawn}\n{yaml}");
+            let rendered = problems.render(RenderStyle::Plain);
+            prop_assert!(!rendered.contains("this cannot be read"), "{rendered}\n{yaml}");
         }
     }
 }
 
-/// Values of every kind, some of which fit somewhere.
+/// Replacement values of every kind. Some of them are valid for some settings.
 const POOL: &str = "[~, true, 0, 3, -1, 1.5, .inf, 18446744073709551615, '', x, '3', 80ms, 5%, off, one, settled, last, [], [1], \
     [a, b], [[a]], {}, {a: 1}, {at_least: 1}, {at_most: 3s}, {between: [a, b]}, {every: 1s}, {versions: 2}, {name: x}]";
 
-/// Puts `new` in the place of the value that is reached after `countdown` others.
+/// Replaces the value at position `countdown` of a depth-first traversal by `new`.
 fn replace(value: &mut Value, countdown: &mut usize, new: &Value) {
     if *countdown == 0 {
         *value = new.clone();

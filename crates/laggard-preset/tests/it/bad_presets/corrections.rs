@@ -1,11 +1,12 @@
-//! Every correction that a help offers is accepted once it is applied. The tests apply the words of the help, as a person would.
+//! Tests that following a help text fixes the error. They parse the text of the help and apply it
+//! as a user would.
 
-use laggard_preset::problem::DocumentError;
+use laggard_preset::DocumentError;
 use serde_yaml::Value;
 
-const WORLD: &str = "{title: T, cluster: {replicas: [oslo, lima, rome]}, clients: [{name: ann}], data: {color: blue}}";
+const BASE_PRESET: &str = "{title: T, cluster: {replicas: [oslo, lima, rome]}, clients: [{name: ann}], data: {color: blue}}";
 
-/// Maps in which a setting may stand, at `HERE`.
+/// Fragments of a preset in which `HERE` is replaced by a setting.
 const PLACES: [&str; 12] = [
     "{HERE}",
     "{cluster: {HERE}}",
@@ -21,7 +22,7 @@ const PLACES: [&str; 12] = [
     "{expect: [{replica: oslo, key: color, holds: blue, HERE}]}",
 ];
 
-/// What people write, in the right place or not.
+/// Settings that users might write, separated by `; `. Each is tried in every place.
 const SETTINGS: &str = "lag: 400ms; delay: 2s; wait: 2s; timeout: 1s; latency: 80ms; latncy: 80ms; latency: 80; from: lima; \
     from: ann; to: lima; node: lima; client: ann; user: bob; text: hi; name: x; description: hi; value: 1; nodes: 3; \
     copies: 2; n: 2; rf: 9; acks: 1; acks: one; acks: all; acks: quorum; write: quorum; write: majority; read: color; \
@@ -34,7 +35,7 @@ fn yaml(text: &str) -> Value {
     serde_yaml::from_str(text).expect("YAML")
 }
 
-/// Adds the settings of maps and the items of lists; replaces all else.
+/// Merges maps key by key and appends lists. Any other value is replaced.
 fn merge(into: &mut Value, new: Value) {
     match (into, new) {
         (Value::Mapping(into), Value::Mapping(new)) => {
@@ -47,9 +48,9 @@ fn merge(into: &mut Value, new: Value) {
     }
 }
 
-/// The problems of the world with these additions.
+/// Returns the errors of [`BASE_PRESET`] after the `additions` are merged into it.
 fn problems(additions: &[&str]) -> Vec<DocumentError> {
-    let mut preset = yaml(WORLD);
+    let mut preset = yaml(BASE_PRESET);
     for addition in additions {
         merge(&mut preset, yaml(addition));
     }
@@ -59,7 +60,9 @@ fn problems(additions: &[&str]) -> Vec<DocumentError> {
         .map_or_else(Vec::new, |all| all.list().to_vec())
 }
 
-/// Checks each correction that the help for `setting` offers; returns the help and their number.
+/// Writes `setting` at `place`, and asserts that each correction which the help offers is valid.
+/// Returns the help and the number of corrections, or `None` unless there is exactly one error with
+/// a help text.
 fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
     let with = |setting: &str| place.replace("HERE", setting);
     serde_yaml::from_str::<Value>(&with(setting)).ok()?;
@@ -76,7 +79,7 @@ fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
         vec![is_fine(&format!("{}: {value}", quoted[0]))]
     } else if is_key && starts(&["it belongs", "it stands"]) {
         let moved = &quoted.last()?.replace('\u{2026}', value);
-        // The help names a place below this map, or below the top.
+        // The suggested place may be relative to this map, to `cluster` or to the whole file.
         let places = [place, "{cluster: {HERE}}", "{HERE}"].map(|map| map.replace("HERE", moved));
         let is_yaml = |text: &&String| serde_yaml::from_str::<Value>(text).is_ok();
         vec![
@@ -97,15 +100,21 @@ fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
     } else {
         Vec::new()
     };
-    assert!(accepted.iter().all(|it| *it), "{}: {help}", with(setting));
+    assert!(
+        accepted.iter().all(|is_valid| *is_valid),
+        "{}: {help}",
+        with(setting)
+    );
     Some((help, accepted.len()))
 }
 
 #[test]
 fn every_offered_correction_is_accepted() {
-    let all = PLACES
-        .iter()
-        .flat_map(|place| SETTINGS.split("; ").filter_map(|it| follow_help(place, it)));
+    let all = PLACES.iter().flat_map(|place| {
+        SETTINGS
+            .split("; ")
+            .filter_map(|setting| follow_help(place, setting))
+    });
     let offered: usize = all.map(|(_, count)| count).sum();
     assert!(offered > 200, "{offered}");
 }
@@ -176,6 +185,6 @@ fn a_word_that_is_not_modelled_says_so_wherever_it_stands() {
             );
         }
     }
-    // The keys of the data are the author's own.
+    // The keys under `data` are not settings, so any name is allowed there.
     assert_eq!(problems(&["{data: {ttl: 1, list: a}}"]), []);
 }
