@@ -21,7 +21,7 @@ use crate::{
     systems::find_profile,
 };
 
-mod cures;
+mod mitigations;
 mod patroni_config;
 mod steps;
 
@@ -337,7 +337,7 @@ impl ProtocolConfig for PostgresConfig {
     fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
         now.sql()
             .filter(|policy| policy.is_postgres())
-            .map(|policy| cures::of(policy, inside))
+            .map(|policy| mitigations::of(policy, inside))
     }
 }
 
@@ -380,6 +380,6 @@ impl ProtocolConfig for MariadbConfig {
     fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
         now.sql()
             .filter(|policy| !policy.is_postgres())
-            .map(|policy| cures::of(policy, inside))
+            .map(|policy| mitigations::of(policy, inside))
     }
 }
