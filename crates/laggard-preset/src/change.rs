@@ -134,17 +134,17 @@ impl WithChanges for Scenario {
 
         let text = serde_yaml::to_string(&preset).map_err(ChangeError::conversion)?;
         let name = format!("the preset with {}", changes.join(" "));
-        let mut changed = crate::parse(&name, text.as_bytes())?;
+        let mut scenario = crate::parse(&name, text.as_bytes())?;
 
-        for (step, original) in changed.script.iter_mut().zip(&self.script) {
+        for (step, original) in scenario.script.iter_mut().zip(&self.script) {
             step.line = original.line;
             step.text = original.text.clone();
         }
-        for (expectation, original) in changed.expect.iter_mut().zip(&self.expect) {
+        for (expectation, original) in scenario.expect.iter_mut().zip(&self.expect) {
             expectation.line = original.line;
         }
-        changed.text = Arc::from(text);
-        Ok(changed)
+        scenario.text = Arc::from(text);
+        Ok(scenario)
     }
 }
 

@@ -1,8 +1,10 @@
-//! The types of a preset's file, before names and ranges are checked.
+//! Serde types that mirror the YAML of a preset, before names and ranges are checked.
 //!
-//! The JSON Schema is generated from them, and [`schema_validator`](crate::schema_validator) refuses unknown settings by it.
-//! Editors show the doc comments of the fields: each states the meaning, the unit and the default. Never use tags or range
-//! checks here: serde reports them at the wrong place.
+//! Use them to write a preset: fill in a [`StepConfig`] and pass it to [`to_inline_yaml`].
+//!
+//! The JSON Schema is generated from these types, and their doc comments become the descriptions
+//! that editors show. Each therefore states the meaning, the unit and the default of its setting.
+//! The types use no serde tags and check no ranges, because serde's errors have no position.
 
 mod client;
 mod cluster;

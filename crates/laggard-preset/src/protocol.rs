@@ -1,4 +1,4 @@
-//! `cluster.replication`: one section for each protocol. No other file that reads presets names a protocol.
+//! The section `cluster.replication`, which has one subsection for each protocol.
 
 pub(crate) mod chain;
 pub(crate) mod leaderless;
@@ -18,56 +18,77 @@ use crate::{
     resolve::{PresetResolver, ProtocolConfig as _},
 };
 
+/// The keys of the protocols in a preset.
+pub(crate) const PROTOCOLS: &[&str] = &[
+    "leaderless",
+    "primary",
+    "multi_region",
+    "chain",
+    "postgres",
+    "mariadb",
+];
+
 /// The key of the protocol that runs if the preset names none.
 pub(crate) const DEFAULT_PROTOCOL: &str = "leaderless";
 
-macro_rules! protocols {
-    ($($(#[$doc:meta])* $key:ident: $section:ty,)*) => {
-        /// The protocol between the replicas.
-        #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-        pub struct ReplicationConfig { $($(#[$doc])* pub $key: Option<$section>,)* }
-
-        /// Their keys in a preset.
-        pub(crate) const PROTOCOLS: &[&str] = &[$(stringify!($key)),*];
-
-        impl ReplicationConfig {
-            /// Applies the section that is given, or the defaults of the leaderless one.
-            pub(crate) fn apply_to(&self, to: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
-                $(if let Some(section) = &self.$key {
-                    return section.apply_to(to, &at.key(stringify!($key)));
-                })*
-                LeaderlessConfig::default().apply_to(to, &at.key(DEFAULT_PROTOCOL))
-            }
-        }
-
-        /// Changes to the settings of the running protocol that might prevent an anomaly.
-        pub fn protocol_changes(now: &ClusterSettings, replicas: usize) -> Vec<PresetChange> {
-            $(let inside = concat!("cluster.replication.", stringify!($key));
-            if let Some(changes) = <$section>::changes(now, replicas, inside) {
-                return changes;
-            })*
-            Vec::new()
-        }
-    };
-}
-
-protocols! {
+/// The protocol between the replicas.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct ReplicationConfig {
     /// Any replica takes writes and reads, and asks as many others as the level says.
-    leaderless: LeaderlessConfig,
+    pub leaderless: Option<LeaderlessConfig>,
     /// One replica takes the writes and streams them to the others.
-    primary: primary::PrimaryConfig,
+    pub primary: Option<primary::PrimaryConfig>,
     /// One table in several regions, each with a leader of its own.
-    multi_region: primary::MultiRegionConfig,
+    pub multi_region: Option<primary::MultiRegionConfig>,
     /// The first replica takes the writes, which go from each to the next; the last answers.
-    chain: chain::ChainPolicy,
+    pub chain: Option<chain::ChainPolicy>,
     /// PostgreSQL: standbys receive the primary's log at once, and apply it later.
-    postgres: sql::PostgresConfig,
+    pub postgres: Option<sql::PostgresConfig>,
     /// MariaDB: replicas receive the primary's binary log at once, and apply it later.
-    mariadb: sql::MariadbConfig,
+    pub mariadb: Option<sql::MariadbConfig>,
 }
 
-/// The paths below `replication` that set `level` for all reads and writes.
+impl ReplicationConfig {
+    /// Applies the section that is present, or else the leaderless defaults. The result is that of
+    /// [`ProtocolConfig::apply_to`](crate::resolve::ProtocolConfig::apply_to).
+    pub(crate) fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
+        if let Some(section) = &self.leaderless {
+            section.apply_to(resolver, &at.key("leaderless"))
+        } else if let Some(section) = &self.primary {
+            section.apply_to(resolver, &at.key("primary"))
+        } else if let Some(section) = &self.multi_region {
+            section.apply_to(resolver, &at.key("multi_region"))
+        } else if let Some(section) = &self.chain {
+            section.apply_to(resolver, &at.key("chain"))
+        } else if let Some(section) = &self.postgres {
+            section.apply_to(resolver, &at.key("postgres"))
+        } else if let Some(section) = &self.mariadb {
+            section.apply_to(resolver, &at.key("mariadb"))
+        } else {
+            LeaderlessConfig::default().apply_to(resolver, &at.key(DEFAULT_PROTOCOL))
+        }
+    }
+}
+
+/// Returns changes to the running protocol that might prevent an anomaly, the most promising first.
+///
+/// `replicas` is the size of the cluster. Apply a change with [`WithChanges`](crate::WithChanges).
+pub fn protocol_changes(settings: &ClusterSettings, replicas: usize) -> Vec<PresetChange> {
+    if let Some(policy) = settings.leaderless() {
+        leaderless::mitigations(settings, policy, replicas)
+    } else if let Some(regions) = settings.regions() {
+        primary::multi_region::mitigations(regions)
+    } else if let Some(policy) = settings.primary() {
+        primary::mitigations(policy, replicas)
+    } else if let Some(policy) = settings.sql() {
+        sql::mitigations(policy)
+    } else {
+        Vec::new()
+    }
+}
+
+/// Returns the paths below `replication` that must be set to give all operations this `level`.
 pub(crate) fn level_paths(level: &str) -> &'static [&'static str] {
     if ReadConsistency::parse(level).is_some() {
         &["multi_region.read"]

@@ -1,22 +1,27 @@
-//! Turns the types of the file into a [`Scenario`](laggard_sim::scenario::Scenario): names become ids, and impossible settings are reported.
+//! Turns the types of the file into a [`Scenario`](laggard_sim::scenario::Scenario).
+//!
+//! Names become ids, and impossible settings are reported. The sections are resolved in this order,
+//! because each may use the names that earlier ones declare:
 //!
 //! ```text
 //! cluster ──► network ──► keys ──► clients ──► workload ──► script ──► expect
-//!    names of replicas and zones      names of clients     names of partitions, choices
 //! ```
 //!
-//! After a problem a harmless default takes the place of the value, so that one reading reports all problems. A scenario
-//! without problems cannot make the simulation fail: [`limits`](laggard_sim::scenario::limits) has the bounds.
+//! After an error, a harmless default replaces the value, so that one pass finds all errors. A
+//! scenario without errors stays within the [`limits`](laggard_sim::scenario::limits) and cannot
+//! make the simulation fail.
 
 mod clients;
 mod cluster;
 mod command;
 mod condition;
 mod data;
+mod keys;
 mod lesson;
 mod network;
 mod play;
 mod preset;
+mod question;
 mod resolver;
 mod script;
 mod settings;

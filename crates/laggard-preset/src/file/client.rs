@@ -1,4 +1,4 @@
-//! `clients` and `workload`.
+//! The sections `clients` and `workload`.
 
 use laggard_sim::{
     Probability, SimDuration,
@@ -54,9 +54,9 @@ either! {
     /// How many keys, or a list of their names.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum WorkloadKeys {
-        /// That many: `k1`, `k2`, and so on.
+        /// This many keys, named `k1`, `k2` and so on.
         Number | Text => Count(u64),
-        /// These.
+        /// The keys with these names.
         List | Map => Named(Vec<String>),
     }
 }
@@ -65,9 +65,9 @@ either! {
     /// When the workload ends: a duration such as 10s, or a number of operations.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum WorkloadEnd {
-        /// After that many operations.
+        /// The workload ends after this many operations.
         Number => Operations(u64),
-        /// After that long.
+        /// The workload ends this long after the start.
         Text | List | Map => After(SimDuration),
     }
 }

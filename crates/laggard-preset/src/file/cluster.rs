@@ -1,4 +1,4 @@
-//! `cluster`: the replicas and how they replicate.
+//! The section `cluster`, which describes the replicas and how they replicate.
 
 use laggard_sim::{
     SimDuration, data,
@@ -32,9 +32,9 @@ either! {
     /// How many replicas, or a list of their names, or of a map for each.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ReplicasConfig {
-        /// This number, with default names.
+        /// This many replicas, with default names.
         Number | Text => Count(u64),
-        /// These.
+        /// One item for each replica.
         List | Map => Listed(Vec<ReplicaItem>),
     }
 }
@@ -43,9 +43,9 @@ either! {
     /// A replica: its name, or a map with its name, zone and clock.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ReplicaItem {
-        /// Its name alone.
+        /// Only the name of the replica.
         Number | Text => Name(String),
-        /// Its name and more.
+        /// A map with the name and further settings.
         List | Map => Described(ReplicaConfig),
     }
 }
@@ -76,9 +76,9 @@ either! {
     /// What stamps writes: physical, hlc, lamport, or a map such as {hlc: {max_drift: 5min}}.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ClockKindConfig {
-        /// These.
+        /// A kind of clock, given by its name.
         Number | Text => Named(data::ClockKind),
-        /// Hybrid logical clocks that do not follow every other.
+        /// Hybrid logical clocks that reject timestamps from too far in the future.
         List | Map => Bounded(BoundedClockConfig),
     }
 }

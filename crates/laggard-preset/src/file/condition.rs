@@ -1,4 +1,4 @@
-//! Conditions: what `when`, `until`, `claim` and `expect` ask.
+//! The conditions that `when`, `until`, `claim` and `expect` take.
 
 use laggard_sim::{
     Probability, SimDuration,
@@ -18,7 +18,7 @@ either! {
     pub enum ConditionConfig {
         /// A state of the whole cluster, by its name.
         Number | Text => State(ConvergenceState),
-        /// Anything that takes settings.
+        /// A test that takes arguments.
         List | Map => Test(Box<ConditionFields>),
     }
 }
@@ -124,7 +124,7 @@ either! {
     pub enum ExpectedSiblings {
         /// This number of values.
         Number | Text | Map => Count(ExactOrBounds<u64>),
-        /// Exactly these, in any order.
+        /// Exactly these values, in any order.
         List => These(Vec<Literal>),
     }
 }
@@ -143,9 +143,9 @@ either! {
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ExpectedStaleness {
-        /// It did, or did not.
+        /// Whether the read was stale.
         Number | Text => Is(bool),
-        /// By how much.
+        /// By how many versions the read was stale.
         List | Map => By(VersionLag),
     }
 }

@@ -1,11 +1,12 @@
-//! Values that may be written in several forms. The kind of the value decides which.
+//! Settings that can be written in several forms, such as a number or a map.
 //!
-//! Serde's untagged enums forget which form failed and where. This reader looks at the kind once and then reads only one
-//! form, so that an error names its own place.
+//! An untagged serde enum tries every form and cannot say why the intended one failed. The enums
+//! defined here look at the kind of the YAML value first, and then read only the matching form.
 
 use serde::Deserialize;
 
-/// A value by its kind: a number, any other scalar, a list, a map. `locate::deserializer` knows this enum by its name.
+/// A value tagged with its YAML kind. `Text` is any scalar that is not a number. The deserializer
+/// in `document` recognises this enum by its name and selects the variant.
 #[derive(Deserialize)]
 pub(crate) enum ValueByKind<N, T, L, M> {
     Number(N),
@@ -14,13 +15,17 @@ pub(crate) enum ValueByKind<N, T, L, M> {
     Map(M),
 }
 
-/// An enum with a variant for each form, its reader and its schema. Each variant names the kinds of values that it is read
-/// from; the check against the schema has refused those that cannot stand there. Editors show the comment of the enum.
+/// Defines an enum with one variant for each form, and implements `Deserialize` and `JsonSchema`.
+///
+/// Each variant lists the kinds of YAML value that it is read from. Together they must cover all
+/// four kinds, although validation has already rejected those that are not allowed. The doc comment
+/// of the enum becomes its description in the schema.
 macro_rules! either {
     (
         $(#[doc = $doc:literal])+ #[derive $derives:tt] $(#[serde $serde:tt])?
         pub enum $name:ident { $($(#[$variant_doc:meta])* $($kind:ident)|+ => $variant:ident($form:ty),)+ }
     ) => {
+        $(#[doc = $doc])+
         #[derive $derives]
         $(#[serde $serde])?
         pub enum $name { $($(#[$variant_doc])* $variant($form),)+ }
@@ -41,7 +46,8 @@ macro_rules! either {
     };
 }
 
-/// The JSON Schema of a type that reads itself, and its name there.
+/// Implements `JsonSchema` with the given name and schema, for a type whose schema cannot be
+/// derived.
 macro_rules! schema {
     ($type:ty, $name:expr, $generator:ident => $schema:tt) => {
         #[cfg(feature = "schema")]

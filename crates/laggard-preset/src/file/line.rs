@@ -1,13 +1,14 @@
-//! Writes YAML on one line, as people do: no needless quotes, and no settings without a value.
+//! Writes YAML on one line, in the style of a handwritten preset.
 
 use serde::Serialize;
 use serde_yaml::Value;
 
 use crate::document::is_forbidden;
 
-/// A part of a preset on one line.
+/// Serializes a part of a preset as YAML on one line. Quotes appear only where they are needed, and
+/// settings whose value is null are left out.
 pub fn to_inline_yaml(part: &impl Serialize) -> String {
-    // This cannot fail: all keys are text.
+    // The conversion cannot fail for the types of a preset.
     write_value(&serde_yaml::to_value(part).unwrap_or_default())
 }
 
@@ -27,7 +28,7 @@ fn write_value(value: &Value) -> String {
             )
         }
         Value::String(text) if is_plain(text) => text.clone(),
-        // JSON has quotes that YAML reads, and numbers alike.
+        // Quoted strings and numbers in JSON are also valid YAML.
         other => serde_json::to_string(other)
             .unwrap_or_default()
             .chars()
@@ -44,21 +45,21 @@ fn escape_forbidden(c: char) -> String {
     }
 }
 
-/// True if YAML reads the text as text without quotes.
+/// Returns true if YAML reads `text` as a string even without quotes.
 fn is_plain(text: &str) -> bool {
-    const WORDS: [&str; 10] = [
+    const KEYWORDS: [&str; 10] = [
         "true", "false", "null", "yes", "no", "on", "off", "y", "n", "nan",
     ];
-    let letters = text
+    let has_safe_characters = text
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || ['_', '-', ' '].contains(&c));
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
         && !text.ends_with(' ')
-        && !WORDS.contains(&text.to_ascii_lowercase().as_str());
-    letters && is_word || is_quantity(text)
+        && !KEYWORDS.contains(&text.to_ascii_lowercase().as_str());
+    (has_safe_characters && is_word) || is_quantity(text)
 }
 
-/// A number with its unit, such as `1.5s` or `5%`.
+/// Returns true for a number with a unit, such as `1.5s` or `5%`.
 fn is_quantity(text: &str) -> bool {
     let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     text.starts_with(|c: char| c.is_ascii_digit())

@@ -1,4 +1,4 @@
-//! `network`: how messages travel.
+//! The section `network`, which sets the latency and reliability of links.
 
 use laggard_sim::{Probability, SimDuration};
 use serde::{Deserialize, Serialize};
@@ -47,9 +47,9 @@ either! {
     #[derive(Debug, Clone, PartialEq, Serialize)]
     #[serde(untagged)]
     pub enum LatencyConfig {
-        /// Always as long.
+        /// The same delay for every message.
         Number | Text => Fixed(SimDuration),
-        /// Drawn anew for every message.
+        /// A distribution from which each message draws its delay.
         List | Map => Drawn(Box<DistributionConfig>),
     }
 }

@@ -48,7 +48,9 @@ either! {
     /// A move that the player may make: a word, or a map such as {do: crash, at: [oslo], for: 2s}.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum MoveConfig {
+        /// A kind of move with its default details.
         Number | Text => Word(MoveKind),
+        /// A kind of move with details of its own.
         List | Map => Described(MoveFields),
     }
 }
@@ -75,7 +77,9 @@ either! {
     /// The least number of moves that wins, or `never`.
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum LeastMoves {
+        /// The level can be won with this many moves and no fewer.
         Number => Count(u32),
+        /// The level cannot be won.
         Text | List | Map => Never(NeverKeyword),
     }
 }

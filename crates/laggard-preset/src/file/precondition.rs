@@ -13,13 +13,15 @@ impl VersionPrecondition {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         match text {
             "last" => Some(Self(WritePrecondition::LastRead)),
-            _ => Some(Self(WritePrecondition::Version(WriteId(
-                text.strip_prefix('w')?.parse().ok()?,
-            )))),
+            _ => {
+                let number = text.strip_prefix('w')?.parse().ok()?;
+                Some(Self(WritePrecondition::Version(WriteId(number))))
+            }
         }
     }
 
-    /// `None` for a precondition that names no version.
+    /// Wraps `precondition`. Returns `None` for [`WritePrecondition::Absent`], which names no
+    /// version.
     pub fn of(precondition: WritePrecondition) -> Option<Self> {
         (precondition != WritePrecondition::Absent).then_some(Self(precondition))
     }

@@ -65,7 +65,7 @@ pub struct SettingsStep {
     pub standby: Option<String>,
     /// PostgreSQL: the standbys that must confirm a commit, such as `ANY 1 (db2, db3)`; `""` for none.
     pub synchronous_standby_names: Option<String>,
-    // The table of `ProtocolOptions` has their descriptions.
+    /// Options of the running protocol. In YAML their keys stand beside the other settings.
     #[serde(flatten)]
     pub rules: ProtocolOptions,
 }
@@ -87,7 +87,7 @@ either! {
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ReplicationFactorConfig {
-        /// This number of all replicas.
+        /// This many replicas of the whole cluster.
         Number => InAll(u64),
         /// Every replica.
         Text => Everywhere(EveryReplicaKeyword),
@@ -103,21 +103,26 @@ either! {
     #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ConsistencyLevelConfig {
-        /// That many.
+        /// This many replicas.
         Number => Count(u64),
         /// A named level.
         Text | List | Map => Named(action::ConsistencyLevel),
     }
 }
 
-/// An enum for a feature that is `off`, or on with its rules.
+/// Defines an enum for a feature that is either `off` or a map with its settings.
 macro_rules! or_off {
     ($name:ident($rules:ty), $doc:literal) => {
         either! {
             #[doc = $doc]
             #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
             #[serde(untagged)]
-            pub enum $name { Number | Text => Off(OffKeyword), List | Map => On($rules), }
+            pub enum $name {
+                /// The feature is disabled.
+                Number | Text => Off(OffKeyword),
+                /// The feature is enabled with these settings.
+                List | Map => On($rules),
+            }
         }
     };
 }
@@ -194,22 +199,20 @@ either! {
     /// The word members (the members elect their primary by majority themselves), or a map with a timeout.
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum ElectionConfig {
-        /// The members, with the usual timeout.
+        /// Elections with the default settings.
         Number | Text => Named(MembersKeyword),
-        /// The members, this way.
+        /// Elections with these settings.
         List | Map => Members(ElectionTimeout),
     }
 }
 
 impl ElectionConfig {
-    pub fn has_pre_vote(self) -> bool {
-        !matches!(
-            self,
-            Self::Members(ElectionTimeout {
-                pre_vote: Some(false),
-                ..
-            })
-        )
+    /// Returns true unless the preset turns the pre-vote off.
+    pub(crate) fn has_pre_vote(self) -> bool {
+        match self {
+            Self::Named(_) => true,
+            Self::Members(election) => election.pre_vote.unwrap_or(true),
+        }
     }
 }
 

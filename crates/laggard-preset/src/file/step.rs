@@ -1,4 +1,4 @@
-//! `script`: what happens, step after step.
+//! The steps of a `script`.
 
 use std::collections::BTreeMap;
 
@@ -134,30 +134,33 @@ pub struct StepConfig {
     pub until: Option<ConditionConfig>,
 }
 
-/// The field of a step that names the replica with this fault; `step` is `&self` or `&mut self`.
-macro_rules! place {
-    ($fault:expr, $($step:tt)+) => {
-        match $fault {
-            NodeFault::Crash => $($step)+.crash,
-            NodeFault::Stop => $($step)+.stop,
-            NodeFault::Restart => $($step)+.restart,
-            NodeFault::Destroy => $($step)+.destroy,
-            NodeFault::Freeze => $($step)+.freeze,
-            NodeFault::Thaw => $($step)+.thaw,
-        }
-    };
-}
-
 impl StepConfig {
-    /// The fault of this step and the name of the replica.
+    /// Returns the fault that this step applies and the name of the replica, if it applies one.
     pub fn node_fault(&self) -> Option<(NodeFault, &str)> {
-        NodeFault::ALL
-            .into_iter()
-            .find_map(|fault| Some((fault, place!(fault, &self).as_deref()?)))
+        NodeFault::ALL.into_iter().find_map(|fault| {
+            let replica = match fault {
+                NodeFault::Crash => &self.crash,
+                NodeFault::Stop => &self.stop,
+                NodeFault::Restart => &self.restart,
+                NodeFault::Destroy => &self.destroy,
+                NodeFault::Freeze => &self.freeze,
+                NodeFault::Thaw => &self.thaw,
+            };
+            Some((fault, replica.as_deref()?))
+        })
     }
 
+    /// Makes this step apply `fault` to the replica called `name`.
     pub fn set_node_fault(&mut self, fault: NodeFault, name: String) {
-        *place!(fault, &mut self) = Some(name);
+        let replica = match fault {
+            NodeFault::Crash => &mut self.crash,
+            NodeFault::Stop => &mut self.stop,
+            NodeFault::Restart => &mut self.restart,
+            NodeFault::Destroy => &mut self.destroy,
+            NodeFault::Freeze => &mut self.freeze,
+            NodeFault::Thaw => &mut self.thaw,
+        };
+        *replica = Some(name);
     }
 }
 
@@ -166,9 +169,10 @@ either! {
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum WriteContext {
-        /// In a word.
+        /// The keyword `last` or `none`.
         Number | Text => Word(CausalContext),
-        /// How many writes of each replica led to it; `ams#2` is what ams wrote on its second disk.
+        /// A version vector, keyed by replica name. `ams#2` counts the writes of `ams` after its
+        /// first disk was destroyed.
         List | Map => Vector(BTreeMap<String, u32>),
     }
 }
@@ -314,7 +318,9 @@ either! {
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum PartitionStep {
+        /// Groups of replicas or zones, between which no message passes.
         List => Groups(Vec<Vec<String>>),
+        /// A map that describes the partition and may name it.
         Number | Text | Map => Described(PartitionConfig),
     }
 }
@@ -369,9 +375,9 @@ either! {
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum PromoteStep {
-        /// By hand.
+        /// The name of a replica that is promoted by hand.
         Number | Text => Named(String),
-        /// In some way.
+        /// The replica and the method of its promotion.
         List | Map => By(PromotionConfig),
     }
 }

@@ -1,4 +1,4 @@
-//! Values of keys: text, whole numbers, and the absence of both; what keys hold at the start; a length that may be absent.
+//! The values that keys hold at the start, that steps write, and that conditions expect.
 
 use laggard_sim::{SimDuration, data::ConflictResolution};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -37,7 +37,8 @@ pub enum ExpectedValues {
     Several(Vec<Literal>),
 }
 
-/// Reads a field that is present: there, `null` is a value, and does not mean that the field is missing.
+/// Deserializes an optional field so that an explicit `null` is a value, and only a missing field
+/// is `None`.
 pub(super) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
     value: D,
 ) -> Result<Option<T>, D::Error> {
@@ -69,7 +70,7 @@ either! {
     pub enum InitialValue {
         /// A plain value.
         Number | Text => Plain(Literal),
-        /// Something of a kind of its own.
+        /// A counter, a set, or a register with its own conflict policy.
         List | Map => OfKind(Box<TypedInitialValue>),
     }
 }
@@ -95,7 +96,7 @@ pub struct TypedInitialValue {
     pub versions: Option<VersionVectorKind>,
 }
 
-/// How long to pause; `None`: as long as people usually need.
+/// The length of a pause. `None` stands for the default of one second.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 pub struct PauseDuration(pub Option<SimDuration>);
 

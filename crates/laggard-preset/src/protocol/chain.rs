@@ -1,4 +1,4 @@
-//! The section `chain` of a preset: it is the policy itself.
+//! The section `chain` of a preset. It is deserialized directly into the simulation's policy.
 
 pub(crate) use laggard_sim::action::ChainPolicy;
 use laggard_sim::action::{ErrorText, Protocol};

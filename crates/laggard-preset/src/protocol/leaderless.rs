@@ -85,10 +85,11 @@ impl ProtocolConfig for LeaderlessConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let copies = resolver.replication_factor(self.n.as_ref(), &at.key("n"));
         resolver.settings.set_copies(&copies);
+
         let anti_entropy = self
             .anti_entropy
             .as_ref()
-            .and_then(|a| resolver.anti_entropy(a, &at.key("anti_entropy")));
+            .and_then(|config| resolver.anti_entropy(config, &at.key("anti_entropy")));
         resolver.settings.propagation = self.replicate;
         if self.replicate == WritePropagation::Gossip && anti_entropy.is_none() {
             let message = "nothing would carry a write on: gossip needs anti-entropy";
@@ -101,6 +102,7 @@ impl ProtocolConfig for LeaderlessConfig {
         resolver.settings.anti_entropy = anti_entropy;
         resolver.settings.protocol = Protocol::Leaderless(self.policy(resolver, at));
         resolver.settings.truncate_at = resolver.vector_limit();
+
         let mut level = |level: Option<ConsistencyLevelConfig>, used, key| match level {
             None | Some(ConsistencyLevelConfig::Count(1)) => ConsistencyLevel::One,
             Some(level) => resolver.level(level, used, &at.key(key)),
@@ -112,75 +114,97 @@ impl ProtocolConfig for LeaderlessConfig {
         resolver.settings.timeout = resolver.timeout(self.timeout, at);
         None
     }
-
-    fn changes(now: &ClusterSettings, replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        let rules = now.leaderless()?;
-        let own = |set: &str, words: &str| PresetChange::new(format!("{inside}.{set}"), words);
-        let cluster = |set: &str, words: &str| PresetChange::new(format!("cluster.{set}"), words);
-        let fewer = usize::from(now.copies) < replicas && now.per_zone.is_empty();
-        let changes = [
-            Some(PresetChange::new(
-                "levels=quorum",
-                "reads and writes at QUORUM",
-            )),
-            Some(PresetChange::new("levels=all", "reads and writes at ALL")),
-            (now.clocks == ClockKind::Physical)
-                .then(|| cluster("clocks=hlc", "hybrid logical clocks")),
-            now.conflicts
-                .uses_timestamps()
-                .then(|| cluster("conflicts=siblings", "siblings instead of last write wins")),
-            (rules.read_repair == ReadRepair::Off)
-                .then(|| own("read_repair=blocking", "read repair")),
-            rules.hints.is_none().then(|| {
-                own(
-                    "hints={replay_every: 1s}",
-                    "hinted handoff (looked after every second)",
-                )
-            }),
-            now.anti_entropy
-                .is_none()
-                .then(|| own("anti_entropy={every: 1s}", "anti-entropy every second")),
-            (rules.quorum == Quorum::Sloppy).then(|| own("sloppy=false", "strict quorums")),
-            rules.tombstones.map(|_| {
-                own(
-                    "tombstones.gc_grace=10d",
-                    "a grace for tombstones of ten days",
-                )
-            }),
-            fewer.then(|| own(&format!("n={replicas}"), "a copy on every replica")),
-            repair_in_time(now, rules).map(|every| {
-                let set = format!("anti_entropy={{every: {}ms}}", every.0 / 1_000_000);
-                own(
-                    &set,
-                    &format!("a repair within the grace of tombstones, every {every}"),
-                )
-            }),
-        ];
-        Some(changes.into_iter().flatten().collect())
-    }
 }
 
-/// How often replicas must compare their data so that no tombstone is purged too early; `None` if they do
-/// already.
-fn repair_in_time(now: &ClusterSettings, rules: &LeaderlessPolicy) -> Option<SimDuration> {
-    // Twice within the grace, as a replica may be isolated during one round.
-    let every = SimDuration(rules.tombstones?.gc_grace.0 / 2);
-    let is_so = now.anti_entropy.is_some_and(|gossip| gossip.every <= every);
-    (every >= SimDuration::millis(1) && !is_so).then_some(every)
+/// Returns the changes to a leaderless cluster that might prevent an anomaly.
+pub(super) fn mitigations(
+    settings: &ClusterSettings,
+    policy: &LeaderlessPolicy,
+    replicas: usize,
+) -> Vec<PresetChange> {
+    let in_section = |setting: &str, description: &str| {
+        PresetChange::new(
+            format!("cluster.replication.leaderless.{setting}"),
+            description,
+        )
+    };
+
+    let mut changes = vec![
+        PresetChange::new("levels=quorum", "reads and writes at QUORUM"),
+        PresetChange::new("levels=all", "reads and writes at ALL"),
+    ];
+    if settings.clocks == ClockKind::Physical {
+        changes.push(PresetChange::new(
+            "cluster.clocks=hlc",
+            "hybrid logical clocks",
+        ));
+    }
+    if settings.conflicts.uses_timestamps() {
+        let description = "siblings instead of last write wins";
+        changes.push(PresetChange::new("cluster.conflicts=siblings", description));
+    }
+    if policy.read_repair == ReadRepair::Off {
+        changes.push(in_section("read_repair=blocking", "read repair"));
+    }
+    if policy.hints.is_none() {
+        let description = "hinted handoff (looked after every second)";
+        changes.push(in_section("hints={replay_every: 1s}", description));
+    }
+    if settings.anti_entropy.is_none() {
+        let description = "anti-entropy every second";
+        changes.push(in_section("anti_entropy={every: 1s}", description));
+    }
+    if policy.quorum == Quorum::Sloppy {
+        changes.push(in_section("sloppy=false", "strict quorums"));
+    }
+    if policy.tombstones.is_some() {
+        let description = "a grace for tombstones of ten days";
+        changes.push(in_section("tombstones.gc_grace=10d", description));
+    }
+    if usize::from(settings.copies) < replicas && settings.per_zone.is_empty() {
+        let description = "a copy on every replica";
+        changes.push(in_section(&format!("n={replicas}"), description));
+    }
+    if let Some(every) = needed_repair_interval(settings, policy) {
+        let setting = format!("anti_entropy={{every: {}ms}}", every.0 / 1_000_000);
+        let description = format!("a repair within the grace of tombstones, every {every}");
+        changes.push(in_section(&setting, &description));
+    }
+    changes
+}
+
+/// Returns the interval of anti-entropy at which every replica receives a tombstone before it is
+/// purged. Returns `None` if anti-entropy already runs that often, or cannot.
+fn needed_repair_interval(
+    settings: &ClusterSettings,
+    policy: &LeaderlessPolicy,
+) -> Option<SimDuration> {
+    // Two rounds fit into the grace period, because a replica may be isolated during one of them.
+    let every = SimDuration(policy.tombstones?.gc_grace.0 / 2);
+    let is_frequent_enough = settings
+        .anti_entropy
+        .is_some_and(|gossip| gossip.every <= every);
+    if is_frequent_enough || every < SimDuration::millis(1) {
+        return None;
+    }
+    Some(every)
 }
 
 impl LeaderlessConfig {
     fn policy(&self, resolver: &mut PresetResolver, at: PathRef) -> LeaderlessPolicy {
-        let mut pause = |pause: SimDuration, key| resolver.period(pause, "a period", &at.key(key));
+        let mut period =
+            |period: SimDuration, key| resolver.period(period, "a period", &at.key(key));
         let retransmit = self
             .retransmit
-            .and_then(|it| it.0)
-            .map(|after| pause(after, "retransmit"));
-        let speculative = self.speculative.and_then(|it| it.0).map(|it| match it {
-            SpeculationDelay::After(after) => SpeculationDelay::After(pause(after, "speculative")),
-            SpeculationDelay::Percentile(_) => it,
-        });
-        // A percentile comes from the profile of a system, and is ignored in this case.
+            .and_then(|setting| setting.0)
+            .map(|delay| period(delay, "retransmit"));
+        let speculative = match self.speculative.and_then(|setting| setting.0) {
+            Some(SpeculationDelay::After(delay)) => {
+                Some(SpeculationDelay::After(period(delay, "speculative")))
+            }
+            percentile_or_off => percentile_or_off,
+        };
+        // A percentile is not an error here, because it may be the default of the preset's system.
         if matches!(speculative, Some(SpeculationDelay::After(_))) && self.asks == ReadTargets::All
         {
             let help = "write `asks: exactly` beside it, or leave it out";
@@ -190,11 +214,15 @@ impl LeaderlessConfig {
                 help,
             );
         }
-        // A stand-in keeps a hint. If the preset turns hints off explicitly, there are no stand-ins.
-        let stand_in = self.sloppy.then(|| HintRules {
-            holder: HintHolder::Next,
-            ..HintRules::default()
-        });
+        // A sloppy quorum needs hints, so it turns them on unless the preset says otherwise.
+        let hints = match self.hints {
+            Some(hints) => resolver.hints(hints, &at.key("hints")),
+            None if self.sloppy => Some(HintRules {
+                holder: HintHolder::Next,
+                ..HintRules::default()
+            }),
+            None => None,
+        };
         LeaderlessPolicy {
             asks: self.asks,
             speculative,
@@ -207,9 +235,7 @@ impl LeaderlessConfig {
                 Quorum::Strict
             },
             retransmit,
-            hints: self
-                .hints
-                .map_or(stand_in, |hints| resolver.hints(hints, &at.key("hints"))),
+            hints,
             failure_detector: self.failure_detector(resolver, &at.key("failure_detector")),
             tombstones: self.tombstones(resolver, &at.key("tombstones")),
             durability: resolver.durability(self.durability, &at.key("durability")),

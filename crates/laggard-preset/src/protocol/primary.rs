@@ -5,9 +5,8 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     NodeId, SimDuration, action,
     action::{
-        ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode,
-        MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern,
-        ReadPreference,
+        ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode, MonitorRules,
+        NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference,
     },
     scenario::PresetChange,
 };
@@ -24,7 +23,7 @@ pub(crate) mod multi_region;
 
 pub(crate) use multi_region::MultiRegionConfig;
 
-/// Sentinel: `down-after-milliseconds`, 30 s.
+/// The default of `down-after-milliseconds` in Redis Sentinel.
 const DOWN_AFTER: SimDuration = SimDuration::secs(30);
 
 /// A primary and its replicas.
@@ -80,9 +79,9 @@ either! {
     /// How many replicas must have acknowledged a write: a number, or majority.
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum WriteConcern {
-        /// That many, the primary not counted.
+        /// This many replicas, not counting the primary.
         Number => Count(u64),
-        /// As many as make a majority of all members, the primary counted.
+        /// A majority of all members, counting the primary.
         Text | List | Map => Named(NamedWriteConcern),
     }
 }
@@ -100,9 +99,9 @@ either! {
     /// `off`, or monitors that promote another replica if the primary is down.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum MonitorsOrOff {
-        /// By hand only.
+        /// Only an administrator promotes a replica.
         Number | Text => Off(OffKeyword),
-        /// By monitors.
+        /// Monitors promote a replica automatically.
         List | Map => On(MonitorConfig),
     }
 }
@@ -126,9 +125,11 @@ impl ProtocolConfig for PrimaryConfig {
         resolver.settings.write_level = match self.acks {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,
             Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
-            Some(WriteConcern::Count(count)) => ConsistencyLevel::Exactly(
-                resolver.count_up_to(count, copies - 1, "replicas", &at.key("acks")) + 1,
-            ),
+            Some(WriteConcern::Count(count)) => {
+                let replicas = resolver.count_up_to(count, copies - 1, "replicas", &at.key("acks"));
+                // A level also counts the primary.
+                ConsistencyLevel::Exactly(replicas + 1)
+            }
         };
         resolver.settings.read_level = match self.read_concern {
             None | Some(ReadConcern::Local) => ConsistencyLevel::One,
@@ -139,73 +140,85 @@ impl ProtocolConfig for PrimaryConfig {
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         Some(("under a primary nothing is concurrent", help))
     }
-
-    fn changes(now: &ClusterSettings, replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        let policy = now.primary().filter(|policy| policy.regions.is_none())?;
-        let own = |set: &str, words: &str| PresetChange::new(format!("{inside}.{set}"), words);
-        let replicas_answer = policy.reads_from == ReadPreference::Any;
-        // One late acknowledgement must not stop the writes.
-        let lag = SimDuration(policy.ack_every.0.saturating_mul(2));
-        let all = format!("acks={}", replicas - 1);
-        let time = duration_text(lag);
-        let changes = [
-            Some(own("acks=majority", "writes acknowledged by a majority")),
-            (replicas > 2).then(|| own(&all, "writes acknowledged by every replica")),
-            (policy.min_replicas == 0)
-                .then(|| own("min_replicas=1", "writes only while a replica follows")),
-            replicas_answer.then(|| own("reads_from=primary", "reads from the primary only")),
-            (replicas_answer && policy.cut_off == DisconnectedReads::Answer).then(|| {
-                own(
-                    "cut_off=refuse",
-                    "no reads from a replica without a primary",
-                )
-            }),
-            (policy.durability != Durability::Journal)
-                .then(|| own("durability=journal", "a journal on disk")),
-            (policy.sync_delay.0 > 0).then(|| own("sync_delay=0s", "a full copy without delay")),
-            (policy.min_replicas > 0 && lag < policy.max_lag).then(|| {
-                own(
-                    &format!("max_lag={time}"),
-                    &format!("no writes after {time} without a replica"),
-                )
-            }),
-        ];
-        let failovers = failover_changes(&policy.failover)
-            .into_iter()
-            .map(|(set, words)| own(&set, &words));
-        Some(changes.into_iter().flatten().chain(failovers).collect())
-    }
 }
 
-/// An earlier and a later failover, each as a setting and in words.
-fn failover_changes(mode: &FailoverMode) -> Vec<(String, String)> {
+/// Returns the changes to a cluster with a primary that might prevent an anomaly.
+pub(super) fn mitigations(policy: &PrimaryPolicy, replicas: usize) -> Vec<PresetChange> {
+    let mut changes = vec![change("acks=majority", "writes acknowledged by a majority")];
+    if replicas > 2 {
+        let setting = format!("acks={}", replicas - 1);
+        changes.push(change(&setting, "writes acknowledged by every replica"));
+    }
+    if policy.min_replicas == 0 {
+        changes.push(change(
+            "min_replicas=1",
+            "writes only while a replica follows",
+        ));
+    }
+    if policy.reads_from == ReadPreference::Any {
+        changes.push(change("reads_from=primary", "reads from the primary only"));
+        if policy.cut_off == DisconnectedReads::Answer {
+            changes.push(change(
+                "cut_off=refuse",
+                "no reads from a replica without a primary",
+            ));
+        }
+    }
+    if policy.durability != Durability::Journal {
+        changes.push(change("durability=journal", "a journal on disk"));
+    }
+    if policy.sync_delay.0 > 0 {
+        changes.push(change("sync_delay=0s", "a full copy without delay"));
+    }
+
+    // The limit is two periods, so that one late acknowledgement does not stop the writes.
+    let max_lag = SimDuration(policy.ack_every.0.saturating_mul(2));
+    if policy.min_replicas > 0 && max_lag < policy.max_lag {
+        let time = duration_text(max_lag);
+        let description = format!("no writes after {time} without a replica");
+        changes.push(change(&format!("max_lag={time}"), &description));
+    }
+
+    changes.extend(failover_changes(&policy.failover));
+    changes
+}
+
+/// Returns a change of one `setting` in the section `primary`.
+fn change(setting: &str, description: &str) -> PresetChange {
+    PresetChange::new(
+        format!("cluster.replication.primary.{setting}"),
+        description,
+    )
+}
+
+/// Returns changes that make a failover happen earlier or later, or at all.
+fn failover_changes(mode: &FailoverMode) -> Vec<PresetChange> {
     const EARLY: SimDuration = SimDuration::secs(1);
-    let (path, present) = match mode {
+    let (template, current) = match mode {
         FailoverMode::Manual => {
-            return vec![(
-                "failover={after: 1s}".into(),
-                "monitors that fail over after 1s".into(),
-            )];
+            let description = "monitors that fail over after 1s";
+            return vec![change("failover={after: 1s}", description)];
         }
         FailoverMode::Monitors(monitors) => ("failover.after=TIME", monitors.down_after),
         FailoverMode::Members { timeout } => ("election={timeout: TIME}", *timeout),
     };
-    let times = [
-        (EARLY < present).then_some(EARLY),
-        Some(SimDuration(present.0.saturating_mul(10))),
-    ];
-    let times = times.into_iter().flatten().map(duration_text);
-    times
-        .map(|time| {
-            (
-                path.replace("TIME", &time),
-                format!("a failover after {time}"),
-            )
-        })
-        .collect()
+    let failover_after = |timeout: SimDuration| {
+        let time = duration_text(timeout);
+        change(
+            &template.replace("TIME", &time),
+            &format!("a failover after {time}"),
+        )
+    };
+
+    let mut changes = Vec::new();
+    if EARLY < current {
+        changes.push(failover_after(EARLY));
+    }
+    changes.push(failover_after(SimDuration(current.0.saturating_mul(10))));
+    changes
 }
 
-/// As a preset writes it, to the millisecond.
+/// Formats a duration for a preset, in whole seconds if possible and otherwise in milliseconds.
 fn duration_text(span: SimDuration) -> String {
     let millis = span.0 / 1_000_000;
     if millis.is_multiple_of(1_000) {
@@ -218,17 +231,17 @@ fn duration_text(span: SimDuration) -> String {
 impl PrimaryConfig {
     fn policy(&self, resolver: &mut PresetResolver, at: PathRef) -> PrimaryPolicy {
         let others = resolver.replica_count() - 1;
-        let mut usual = PrimaryPolicy::of(resolver.replicas.list().len());
+        let mut defaults = PrimaryPolicy::of(resolver.replicas.list().len());
         if let Some(name) = &self.at {
-            usual.groups[0].initial_primary = resolver.node(name, &at.key("at"));
+            defaults.groups[0].initial_primary = resolver.node(name, &at.key("at"));
         }
-        let ack_every = self.ack_every.unwrap_or(usual.ack_every);
-        let sync_duration = self.sync_duration.unwrap_or(usual.sync_duration);
+        let ack_every = self.ack_every.unwrap_or(defaults.ack_every);
+        let sync_duration = self.sync_duration.unwrap_or(defaults.sync_duration);
         PrimaryPolicy {
-            backlog: self.backlog.map_or(usual.backlog, |size| size.0),
+            backlog: self.backlog.map_or(defaults.backlog, |size| size.0),
             ack_every: resolver.period(ack_every, "a period", &at.key("ack_every")),
             max_lag: resolver.period(
-                self.max_lag.unwrap_or(usual.max_lag),
+                self.max_lag.unwrap_or(defaults.max_lag),
                 "a lag",
                 &at.key("max_lag"),
             ),
@@ -238,33 +251,33 @@ impl PrimaryConfig {
                 "replicas",
                 &at.key("min_replicas"),
             ),
-            cut_off: self.cut_off.unwrap_or(usual.cut_off),
+            cut_off: self.cut_off.unwrap_or(defaults.cut_off),
             sync_delay: resolver.span(
-                self.sync_delay.unwrap_or(usual.sync_delay),
+                self.sync_delay.unwrap_or(defaults.sync_delay),
                 &at.key("sync_delay"),
             ),
             sync_duration: resolver.span(sync_duration, &at.key("sync_duration")),
-            reads_from: self.reads_from.unwrap_or(usual.reads_from),
-            writes_elsewhere: self.writes_elsewhere.unwrap_or(usual.writes_elsewhere),
-            access: self.access.unwrap_or(usual.access),
-            priorities: self.priorities(resolver, usual.priorities, &at.key("priorities")),
+            reads_from: self.reads_from.unwrap_or(defaults.reads_from),
+            writes_elsewhere: self.writes_elsewhere.unwrap_or(defaults.writes_elsewhere),
+            access: self.access.unwrap_or(defaults.access),
+            priorities: self.priorities(resolver, defaults.priorities, &at.key("priorities")),
             failover: match (&self.failover, self.election) {
-                (Some(MonitorsOrOff::On(watch)), _) => {
-                    FailoverMode::Monitors(watch.monitors(resolver, &at.key("failover")))
+                (Some(MonitorsOrOff::On(config)), _) => {
+                    FailoverMode::Monitors(config.monitors(resolver, &at.key("failover")))
                 }
                 (_, Some(election)) => resolver.election(election, &at.key("election")),
                 (_, None) => FailoverMode::Manual,
             },
             pre_vote: self.election.is_none_or(ElectionConfig::has_pre_vote),
             durability: resolver.durability(self.durability, &at.key("durability")),
-            ..usual
+            ..defaults
         }
     }
 
     fn priorities(
         &self,
         resolver: &mut PresetResolver,
-        mut usual: Vec<u16>,
+        mut priorities: Vec<u16>,
         at: PathRef,
     ) -> Vec<u16> {
         for (name, priority) in &self.priorities {
@@ -275,7 +288,7 @@ impl PrimaryConfig {
                     .add_at_key(at.path(), format!("no replica is called {}", quoted(name)));
                 continue;
             };
-            usual[node] = u16::try_from(*priority).unwrap_or_else(|_| {
+            priorities[node] = u16::try_from(*priority).unwrap_or_else(|_| {
                 resolver.add_error(
                     &at,
                     "this priority is too large",
@@ -284,7 +297,7 @@ impl PrimaryConfig {
                 u16::MAX
             });
         }
-        usual
+        priorities
     }
 }
 
@@ -296,7 +309,7 @@ impl MonitorConfig {
             None => (0..resolver.replicas.list().len())
                 .map(NodeId::at)
                 .collect(),
-            Some(names) => places(names, resolver, &at.key("monitors")),
+            Some(names) => monitor_nodes(names, resolver, &at.key("monitors")),
         };
         let quorum = self.quorum.unwrap_or(action::majority(nodes.len()) as u64);
         if quorum == 0 {
@@ -319,8 +332,9 @@ impl MonitorConfig {
     }
 }
 
-fn places(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<NodeId> {
-    let mut places: Vec<NodeId> = Vec::new();
+/// Resolves the replicas on which monitors run. The result is never empty, even after an error.
+fn monitor_nodes(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<NodeId> {
+    let mut nodes: Vec<NodeId> = Vec::new();
     if names.is_empty() {
         resolver.add_error(
             at,
@@ -331,16 +345,16 @@ fn places(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<N
     for (index, name) in names.iter().enumerate() {
         let at = at.index(index);
         let node = resolver.node(name, &at);
-        if places.contains(&node) {
+        if nodes.contains(&node) {
             let message = format!("a monitor stands at {} already", quoted(name));
             resolver.add_error(&at, message, "name each place once");
         } else {
-            places.push(node);
+            nodes.push(node);
         }
     }
-    if places.is_empty() {
+    if nodes.is_empty() {
         vec![NodeId(0)]
     } else {
-        places
+        nodes
     }
 }

@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 
 use laggard_sim::{
     NodeId, Probability, SimDuration,
-    action::{ClusterSettings, ErrorText, Protocol, ReadPreference, ReplicaSet},
+    action::{ErrorText, Protocol, ReadPreference, ReplicaSet},
     net::LatencyDistribution,
     protocol::sql::policy::{
         AwaitedPosition, BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode,
         RoutingRules, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
     },
-    scenario::PresetChange,
 };
 use serde::Deserialize;
 
@@ -25,12 +24,16 @@ mod mitigations;
 mod patroni_config;
 mod steps;
 
+pub(super) use mitigations::mitigations;
 use patroni_config::{FailoverManager, PatroniConfig};
 
-/// The measured time of a healthy standby to apply a commit, as percent and microseconds (PostgreSQL rules 9 and 10).
+/// The measured time that a healthy PostgreSQL standby takes to apply a commit (PostgreSQL rules 9
+/// and 10). Each pair is a percentile and a time in microseconds.
 const POSTGRES_APPLY: [(u32, u64); 5] =
     [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
-/// MariaDB rule 15: two of three first reads are stale, one of seven after a semi-synchronous commit.
+/// The time that a MariaDB replica takes to apply a commit, in the same form. It reproduces the
+/// measurement that two in three immediate reads are stale, and one in seven after a
+/// semi-synchronous commit (MariaDB rule 15).
 const MARIADB_APPLY: [(u32, u64); 6] = [
     (0, 20),
     (36, 100),
@@ -40,7 +43,8 @@ const MARIADB_APPLY: [(u32, u64); 6] = [
     (100, 30_000),
 ];
 
-/// A section with the settings of both databases, and its own between them.
+/// Defines the section of one database. It has the given optional fields, and all the fields that
+/// PostgreSQL and MariaDB share.
 macro_rules! sql_section {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$doc])*
@@ -77,7 +81,7 @@ macro_rules! sql_section {
         }
 
         impl $name {
-            /// An asynchronous cluster with the settings of both databases.
+            /// Returns the policy of an asynchronous cluster with the shared settings applied.
             fn shared_policy(&self, dialect: SqlDialect, resolver: &mut PresetResolver, at: PathRef) -> SqlPolicy {
                 let primary = self.at.as_ref().map_or(NodeId(0), |name| resolver.node(name, &at.key("at")));
                 let mut policy = asynchronous(dialect, primary, resolver.replicas.list().len());
@@ -89,7 +93,7 @@ macro_rules! sql_section {
                     let at = by_replica.key(name);
                     policy.set_apply(Some(resolver.node(name, &at)), &resolver.delay(apply, &at));
                 }
-                let mut span = |span: Option<SimDuration>, key| span.map(|it| resolver.span(it, &at.key(key)));
+                let mut span = |span: Option<SimDuration>, key| span.map(|span| resolver.span(span, &at.key(key)));
                 policy.reads_from = self.reads_from.unwrap_or(policy.reads_from);
                 policy.linear_syn_timeouts = self.tcp_syn_linear_timeouts.unwrap_or(policy.linear_syn_timeouts);
                 policy.no_route_to_host = self.no_route_to_host.unwrap_or(policy.no_route_to_host);
@@ -167,7 +171,7 @@ sql_section! {
     }
 }
 
-/// The defaults of `dialect` on `count` servers.
+/// Returns the default policy of `dialect` for a cluster of `count` servers.
 fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy {
     let is_postgres = dialect == SqlDialect::Postgres;
     let points: &[_] = if is_postgres {
@@ -201,6 +205,8 @@ fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy
 }
 
 impl PresetResolver<'_> {
+    /// Makes `policy` the protocol of the cluster. Returns the error for a preset that sets
+    /// `conflicts`.
     fn use_sql(
         &mut self,
         policy: SqlPolicy,
@@ -230,23 +236,24 @@ impl PresetResolver<'_> {
         ("under a primary nothing is concurrent", help)
     }
 
-    /// A limit on the time of a statement or a commit; `None` if the preset has none.
+    /// Validates an optional limit on the duration of a statement or a commit.
     fn time_limit(&mut self, written: Option<SimDuration>, at: PathRef) -> Option<SimDuration> {
         written.map(|span| self.period(span, "a timeout", at))
     }
 
-    /// A timeout of the servers. A shorter one would fill the run with keepalives, a longer one each look-ahead.
+    /// Validates a timeout between servers, which must lie between 1s and 1h. A shorter one would
+    /// flood the run with keepalives, and a longer one would make it slow to look ahead.
     fn server_timeout(
         &mut self,
         written: Option<SimDuration>,
-        usual: SimDuration,
+        default: SimDuration,
         at: PathRef,
     ) -> SimDuration {
         if written.is_some_and(|span| span > SimDuration::secs(3_600)) {
             self.add_error(at, "this time is too long", "1h is the longest");
-            return usual;
+            return default;
         }
-        written.map_or(usual, |span| {
+        written.map_or(default, |span| {
             self.span_at_least(span, SimDuration::secs(1), "a time", at)
         })
     }
@@ -259,7 +266,7 @@ impl PostgresConfig {
         resolver: &mut PresetResolver,
         at: PathRef,
     ) -> PostgresRules {
-        let usual = PostgresRules::default();
+        let default = PostgresRules::default();
         let names_at = at.key("synchronous_standby_names");
         let names = self
             .synchronous_standby_names
@@ -280,34 +287,43 @@ impl PostgresConfig {
                 "write 1B or more",
             );
         }
-        let max_wal_size = self.max_wal_size.map(|size| size.0).or(usual.max_wal_size);
+
+        // With replication slots, a server keeps its log for as long as a standby needs it.
+        let has_slots = self.slots.unwrap_or(patroni.is_some());
+        let max_wal_size = if has_slots {
+            None
+        } else {
+            self.max_wal_size
+                .map(|size| size.0)
+                .or(default.max_wal_size)
+        };
         let sender_timeout = resolver.server_timeout(
             self.wal_sender_timeout,
-            usual.sender_timeout,
+            default.sender_timeout,
             &at.key("wal_sender_timeout"),
         );
         let delay = self
             .max_standby_streaming_delay
-            .unwrap_or(usual.max_standby_delay);
+            .unwrap_or(default.max_standby_delay);
         PostgresRules {
             standby_names: names.unwrap_or_default(),
             sender_timeout,
             max_standby_delay: resolver.span(delay, &at.key("max_standby_streaming_delay")),
             hot_standby_feedback: self
                 .hot_standby_feedback
-                .unwrap_or(usual.hot_standby_feedback),
+                .unwrap_or(default.hot_standby_feedback),
             lock_timeout: resolver.time_limit(self.lock_timeout, &at.key("lock_timeout")),
-            max_wal_size: max_wal_size.filter(|_| !self.slots.unwrap_or(patroni.is_some())),
+            max_wal_size,
             wal_keep_size: self
                 .wal_keep_size
-                .map_or(usual.wal_keep_size, |size| size.0),
+                .map_or(default.wal_keep_size, |size| size.0),
             write_size: self
                 .write_size
-                .map_or(usual.write_size, |size| size.0.max(1)),
+                .map_or(default.write_size, |size| size.0.max(1)),
             show_after: self
                 .show_after
                 .as_ref()
-                .map(|it| resolver.delay(it, &at.key("show_after"))),
+                .map(|latency| resolver.delay(latency, &at.key("show_after"))),
             awaited_position: match self.wait_for_insert_position {
                 Some(true) => AwaitedPosition::Insert,
                 Some(false) | None => AwaitedPosition::Commit,
@@ -318,68 +334,62 @@ impl PostgresConfig {
 
 impl ProtocolConfig for PostgresConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
-        let usual = self.shared_policy(SqlDialect::Postgres, resolver, at);
-        let patroni = resolver.patroni((self.failover, self.patroni.as_ref()), at);
+        let default = self.shared_policy(SqlDialect::Postgres, resolver, at);
+        let patroni = resolver.patroni(self.failover, self.patroni.as_ref(), at);
         let timeout = self.wal_receiver_timeout;
         let timeout_at = at.key("wal_receiver_timeout");
         let policy = SqlPolicy {
-            receiver_timeout: resolver.server_timeout(timeout, usual.receiver_timeout, &timeout_at),
-            synchronous_commit: self.synchronous_commit.unwrap_or(usual.synchronous_commit),
+            receiver_timeout: resolver.server_timeout(
+                timeout,
+                default.receiver_timeout,
+                &timeout_at,
+            ),
+            synchronous_commit: self
+                .synchronous_commit
+                .unwrap_or(default.synchronous_commit),
             statement_timeout: resolver
                 .time_limit(self.statement_timeout, &at.key("statement_timeout")),
             postgres: self.rules(patroni, resolver, at),
             patroni,
-            ..usual
+            ..default
         };
         Some(resolver.use_sql(policy, self.timeout, at))
-    }
-
-    fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        now.sql()
-            .filter(|policy| policy.is_postgres())
-            .map(|policy| mitigations::of(policy, inside))
     }
 }
 
 impl ProtocolConfig for MariadbConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
-        let usual = self.shared_policy(SqlDialect::Mariadb, resolver, at);
+        let default = self.shared_policy(SqlDialect::Mariadb, resolver, at);
         let wait = resolver.time_limit(
             self.rpl_semi_sync_master_timeout,
             &at.key("rpl_semi_sync_master_timeout"),
         );
         let mariadb = MariadbRules {
-            semi_sync_timeout: wait.unwrap_or(usual.mariadb.semi_sync_timeout),
-            read_only: self.read_only.unwrap_or(usual.mariadb.read_only),
-            binlog_format: self.binlog_format.unwrap_or(usual.mariadb.binlog_format),
-            rejoin: self.rejoin.unwrap_or(usual.mariadb.rejoin),
+            semi_sync_timeout: wait.unwrap_or(default.mariadb.semi_sync_timeout),
+            read_only: self.read_only.unwrap_or(default.mariadb.read_only),
+            binlog_format: self.binlog_format.unwrap_or(default.mariadb.binlog_format),
+            rejoin: self.rejoin.unwrap_or(default.mariadb.rejoin),
         };
         let statement_timeout =
             resolver.time_limit(self.max_statement_time, &at.key("max_statement_time"));
         let mut timeout =
-            |written, usual, key| resolver.server_timeout(written, usual, &at.key(key));
+            |written, default, key| resolver.server_timeout(written, default, &at.key(key));
         let policy = SqlPolicy {
             receiver_timeout: timeout(
                 self.slave_net_timeout,
-                usual.receiver_timeout,
+                default.receiver_timeout,
                 "slave_net_timeout",
             ),
             connect_retry: timeout(
                 self.master_connect_retry,
-                usual.connect_retry,
+                default.connect_retry,
                 "master_connect_retry",
             ),
-            semi_sync: self.semi_sync.unwrap_or(usual.semi_sync),
+            semi_sync: self.semi_sync.unwrap_or(default.semi_sync),
             statement_timeout,
             mariadb,
-            ..usual
+            ..default
         };
         Some(resolver.use_sql(policy, self.timeout, at))
-    }
-
-    fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        now.sql()
-            .filter(|policy| !policy.is_postgres())
-            .map(|policy| mitigations::of(policy, inside))
     }
 }

@@ -15,7 +15,7 @@ use crate::{
 };
 
 impl PresetResolver<'_> {
-    /// Reports a level where the protocol alone decides which replicas answer.
+    /// Reports an error and returns true if the protocol does not support `level`.
     pub(crate) fn rejects_level(
         &mut self,
         level: ConsistencyLevel,
@@ -36,7 +36,7 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// For Redis's WAIT.
+    /// Reports an error unless the cluster has a primary that supports Redis's `WAIT`.
     pub(crate) fn require_replica_set(&mut self, at: PathRef) {
         self.require_primary(at);
         if self.settings.sql().is_some() {
@@ -62,10 +62,11 @@ impl PresetResolver<'_> {
         Command::Promote(self.node(name, at), how)
     }
 
-    /// A conditional write needs a primary, which judges the condition.
+    /// Returns the context of a conditional write. Reports an error if the protocol has no primary
+    /// that could evaluate the condition.
     pub(crate) fn conditional_write(
         &mut self,
-        proviso: WritePrecondition,
+        precondition: WritePrecondition,
         at: PathRef,
     ) -> CausalContext {
         if !self.settings.protocol.has_conditional_writes() {
@@ -73,10 +74,11 @@ impl PresetResolver<'_> {
             let help = "replicate by `primary` or `multi_region`: lightweight transactions are not modelled";
             self.add_error(at, message, help);
         }
-        CausalContext::Conditional(proviso)
+        CausalContext::Conditional(precondition)
     }
 
-    /// Clocks with a bound refuse writes with a stamp too far ahead.
+    /// Reports an error if the protocol has a leader, because only leaderless replicas can reject a
+    /// write whose timestamp is too far ahead.
     pub(crate) fn check_clock_bound(&mut self, at: PathRef) {
         if !self.settings.protocol.has_no_leader() {
             let message = "a replica that follows a log cannot refuse its entries";
@@ -90,19 +92,19 @@ impl PresetResolver<'_> {
 
     /// Reports settings of a step that the protocol does not have.
     pub(crate) fn check_settings(&mut self, commands: &[Command], at: PathRef) {
-        let settings = || {
-            commands.iter().filter_map(|command| {
-                if let Command::Set(it) = command {
-                    Some(it)
-                } else {
-                    None
-                }
-            })
-        };
-        settings().for_each(|setting| self.check_setting(setting, at));
+        let mut settings = Vec::new();
+        for command in commands {
+            if let Command::Set(setting) = command {
+                self.check_setting(setting, at);
+                settings.push(setting);
+            }
+        }
+
         let protocol = &self.settings.protocol;
         if let Some((message, help)) = protocol.settings_error()
-            && settings().any(|setting| !protocol.has_setting(setting))
+            && settings
+                .iter()
+                .any(|setting| !protocol.has_setting(setting))
         {
             self.add_error(at, message, help);
         }

@@ -1,4 +1,4 @@
-//! `clients` and `workload`.
+//! Resolves the sections `clients` and `workload`.
 
 use laggard_sim::{
     ClientId, NodeId, Probability, SimDuration, SimTime,
@@ -20,7 +20,7 @@ use crate::{
     problem::quoted,
 };
 
-/// The mean time between two operations of a workload: 10 a second.
+/// The default mean time between two operations of a workload, which gives ten a second.
 const DEFAULT_INTERVAL: SimDuration = SimDuration::millis(100);
 
 impl PresetResolver<'_> {
@@ -36,26 +36,24 @@ impl PresetResolver<'_> {
         specs
     }
 
-    /// Declares a client; `None`, after a problem, if there are too many or its name is taken.
+    /// Declares a client. Reports an error and returns `None` if there are too many clients or
+    /// another one has the same name.
     pub(super) fn add_client(&mut self, client: &ClientConfig, at: PathRef) -> Option<ClientSpec> {
         let named_at = at.key("name");
         self.check_name("client", &client.name, &named_at);
         let is_present = self
             .clients
             .find(&client.name)
-            .is_some_and(|it| !self.departed.contains(&ClientId::at(it)));
-        if let Some(first) = self
-            .client_name_paths
-            .get(&client.name)
-            .filter(|_| is_present)
-        {
+            .is_some_and(|index| !self.departed.contains(&ClientId::at(index)));
+        if is_present && let Some(first) = self.client_name_paths.get(&client.name) {
             self.add_duplicate_name(&client.name, &first.clone(), &named_at);
             return None;
         }
-        let of_place =
+
+        let is_replica_or_zone =
             self.replicas.find(&client.name).is_some() || self.zones.contains_key(&*client.name);
-        if of_place || is_present {
-            let what = if of_place {
+        if is_replica_or_zone || is_present {
+            let what = if is_replica_or_zone {
                 "replica or zone"
             } else {
                 "client"
@@ -67,6 +65,7 @@ impl PresetResolver<'_> {
             self.check_max(MAX_CLIENTS + 1, MAX_CLIENTS, "clients", at);
             return None;
         }
+
         self.client_name_paths
             .insert(client.name.clone(), named_at.path());
         self.clients.reassign(&client.name);
@@ -91,13 +90,13 @@ impl PresetResolver<'_> {
             route: client.route.unwrap_or_default(),
         };
         self.check_guarantees(client, level, at);
-        let usual = ClientSpec::new(&client.name, node);
+
         ClientSpec {
             timeout,
             write_level: level,
             read_level: level,
             policy,
-            ..usual
+            ..ClientSpec::new(&client.name, node)
         }
     }
 
@@ -187,7 +186,7 @@ impl PresetResolver<'_> {
     }
 }
 
-/// Each once, in the order of the enumeration.
+/// Returns the guarantees in their canonical order and without duplicates.
 pub(super) fn sorted_guarantees(written: &[SessionGuarantee]) -> Vec<SessionGuarantee> {
     let mut guarantees = written.to_vec();
     guarantees.sort();

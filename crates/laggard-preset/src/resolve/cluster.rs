@@ -1,4 +1,4 @@
-//! `cluster`: replicas, and the settings that all of them share.
+//! Resolves the section `cluster`, which has the replicas and the settings that they share.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -36,7 +36,8 @@ impl PresetResolver<'_> {
             self.add_error(&at, "there are no replicas", help);
         }
         self.check_max(count, MAX_REPLICAS, "replicas", &at);
-        // Never empty, so that every problem after this one can be looked for.
+
+        // Even after an error there is at least one replica, so that later sections can be checked.
         let specs = match replicas {
             Some(ReplicasConfig::Listed(items)) if count > 0 => self.listed_replicas(items, &at),
             _ => default_replicas(count.clamp(1, MAX_REPLICAS)),
@@ -80,6 +81,8 @@ impl PresetResolver<'_> {
         specs
     }
 
+    /// Adds the replica with index `node` to the zone `name`, and returns the shared name of the
+    /// zone.
     fn zone(&mut self, name: &str, node: usize, at: PathRef) -> Arc<str> {
         self.check_name("zone", name, at);
         let known = self.zones.keys().find(|known| ***known == *name);
@@ -91,6 +94,7 @@ impl PresetResolver<'_> {
         name
     }
 
+    /// Reports zones that have the name of a replica. `seen` has the path of each replica's name.
     fn check_zone_names(
         &mut self,
         items: &[ReplicaItem],
@@ -110,13 +114,16 @@ impl PresetResolver<'_> {
     pub(super) fn cluster(&mut self, cluster: &ClusterConfig, at: PathRef) {
         self.settings.copies = self.replica_count();
         let replication = cluster.replication.clone().unwrap_or_default();
-        let no_conflicts = replication.apply_to(self, &at.key("replication"));
-        let own = self.settings.protocol.conflicts();
-        self.settings.conflicts =
-            own.unwrap_or(self.with_sibling_tracking(cluster.conflicts.unwrap_or_default()));
-        if let (Some((message, help)), Some(_)) = (no_conflicts, cluster.conflicts) {
+        let conflicts_error = replication.apply_to(self, &at.key("replication"));
+
+        let requested = self.with_sibling_tracking(cluster.conflicts.unwrap_or_default());
+        self.settings.conflicts = self.settings.protocol.conflicts().unwrap_or(requested);
+        if cluster.conflicts.is_some()
+            && let Some((message, help)) = conflicts_error
+        {
             self.add_error(&at.key("conflicts"), message, help);
         }
+
         match &cluster.clocks {
             None => {}
             Some(ClockKindConfig::Named(clocks)) => self.settings.clocks = *clocks,
@@ -139,7 +146,7 @@ fn replica_spec(name: &str) -> ReplicaSpec {
     }
 }
 
-/// a, b, c, … as far as the letters go; n1, n2, … for more.
+/// Returns replicas named a, b, c and so on. If there are more than 26, they are n1, n2 and so on.
 fn default_replicas(count: usize) -> Vec<ReplicaSpec> {
     if count <= 26 {
         ('a'..='z')

@@ -1,4 +1,5 @@
-//! The steps of a script that are commands: operations of clients, partitions, faults of replicas, clocks.
+//! Resolves the steps that give the simulation a command, such as client operations, partitions
+//! and faults.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ use laggard_sim::{
     scenario::limits::MAX_KEYS,
 };
 
-use super::{PresetResolver, script::ScriptState};
+use super::{PresetResolver, network::LinkEnd, script::ScriptState};
 use crate::{
     document::{DocumentPath, PathRef},
     file::{
@@ -24,122 +25,83 @@ use crate::{
     problem::quoted,
 };
 
-/// The fields that all operations share: client, replica, key, level.
-pub(super) type OperationFields<'a> = (
-    &'a Option<String>,
-    &'a Option<String>,
-    &'a str,
-    Option<ConsistencyLevelConfig>,
-);
+/// The fields that the steps of all client operations share.
+#[derive(Clone, Copy)]
+pub(super) struct OperationFields<'a> {
+    pub(super) client: Option<&'a str>,
+    pub(super) replica: Option<&'a str>,
+    pub(super) key: &'a str,
+    pub(super) level: Option<ConsistencyLevelConfig>,
+}
 
-/// The fields `context`, `if_absent` and `if_version` of a write or a delete.
-type ContextFields<'a> = (
-    Option<&'a WriteContext>,
-    Option<bool>,
-    Option<VersionPrecondition>,
-);
+/// The fields that say which version a write or a delete builds on. At most one is set.
+#[derive(Clone, Copy)]
+struct ContextFields<'a> {
+    context: Option<&'a WriteContext>,
+    if_absent: Option<bool>,
+    if_version: Option<VersionPrecondition>,
+}
 
 impl PresetResolver<'_> {
+    /// Returns the command of `step`, or `None` if it has none or is a `join` that failed.
     pub(super) fn command(
         &mut self,
         step: &StepConfig,
         state: &mut ScriptState,
         at: PathRef,
     ) -> Option<Command> {
-        if let Some((fault, name)) = step.node_fault() {
-            return Some(Command::Fault(
-                fault,
-                self.node(name, &at.key(fault.info().name)),
-            ));
-        }
-        Some(match step {
-            StepConfig {
-                write: Some(write), ..
-            } => self.write(write, &at.key("write")),
-            StepConfig {
-                delete: Some(delete),
-                ..
-            } => self.delete(delete, &at.key("delete")),
-            StepConfig {
-                increment: Some(change),
-                ..
-            } => self.update_counter(change, CrdtUpdate::Increment, &at.key("increment")),
-            StepConfig {
-                decrement: Some(change),
-                ..
-            } => self.update_counter(change, CrdtUpdate::Decrement, &at.key("decrement")),
-            StepConfig {
-                add: Some(element), ..
-            } => self.update_set(element, CrdtUpdate::Add, &at.key("add")),
-            StepConfig {
-                remove: Some(element),
-                ..
-            } => self.update_set(element, CrdtUpdate::Remove, &at.key("remove")),
-            StepConfig {
-                join: Some(client), ..
-            } => Command::Join(self.add_client(client, &at.key("join"))?),
-            StepConfig {
-                leave: Some(name), ..
-            } => {
-                let client = self.present_client(name, &at.key("leave"));
-                self.departed.insert(client);
-                Command::Leave(client)
-            }
-            StepConfig {
-                new_key: Some(name),
-                ..
-            } => Command::AddKey(name.as_str().into()),
-            StepConfig {
-                partition: Some(PartitionStep::Groups(groups)),
-                ..
-            } => Command::Partition {
+        let command = if let Some((fault, name)) = step.node_fault() {
+            Command::Fault(fault, self.node(name, &at.key(fault.info().name)))
+        } else if let Some(write) = &step.write {
+            self.write(write, &at.key("write"))
+        } else if let Some(delete) = &step.delete {
+            self.delete(delete, &at.key("delete"))
+        } else if let Some(change) = &step.increment {
+            self.update_counter(change, CrdtUpdate::Increment, &at.key("increment"))
+        } else if let Some(change) = &step.decrement {
+            self.update_counter(change, CrdtUpdate::Decrement, &at.key("decrement"))
+        } else if let Some(element) = &step.add {
+            self.update_set(element, CrdtUpdate::Add, &at.key("add"))
+        } else if let Some(element) = &step.remove {
+            self.update_set(element, CrdtUpdate::Remove, &at.key("remove"))
+        } else if let Some(client) = &step.join {
+            Command::Join(self.add_client(client, &at.key("join"))?)
+        } else if let Some(name) = &step.leave {
+            let client = self.present_client(name, &at.key("leave"));
+            self.departed.insert(client);
+            Command::Leave(client)
+        } else if let Some(name) = &step.new_key {
+            Command::AddKey(name.as_str().into())
+        } else if let Some(PartitionStep::Groups(groups)) = &step.partition {
+            Command::Partition {
                 name: None,
                 shape: self.groups(groups, &at.key("partition")),
-            },
-            StepConfig {
-                partition: Some(PartitionStep::Described(partition)),
-                ..
-            } => self.partition(partition, &at.key("partition")),
-            StepConfig {
-                isolate: Some(name),
-                ..
-            } => {
-                let shape = PartitionShape::Isolate(self.node(name, &at.key("isolate")));
-                Command::Partition {
-                    name: Some(name.as_str().into()),
-                    shape,
-                }
             }
-            StepConfig {
-                cut: Some(partition),
-                ..
-            } => self.partition(partition, &at.key("cut")),
-            StepConfig {
-                heal: Some(name), ..
-            } => self.heal(name, &at.key("heal")),
-            StepConfig {
-                repair: Some(name), ..
-            } => self.repair(name, &at.key("repair")),
-            StepConfig {
-                skew: Some(skew), ..
-            } => self.skew_clock(skew, state, &at.key("skew")),
-            StepConfig {
-                message: Some(message),
-                ..
-            } => self.message(message, &at.key("message")),
-            StepConfig {
-                promote: Some(promote),
-                ..
-            } => self.promote(promote, &at.key("promote")),
-            StepConfig {
-                admin: Some(admin), ..
-            } => self.admin(admin, &at.key("admin")),
-            StepConfig {
-                workload: Some(switch),
-                ..
-            } => self.switch_workload(*switch, state, &at.key("workload")),
-            _ => return None,
-        })
+        } else if let Some(PartitionStep::Described(partition)) = &step.partition {
+            self.partition(partition, &at.key("partition"))
+        } else if let Some(name) = &step.isolate {
+            Command::Partition {
+                name: Some(name.as_str().into()),
+                shape: PartitionShape::Isolate(self.node(name, &at.key("isolate"))),
+            }
+        } else if let Some(partition) = &step.cut {
+            self.partition(partition, &at.key("cut"))
+        } else if let Some(name) = &step.heal {
+            self.heal(name, &at.key("heal"))
+        } else if let Some(name) = &step.repair {
+            self.repair(name, &at.key("repair"))
+        } else if let Some(skew) = &step.skew {
+            self.skew_clock(skew, state, &at.key("skew"))
+        } else if let Some(message) = &step.message {
+            self.message(message, &at.key("message"))
+        } else if let Some(promote) = &step.promote {
+            self.promote(promote, &at.key("promote"))
+        } else if let Some(admin) = &step.admin {
+            self.admin(admin, &at.key("admin"))
+        } else {
+            self.switch_workload(step.workload?, state, &at.key("workload"))
+        };
+        Some(command)
     }
 
     fn repair(&mut self, name: &str, at: PathRef) -> Command {
@@ -151,20 +113,32 @@ impl PresetResolver<'_> {
                 "remove the step: a replica that was away catches up by itself",
             );
         }
-        Command::Repair((name != "all").then(|| self.node(name, at)))
+        if name == "all" {
+            Command::Repair(None)
+        } else {
+            Command::Repair(Some(self.node(name, at)))
+        }
     }
 
     fn write(&mut self, write: &WriteStep, at: PathRef) -> Command {
         self.require_register(&write.key, "written", at);
         let value = self.value(&write.value, &at.key("value"));
-        let context = self.causal_context(
-            (write.context.as_ref(), write.if_absent, write.if_version),
-            at,
-        );
+        let context_fields = ContextFields {
+            context: write.context.as_ref(),
+            if_absent: write.if_absent,
+            if_version: write.if_version,
+        };
+        let context = self.causal_context(context_fields, at);
         let stamp = write
             .stamp
             .map(|stamp| Timestamp::at(self.offset(stamp, &at.key("stamp"))));
-        let fields = (&write.by, &write.at, &*write.key, write.level);
+
+        let fields = OperationFields {
+            client: write.by.as_deref(),
+            replica: write.at.as_deref(),
+            key: &write.key,
+            level: write.level,
+        };
         let action = KeyOperation::Write {
             value,
             context,
@@ -179,54 +153,63 @@ impl PresetResolver<'_> {
     }
 
     fn causal_context(&mut self, fields: ContextFields, at: PathRef) -> CausalContext {
-        match fields {
-            (_, Some(true), _) => {
-                self.conditional_write(WritePrecondition::Absent, &at.key("if_absent"))
-            }
-            (_, _, Some(version)) => self.conditional_write(version.0, &at.key("if_version")),
-            (Some(WriteContext::Vector(vector)), ..) => {
-                self.vector_context(vector, &at.key("context"))
-            }
-            (Some(WriteContext::Word(context)), ..) => context.clone(),
-            (None, ..) => CausalContext::default(),
+        if fields.if_absent == Some(true) {
+            return self.conditional_write(WritePrecondition::Absent, &at.key("if_absent"));
+        }
+        if let Some(version) = fields.if_version {
+            return self.conditional_write(version.0, &at.key("if_version"));
+        }
+        match fields.context {
+            Some(WriteContext::Vector(vector)) => self.vector_context(vector, &at.key("context")),
+            Some(WriteContext::Word(context)) => context.clone(),
+            None => CausalContext::default(),
         }
     }
 
-    /// A version vector by the names of the screen: `ams`, and `ams#2` for the second disk of ams.
+    /// Resolves a version vector whose keys are replica names. `ams#2` is the second disk of `ams`.
     fn vector_context(&mut self, vector: &BTreeMap<String, u32>, at: PathRef) -> CausalContext {
         let nodes = self.replica_count();
-        let entry = |(name, count): (&String, &u32)| {
-            let (name, disk) = name
-                .split_once('#')
-                .map_or((&**name, Some(1)), |(name, disk)| (name, disk.parse().ok()));
-            let node = self.node(name, at);
-            let Some(disk @ 1..) = disk else {
+        let mut entries = Vec::new();
+        for (name, count) in vector {
+            let (replica, disk) = name.split_once('#').unwrap_or((name.as_str(), "1"));
+            let node = self.node(replica, at);
+            let disk = disk.parse().unwrap_or(0);
+            if disk > 0 {
+                entries.push((actor(node, nodes, disk - 1), *count));
+            } else {
                 let help = "write ams#2 for what ams wrote on its second disk";
                 self.add_error(at, "a disk has a number from 1", help);
-                return (node, *count);
-            };
-            (actor(node, nodes, disk - 1), *count)
-        };
-        CausalContext::Vector(VersionVector::from_entries(
-            vector.iter().map(entry).collect::<Vec<_>>(),
-        ))
+                entries.push((node, *count));
+            }
+        }
+        CausalContext::Vector(VersionVector::from_entries(entries))
     }
 
     pub(super) fn read(&mut self, read: &ReadStep, at: PathRef) -> Command {
-        Command::Submit(self.operation(
-            (&read.by, &read.at, &read.key, read.level),
-            KeyOperation::Read,
-            at,
-        ))
+        let fields = OperationFields {
+            client: read.by.as_deref(),
+            replica: read.at.as_deref(),
+            key: &read.key,
+            level: read.level,
+        };
+        Command::Submit(self.operation(fields, KeyOperation::Read, at))
     }
 
     fn delete(&mut self, delete: &DeleteStep, at: PathRef) -> Command {
         self.require_register(&delete.key, "deleted", at);
-        let fields = (&delete.by, &delete.at, &*delete.key, delete.level);
-        let context = self.causal_context(
-            (delete.context.as_ref(), delete.if_absent, delete.if_version),
-            at,
-        );
+        let context_fields = ContextFields {
+            context: delete.context.as_ref(),
+            if_absent: delete.if_absent,
+            if_version: delete.if_version,
+        };
+        let context = self.causal_context(context_fields, at);
+
+        let fields = OperationFields {
+            client: delete.by.as_deref(),
+            replica: delete.at.as_deref(),
+            key: &delete.key,
+            level: delete.level,
+        };
         let action = KeyOperation::Write {
             value: Value::Tombstone,
             context,
@@ -241,20 +224,22 @@ impl PresetResolver<'_> {
         action: KeyOperation,
         at: PathRef,
     ) -> ClientOperation {
-        let (client, replica, key, level) = fields;
+        let OperationFields {
+            client,
+            replica,
+            key,
+            level,
+        } = fields;
         let used = if action == KeyOperation::Read {
             LevelUsage::Read
         } else {
             LevelUsage::Write
         };
         ClientOperation {
-            client: client
-                .as_deref()
-                .map_or(ClientId(0), |name| self.present_client(name, &at.key("by"))),
-            node: replica
-                .as_deref()
-                .map(|name| self.node(name, &at.key("at"))),
-            // A script declares its keys, but the solution of a goal does not. Too many keys are reported elsewhere.
+            client: client.map_or(ClientId(0), |name| self.present_client(name, &at.key("by"))),
+            node: replica.map(|name| self.node(name, &at.key("at"))),
+            // The solution of a goal may name an undeclared key, which is an error. If there are too
+            // many keys, that was reported already, and some keys were left undeclared.
             key: if self.keys.list().len() < MAX_KEYS {
                 self.key(key, &at.key("key"))
             } else {
@@ -294,7 +279,7 @@ impl PresetResolver<'_> {
                         quoted(&self.replicas.list()[node.index()])
                     );
                     let help = "a replica can only be on one side of a partition";
-                    self.add_related_error(&at, message, help, (first, "here"));
+                    self.add_related_error(&at, message, help, first, "here");
                     continue;
                 }
                 seen.extend(nodes.iter().map(|node| (*node, at.path())));
@@ -302,9 +287,12 @@ impl PresetResolver<'_> {
             }
             sides.push(side);
         }
-        let has_others = seen.len() < self.replicas.list().len();
-        let side_count =
-            sides.iter().filter(|side| !side.is_empty()).count() + usize::from(has_others);
+
+        let mut side_count = sides.iter().filter(|side| !side.is_empty()).count();
+        if seen.len() < self.replicas.list().len() {
+            // The replicas that no group names form one more side.
+            side_count += 1;
+        }
         if unknown_names == 0 && side_count < 2 {
             let help = "name two groups, or one that leaves some replicas out";
             self.add_error(at, "this partition separates nobody", help);
@@ -364,19 +352,17 @@ impl PresetResolver<'_> {
     }
 
     fn link_partition(&mut self, partition: &PartitionConfig, at: PathRef) -> PartitionShape {
-        let both = at.key("between");
-        let name = |end: &Option<String>| end.clone().unwrap_or_default();
-        let (names, paths) = match &partition.between {
-            Some(names) => (names.clone(), [both.index(0), both.index(1)]),
-            None => (
-                [name(&partition.from), name(&partition.to)],
-                [at.key("from"), at.key("to")],
-            ),
+        let between_at = at.key("between");
+        let [from_end, to_end] = match &partition.between {
+            Some(names) => LinkEnd::pair(names, &between_at),
+            None => LinkEnd::directed(partition.from.as_deref(), partition.to.as_deref(), at),
         };
-        let [from, to] = [0, 1].map(|end| self.node(&names[end], &paths[end]));
-        if names[0] == names[1] {
-            self.reject_self_link(&names[0], &paths[1]);
+        let from = self.node(from_end.name, &from_end.at);
+        let to = self.node(to_end.name, &to_end.at);
+        if from_end.name == to_end.name {
+            self.reject_self_link(from_end.name, &to_end.at);
         }
+
         if partition.between.is_some() {
             PartitionShape::Link(from, to)
         } else {

@@ -1,4 +1,4 @@
-//! Conditions of a preset as [`Condition`]s, which `check` judges.
+//! Resolves the conditions of a preset to the [`Condition`]s of the simulation.
 
 use laggard_sim::{
     ClientId, KeyId, Probability, SimDuration,
@@ -31,60 +31,36 @@ impl PresetResolver<'_> {
     }
 
     fn test(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
-        match test {
-            ConditionFields {
-                converged: Some(converged),
-                ..
-            } => {
-                let within = converged
-                    .within
-                    .map(|it| self.span(it, &at.key("converged").key("within")));
-                Condition::Converged { within }
-            }
-            ConditionFields {
-                replica: Some(name),
-                ..
-            } => self.replica_condition(name, test, at),
-            ConditionFields {
-                primary: Some(name),
-                ..
-            } => {
-                self.require_primary(&at.key("primary"));
-                Condition::Primary(self.node(name, &at.key("primary")))
-            }
-            ConditionFields {
-                outcome: Some(_), ..
-            }
-            | ConditionFields { took: Some(_), .. } => self.last_operation(test, at),
-            ConditionFields { read: Some(_), .. } => self.last_read(test, at),
-            ConditionFields {
-                history: Some(model),
-                ..
-            } => Condition::History(*model),
-            ConditionFields {
-                upholds: Some(guarantee),
-                ..
-            } => Condition::Upholds {
-                guarantee: *guarantee,
-                client: self.session_client(test, at),
-            },
-            ConditionFields {
-                violated: Some(guarantee),
-                ..
-            } => Condition::Violated {
-                guarantee: *guarantee,
-                client: self.session_client(test, at),
-            },
-            ConditionFields { all: Some(all), .. } => {
-                Condition::All(self.conditions(all, &at.key("all")))
-            }
-            ConditionFields { any: Some(any), .. } => {
-                Condition::Any(self.conditions(any, &at.key("any")))
-            }
-            ConditionFields {
-                not: Some(inner), ..
-            } => not(self.condition(inner, &at.key("not"))),
-            _ => self.metric_condition(test, at),
+        if let Some(converged) = &test.converged {
+            let within = converged
+                .within
+                .map(|span| self.span(span, &at.key("converged").key("within")));
+            Condition::Converged { within }
+        } else if let Some(name) = &test.replica {
+            self.replica_condition(name, test, at)
+        } else if let Some(name) = &test.primary {
+            self.require_primary(&at.key("primary"));
+            Condition::Primary(self.node(name, &at.key("primary")))
+        } else if test.outcome.is_some() || test.took.is_some() {
+            self.last_operation(test, at)
+        } else if test.read.is_some() {
+            self.last_read(test, at)
+        } else if let Some(model) = test.history {
+            Condition::History(model)
+        } else if let Some(guarantee) = test.upholds {
+            let client = self.session_client(test, at);
+            Condition::Upholds { guarantee, client }
+        } else if let Some(guarantee) = test.violated {
+            let client = self.session_client(test, at);
+            Condition::Violated { guarantee, client }
+        } else if let Some(parts) = &test.all {
+            Condition::All(self.conditions(parts, &at.key("all")))
+        } else if let Some(parts) = &test.any {
+            Condition::Any(self.conditions(parts, &at.key("any")))
+        } else if let Some(inner) = &test.not {
+            not(self.condition(inner, &at.key("not")))
+        } else {
+            self.metric_condition(test, at)
         }
     }
 
@@ -120,61 +96,49 @@ impl PresetResolver<'_> {
             key,
             expected,
         };
-        match test {
-            ConditionFields {
-                holds: Some(holds), ..
-            } => {
-                let mut values = self.expected_values(holds, &at.key("holds"));
-                replica(match values.len() {
-                    1 => ReplicaCondition::Holds(values.remove(0)),
-                    _ => ReplicaCondition::Siblings(values),
-                })
+        if let Some(holds) = &test.holds {
+            let mut values = self.expected_values(holds, &at.key("holds"));
+            if values.len() == 1 {
+                return replica(ReplicaCondition::Holds(values.remove(0)));
             }
-            ConditionFields {
-                lacks: Some(lacks), ..
-            } => {
-                let values = self.expected_values(lacks, &at.key("lacks"));
-                if values.is_empty() {
-                    return not(replica(ReplicaCondition::Siblings(Vec::new())));
-                }
-                all_of(
-                    values
-                        .into_iter()
-                        .map(|value| replica(ReplicaCondition::Lacks(value))),
-                )
-            }
-            ConditionFields {
-                siblings: Some(ExpectedSiblings::Count(limit)),
-                ..
-            } => replica(ReplicaCondition::SiblingCount(
-                self.count_range(limit, &at.key("siblings")),
-            )),
-            ConditionFields {
-                siblings: Some(ExpectedSiblings::These(values)),
-                ..
-            } => replica(ReplicaCondition::Siblings(
-                self.values(values, &at.key("siblings")),
-            )),
-            _ => replica(ReplicaCondition::Siblings(Vec::new())),
+            return replica(ReplicaCondition::Siblings(values));
         }
+
+        if let Some(lacks) = &test.lacks {
+            let values = self.expected_values(lacks, &at.key("lacks"));
+            if values.is_empty() {
+                // `lacks: null` means that the replica has some value.
+                return not(replica(ReplicaCondition::Siblings(Vec::new())));
+            }
+            let lacks = |value| replica(ReplicaCondition::Lacks(value));
+            return all_of(values.into_iter().map(lacks).collect());
+        }
+
+        let at = at.key("siblings");
+        replica(match &test.siblings {
+            Some(ExpectedSiblings::Count(limit)) => {
+                ReplicaCondition::SiblingCount(self.count_range(limit, &at))
+            }
+            Some(ExpectedSiblings::These(values)) => {
+                ReplicaCondition::Siblings(self.values(values, &at))
+            }
+            None => ReplicaCondition::Siblings(Vec::new()),
+        })
     }
 
     fn last_read(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
-        Condition::LastRead(match (&test.returns, &test.stale) {
-            (Some(returns), _) => {
-                ReadCondition::Returns(self.expected_values(returns, &at.key("returns")))
+        if let Some(returns) = &test.returns {
+            let values = self.expected_values(returns, &at.key("returns"));
+            return Condition::LastRead(ReadCondition::Returns(values));
+        }
+        let missed_versions = match &test.stale {
+            Some(ExpectedStaleness::Is(true)) => CountRange::at_least(1),
+            Some(ExpectedStaleness::Is(false)) | None => CountRange::ZERO,
+            Some(ExpectedStaleness::By(lag)) => {
+                self.count_range(&lag.versions, &at.key("stale").key("versions"))
             }
-            (None, Some(ExpectedStaleness::Is(true))) => {
-                ReadCondition::Stale(CountRange::at_least(1))
-            }
-            (None, None | Some(ExpectedStaleness::Is(false))) => {
-                ReadCondition::Stale(CountRange::ZERO)
-            }
-            (None, Some(ExpectedStaleness::By(by))) => {
-                let at = at.key("stale");
-                ReadCondition::Stale(self.count_range(&by.versions, &at.key("versions")))
-            }
-        })
+        };
+        Condition::LastRead(ReadCondition::Stale(missed_versions))
     }
 
     fn last_operation(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
@@ -190,8 +154,8 @@ impl PresetResolver<'_> {
             expected,
         };
         if let Some(limit) = &test.took {
-            let reached = |span| condition(OperationCondition::TookAtLeast(span));
-            return self.at_least_condition(limit, &at.key("took"), Self::span, reached, next_span);
+            let at_least = |span| condition(OperationCondition::TookAtLeast(span));
+            return self.threshold_condition(limit, &at.key("took"), at_least);
         }
         let outcome = test.outcome.unwrap_or(ExpectedOutcome::Ok);
         if (kind, outcome) == (OperationKind::Write, ExpectedOutcome::Stale) {
@@ -201,7 +165,7 @@ impl PresetResolver<'_> {
         condition(OperationCondition::Outcome(outcome))
     }
 
-    /// The values that a read gives or a replica holds.
+    /// Resolves the values that a read should return or a replica should hold.
     pub(super) fn expected_values(&mut self, outcome: &ExpectedValues, at: PathRef) -> Vec<Value> {
         match outcome {
             ExpectedValues::Nothing => Vec::new(),
@@ -233,17 +197,9 @@ impl PresetResolver<'_> {
             }
         }
         if let Some(limit) = &test.available {
-            let next = |share: Probability| Probability::new(share.per_million() + 1);
-            let at = at.key("available");
-            self.at_least_condition(limit, &at, |_, share, _| share, Condition::Available, next)
+            self.threshold_condition(limit, &at.key("available"), Condition::Available)
         } else if let Some(limit) = &test.elapsed {
-            self.at_least_condition(
-                limit,
-                &at.key("elapsed"),
-                Self::span,
-                Condition::Elapsed,
-                next_span,
-            )
+            self.threshold_condition(limit, &at.key("elapsed"), Condition::Elapsed)
         } else if let Some(times) = &test.time_to_consistency {
             self.time_to_consistency(times, &at.key("time_to_consistency"))
         } else {
@@ -251,59 +207,52 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// A condition on a quantity. A bare quantity is the minimum. The grammar has no maximum: "at most q" is written as
-    /// "not at least the `next` quantity after q".
-    fn at_least_condition<T: Copy + Ord>(
+    /// Builds a condition on a quantity for which the simulation only has the test `at_least`.
+    ///
+    /// A bare quantity is a minimum. "At most q" becomes "not at least the successor of q".
+    fn threshold_condition<T: Quantity>(
         &mut self,
         limit: &ExactOrBounds<T>,
         at: PathRef,
-        read: fn(&mut Self, T, PathRef) -> T,
-        reached: impl Fn(T) -> Condition + Copy,
-        next: fn(T) -> Option<T>,
+        at_least: impl Fn(T) -> Condition,
     ) -> Condition {
-        match limit {
-            ExactOrBounds::Exactly(least) => reached(read(self, *least, at)),
-            ExactOrBounds::Within(bounds) => {
-                let (at_least, at_most) = self.bounds(bounds, at, read);
-                all_of(
-                    at_least
-                        .map(reached)
-                        .into_iter()
-                        .chain(at_most.and_then(next).map(reached).map(not)),
-                )
-            }
+        let bounds = match limit {
+            ExactOrBounds::Exactly(minimum) => return at_least(minimum.validate(self, at)),
+            ExactOrBounds::Within(bounds) => self.bounds(bounds, at),
+        };
+        let mut parts = Vec::new();
+        if let Some(minimum) = bounds.at_least {
+            parts.push(at_least(minimum));
         }
+        if let Some(too_much) = bounds.at_most.and_then(T::successor) {
+            parts.push(not(at_least(too_much)));
+        }
+        all_of(parts)
     }
 
     fn count_range(&mut self, limit: &ExactOrBounds<u64>, at: PathRef) -> CountRange {
         match limit {
             ExactOrBounds::Exactly(count) => CountRange::exactly(*count),
             ExactOrBounds::Within(bounds) => {
-                let (at_least, at_most) = self.bounds(bounds, at, |_, count, _| count);
+                let bounds = self.bounds(bounds, at);
                 CountRange {
-                    at_least: at_least.unwrap_or(0),
-                    at_most: at_most.unwrap_or(u64::MAX),
+                    at_least: bounds.at_least.unwrap_or(0),
+                    at_most: bounds.at_most.unwrap_or(u64::MAX),
                 }
             }
         }
     }
 
-    /// Bounds on a quantity: at least, at most.
-    fn bounds<T: Copy + Ord>(
-        &mut self,
-        bounds: &Bounds<T>,
-        at: PathRef,
-        read: fn(&mut Self, T, PathRef) -> T,
-    ) -> (Option<T>, Option<T>) {
+    /// Validates both bounds, and reports an error if the lower one exceeds the upper one.
+    fn bounds<T: Quantity>(&mut self, bounds: &Bounds<T>, at: PathRef) -> Bounds<T> {
         let at_least = bounds
             .at_least
-            .map(|bound| read(self, bound, &at.key("at_least")));
+            .map(|bound| bound.validate(self, &at.key("at_least")));
         let at_most = bounds
             .at_most
-            .map(|bound| read(self, bound, &at.key("at_most")));
-        if at_least
-            .zip(at_most)
-            .is_some_and(|(least, most)| least > most)
+            .map(|bound| bound.validate(self, &at.key("at_most")));
+        if let (Some(lower), Some(upper)) = (at_least, at_most)
+            && lower > upper
         {
             self.add_error(
                 at,
@@ -311,60 +260,92 @@ impl PresetResolver<'_> {
                 "`at_least` must not exceed `at_most`",
             );
         }
-        (at_least, at_most)
+        Bounds { at_least, at_most }
     }
 
     fn time_to_consistency(&mut self, times: &TimeToConsistency, at: PathRef) -> Condition {
-        let TimeToConsistency {
-            p50,
-            p95,
-            p99,
-            p999,
-            max,
-        } = times;
-        let all = [
-            ("p50", p50, 500_000),
-            ("p95", p95, 950_000),
-            ("p99", p99, 990_000),
-            ("p999", p999, 999_000),
-        ];
-        let mut parts: Vec<Condition> = Vec::new();
-        for (name, limit, parts_per_million) in all.into_iter().chain([("max", max, 1_000_000)]) {
-            let Some(limit) = limit else { continue };
-            let at = at.key(name);
-            let quantile = Probability::new(parts_per_million).unwrap_or(Probability::ALWAYS);
-            let within = |at_most| Condition::TimeToConsistency { quantile, at_most };
-            parts.push(match limit {
-                ExactOrBounds::Exactly(span) => within(self.span(*span, &at)),
-                ExactOrBounds::Within(bounds) => {
-                    let (at_least, at_most) = self.bounds(bounds, &at, Self::span);
-                    let below = at_least
-                        .filter(|least| least.0 > 0)
-                        .map(|least| SimDuration(least.0 - 1));
-                    all_of(
-                        at_most
-                            .map(within)
-                            .into_iter()
-                            .chain(below.map(within).map(not)),
-                    )
-                }
-            });
+        let mut parts = Vec::new();
+        for (key, limit, parts_per_million) in [
+            ("p50", &times.p50, 500_000),
+            ("p95", &times.p95, 950_000),
+            ("p99", &times.p99, 990_000),
+            ("p999", &times.p999, 999_000),
+            ("max", &times.max, 1_000_000),
+        ] {
+            if let Some(limit) = limit {
+                let quantile = Probability::new(parts_per_million).unwrap_or(Probability::ALWAYS);
+                parts.push(self.quantile_condition(quantile, limit, &at.key(key)));
+            }
+        }
+        all_of(parts)
+    }
+
+    /// Builds a condition on one quantile of the time to consistency.
+    ///
+    /// A bare duration is a maximum. "At least t" becomes "not within t minus one nanosecond".
+    fn quantile_condition(
+        &mut self,
+        quantile: Probability,
+        limit: &ExactOrBounds<SimDuration>,
+        at: PathRef,
+    ) -> Condition {
+        let within = |at_most| Condition::TimeToConsistency { quantile, at_most };
+        let bounds = match limit {
+            ExactOrBounds::Exactly(maximum) => return within(self.span(*maximum, at)),
+            ExactOrBounds::Within(bounds) => self.bounds(bounds, at),
+        };
+        let mut parts = Vec::new();
+        if let Some(maximum) = bounds.at_most {
+            parts.push(within(maximum));
+        }
+        if let Some(minimum) = bounds.at_least
+            && minimum.0 > 0
+        {
+            parts.push(not(within(SimDuration(minimum.0 - 1))));
         }
         all_of(parts)
     }
 }
 
-fn next_span(span: SimDuration) -> Option<SimDuration> {
-    span.0.checked_add(1).map(SimDuration)
+/// A quantity on which a condition can set bounds.
+trait Quantity: Copy + Ord {
+    /// Returns the next larger value, if there is one.
+    fn successor(self) -> Option<Self>;
+
+    /// Reports an error if the value is out of range, and returns the value to continue with.
+    fn validate(self, _resolver: &mut PresetResolver, _at: PathRef) -> Self {
+        self
+    }
+}
+
+impl Quantity for u64 {
+    fn successor(self) -> Option<Self> {
+        self.checked_add(1)
+    }
+}
+
+impl Quantity for Probability {
+    fn successor(self) -> Option<Self> {
+        Self::new(self.per_million() + 1)
+    }
+}
+
+impl Quantity for SimDuration {
+    fn successor(self) -> Option<Self> {
+        self.0.checked_add(1).map(Self)
+    }
+
+    fn validate(self, resolver: &mut PresetResolver, at: PathRef) -> Self {
+        resolver.span(self, at)
+    }
 }
 
 fn not(condition: Condition) -> Condition {
     Condition::Not(Box::new(condition))
 }
 
-/// A list of one is that one.
-fn all_of(parts: impl IntoIterator<Item = Condition>) -> Condition {
-    let mut parts = Vec::from_iter(parts);
+/// Returns the conjunction of `parts`. A single part is returned as it is.
+fn all_of(mut parts: Vec<Condition>) -> Condition {
     if parts.len() == 1 {
         parts.remove(0)
     } else {

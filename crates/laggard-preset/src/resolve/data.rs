@@ -1,4 +1,4 @@
-//! `data`: the kinds and initial values of keys, and the steps that a kind allows.
+//! Resolves the section `data`, and checks that each operation suits the kind of its key.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::{
 };
 
 impl PresetResolver<'_> {
-    /// Sorted by key, so that the order in the file does not matter.
+    /// Returns the initial values in the order of the key ids, and records the kind of each key.
     pub(super) fn initial_values(
         &mut self,
         data: &BTreeMap<String, InitialValue>,
@@ -38,7 +38,8 @@ impl PresetResolver<'_> {
             initial.push((KeyId::at(key), value));
         }
         initial.shared_sort_by_key(|(key, _)| *key);
-        // A plain value needs no mention.
+
+        // The table of kinds stays empty if all keys hold plain values.
         if kinds.iter().any(|kind| *kind != ValueKind::Value) {
             self.settings.kinds = kinds.into();
         }
@@ -55,44 +56,54 @@ impl PresetResolver<'_> {
             versions,
         } = of_kind;
         if let Some(start) = counter {
-            (
-                ValueKind::Counter,
-                Value::Number(self.counter_amount(*start, &at.key("counter")).into()),
-            )
+            let start = self.counter_amount(*start, &at.key("counter"));
+            (ValueKind::Counter, Value::Number(start.into()))
         } else if let Some(start) = g_counter {
-            (
-                ValueKind::GrowCounter,
-                Value::Number(self.counter_amount(*start, &at.key("g_counter")).into()),
-            )
+            let start = self.counter_amount(*start, &at.key("g_counter"));
+            (ValueKind::GrowCounter, Value::Number(start.into()))
         } else if let Some(elements) = set {
             let at = at.key("set");
             let elements = self.up_to(elements, MAX_ELEMENTS, "elements", &at);
-            let elements: Vec<Value> = elements.map(|(i, e)| self.value(e, &at.index(i))).collect();
+            let elements: Vec<Value> = elements
+                .map(|(index, element)| self.value(element, &at.index(index)))
+                .collect();
             (ValueKind::Set, Value::set(elements))
         } else {
             let value = register
                 .as_ref()
                 .map(|literal| self.value(literal, &at.key("register")));
-            let policy = policy.map(|policy| match versions {
-                None => self.with_sibling_tracking(policy),
-                Some(_) if policy != ConflictResolution::Siblings => {
-                    let help = "write `policy: siblings`, or leave `versions` out";
-                    self.add_error(
-                        &at.key("versions"),
-                        "there are no siblings to tell apart",
-                        help,
-                    );
-                    policy
-                }
-                Some(VersionVectorKind::Vector) => ConflictResolution::VectorSiblings,
-                Some(VersionVectorKind::Dotted) => ConflictResolution::Siblings,
-            });
-            let kind = policy.map_or(ValueKind::Value, ValueKind::Register);
+            let kind = match policy {
+                Some(policy) => ValueKind::Register(self.register_policy(*policy, *versions, at)),
+                None => ValueKind::Value,
+            };
             (kind, value.unwrap_or(Value::Tombstone))
         }
     }
 
-    /// `siblings` with the kind of versions that the cluster has.
+    /// Combines the `policy` of a register with its own `versions`, or with those of the cluster.
+    fn register_policy(
+        &mut self,
+        policy: ConflictResolution,
+        versions: Option<VersionVectorKind>,
+        at: PathRef,
+    ) -> ConflictResolution {
+        let Some(versions) = versions else {
+            return self.with_sibling_tracking(policy);
+        };
+        if policy != ConflictResolution::Siblings {
+            let message = "there are no siblings to tell apart";
+            let help = "write `policy: siblings`, or leave `versions` out";
+            self.add_error(&at.key("versions"), message, help);
+            return policy;
+        }
+        match versions {
+            VersionVectorKind::Vector => ConflictResolution::VectorSiblings,
+            VersionVectorKind::Dotted => ConflictResolution::Siblings,
+        }
+    }
+
+    /// Returns `policy`, except that `Siblings` becomes `VectorSiblings` if the cluster has
+    /// `versions: {kind: vector}`.
     pub(super) fn with_sibling_tracking(&self, policy: ConflictResolution) -> ConflictResolution {
         let has_one_vector = self.settings.protocol.has_no_leader()
             && self
@@ -106,13 +117,13 @@ impl PresetResolver<'_> {
     }
 
     fn counter_amount(&mut self, amount: u64, at: PathRef) -> u32 {
-        u32::try_from(amount)
-            .ok()
-            .filter(|amount| *amount <= MAX_AMOUNT)
-            .unwrap_or_else(|| {
-                self.add_error(at, "that is too much to count", "1000000000 is the most");
-                1
-            })
+        if let Ok(amount) = u32::try_from(amount)
+            && amount <= MAX_AMOUNT
+        {
+            return amount;
+        }
+        self.add_error(at, "that is too much to count", "1000000000 is the most");
+        1
     }
 
     pub(super) fn update_counter(
@@ -125,15 +136,14 @@ impl PresetResolver<'_> {
         if change.amount == Some(0) {
             self.add_error(&amount_at, "by 0 nothing changes", "write 1 or more");
         }
-        let update = update(
-            self.counter_amount(change.amount.unwrap_or(1), &amount_at)
-                .max(1),
-        );
-        self.update(
-            (&change.by, &change.at, &change.key, change.level),
-            update,
-            at,
-        )
+        let amount = self.counter_amount(change.amount.unwrap_or(1), &amount_at);
+        let fields = OperationFields {
+            client: change.by.as_deref(),
+            replica: change.at.as_deref(),
+            key: &change.key,
+            level: change.level,
+        };
+        self.update(fields, update(amount.max(1)), at)
     }
 
     pub(super) fn update_set(
@@ -143,15 +153,17 @@ impl PresetResolver<'_> {
         at: PathRef,
     ) -> Command {
         let update = update(self.value(&element.value, &at.key("value")));
-        self.update(
-            (&element.by, &element.at, &element.key, element.level),
-            update,
-            at,
-        )
+        let fields = OperationFields {
+            client: element.by.as_deref(),
+            replica: element.at.as_deref(),
+            key: &element.key,
+            level: element.level,
+        };
+        self.update(fields, update, at)
     }
 
-    fn update(&mut self, asked: OperationFields<'_>, update: CrdtUpdate, at: PathRef) -> Command {
-        let (_, _, name, _) = asked;
+    fn update(&mut self, fields: OperationFields<'_>, update: CrdtUpdate, at: PathRef) -> Command {
+        let name = fields.key;
         let kind = self.kind(name);
         if !kind.supports(&update) {
             let make_it = |kind: &str| format!("make it one: `data: {{{name}: {{{kind}}}}}`");
@@ -173,10 +185,10 @@ impl PresetResolver<'_> {
                 help,
             );
         }
-        Command::Submit(self.operation(asked, KeyOperation::Update(update), at))
+        Command::Submit(self.operation(fields, KeyOperation::Update(update), at))
     }
 
-    /// A counter or a set is not written and not deleted.
+    /// Reports an error if `key` is a counter or a set. `participle` is "written" or "deleted".
     pub(super) fn require_register(&mut self, key: &str, participle: &str, at: PathRef) {
         let kind = self.kind(key);
         let help = match kind {
@@ -200,7 +212,8 @@ impl PresetResolver<'_> {
             .unwrap_or_default()
     }
 
-    /// Reports settings of `versions` that need siblings where there are none, or that truncate a history which `winner` needs.
+    /// Reports `versions: {kind: vector}` if no key keeps siblings. Also reports `truncate_at`
+    /// under `conflicts: winner`, which needs the whole history.
     pub(super) fn check_sibling_tracking(&mut self) {
         let cluster = BorrowedPath::Root.key("cluster");
         let at = cluster.key("versions");

@@ -1,5 +1,7 @@
-//! Rules for lessons only: sentences are short, most of them have a claim that the run judges, and every question gets an
-//! answer.
+//! Checks the rules that apply only to lessons.
+//!
+//! Sentences must be short, most of them must have a claim that the run verifies, and every
+//! question must get an answer.
 
 use laggard_sim::{
     ClientId,
@@ -15,9 +17,9 @@ use crate::{
     terms::TERMS,
 };
 
-/// Two lines of a projector.
+/// The maximum length of a sentence, which fills two lines on a projector.
 const MAX_LETTERS: usize = 140;
-/// One sentence in five may have no claim.
+/// At most one in this many sentences may lack a claim.
 const SENTENCES_PER_ASIDE: usize = 5;
 
 impl PresetResolver<'_> {
@@ -29,20 +31,17 @@ impl PresetResolver<'_> {
             &at.key("beyond"),
             LineMode::Many,
         );
-        let steps = &script[..script.len().min(MAX_STEPS)];
-        let known = |name: &String| TERMS.iter().any(|term| term.name == name);
-        for (index, name) in lesson
-            .terms
-            .iter()
-            .enumerate()
-            .filter(|(_, name)| !known(name))
-        {
-            let message = format!("help has no word {}", quoted(name));
-            let help = suggestion(name, TERMS.iter().map(|term| term.name));
-            self.report
-                .add_at_value(&at.key("terms").index(index), message)
-                .help = help;
+        for (index, name) in lesson.terms.iter().enumerate() {
+            if !TERMS.iter().any(|term| term.name == name) {
+                let message = format!("help has no word {}", quoted(name));
+                let error = self
+                    .report
+                    .add_at_value(&at.key("terms").index(index), message);
+                error.help = suggestion(name, TERMS.iter().map(|term| term.name));
+            }
         }
+
+        let steps = &script[..script.len().min(MAX_STEPS)];
         self.check_sentences(steps);
         self.check_questions(steps);
     }
@@ -64,7 +63,7 @@ impl PresetResolver<'_> {
             reached: self.condition(&goal.reached, &at.key("reached")),
             hints: self.hint_texts(&goal.hints, &at.key("hints")),
             solution: self.script(&goal.solution, replicas, &at.key("solution")),
-            line: self.source_line(&at.path()).0,
+            line: self.report.document.line(&at.path()),
         }
     }
 
@@ -88,9 +87,9 @@ impl PresetResolver<'_> {
                 asides.push(index);
             }
         }
-        if let Some(index) = asides
-            .first()
-            .filter(|_| asides.len() * SENTENCES_PER_ASIDE > said)
+
+        if asides.len() * SENTENCES_PER_ASIDE > said
+            && let Some(index) = asides.first()
         {
             let message = format!(
                 "{} of {said} sentences claim nothing that the run could judge",
@@ -102,14 +101,13 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// Reports questions without a later operation that names the right choice.
+    /// Reports each `predict` that no step answers before the next question.
     fn check_questions(&mut self, steps: &[StepConfig]) {
         let script = BorrowedPath::Root.key("script");
-        for (index, _) in steps
-            .iter()
-            .enumerate()
-            .filter(|(_, step)| step.predict.is_some())
-        {
+        for (index, step) in steps.iter().enumerate() {
+            if step.predict.is_none() {
+                continue;
+            }
             let mut after = steps[index + 1..]
                 .iter()
                 .take_while(|step| step.predict.is_none());

@@ -1,18 +1,18 @@
-//! `network`: the profile of all links and the exceptions. Checks the parameters of distributions, so that drawing a delay
-//! cannot fail.
+//! Resolves the section `network`. It checks the parameters of every distribution, so that drawing
+//! a delay cannot fail later.
 
 use std::collections::BTreeMap;
 
 use laggard_sim::{
     NodeId, Probability, SimDuration, net,
-    net::{DeliveryOrder, LatencyDistribution, LinkProfile},
+    net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile},
     scenario::limits::{MAX_DIRECTED_LINKS, MAX_LINKS, MAX_POINTS, MAX_SIGMA, PARETO_SHAPES},
     units::write_share,
 };
 
 use super::{PresetResolver, resolver::NumberedItems};
 use crate::{
-    document::PathRef,
+    document::{BorrowedPath, PathRef},
     file::{
         DistributionConfig, EmpiricalDistribution, LatencyConfig, LinkEndpoints, MixtureComponent,
         NetworkConfig, Quantile,
@@ -20,10 +20,59 @@ use crate::{
     problem::{quoted, suggestion},
 };
 
-/// The stand-in for a distribution with a problem.
+/// The distribution that replaces an invalid one.
 const NO_DELAY: LatencyDistribution = LatencyDistribution::Fixed(SimDuration::ZERO);
 /// The latency of links where the preset states none.
 const DEFAULT_LATENCY: SimDuration = SimDuration::millis(80);
+
+/// One end of a link, as a preset names it.
+pub(super) struct LinkEnd<'a> {
+    pub(super) name: &'a str,
+    pub(super) at: BorrowedPath<'a>,
+}
+
+impl<'a> LinkEnd<'a> {
+    /// Returns the ends of `between: [a, b]`. `at` is the path of the list.
+    pub(super) fn pair(names: &'a [String; 2], at: PathRef<'a>) -> [Self; 2] {
+        [
+            Self {
+                name: &names[0],
+                at: at.index(0),
+            },
+            Self {
+                name: &names[1],
+                at: at.index(1),
+            },
+        ]
+    }
+
+    /// Returns the ends of `{from: a, to: b}`. `at` is the path of the map.
+    pub(super) fn directed(
+        from: Option<&'a str>,
+        to: Option<&'a str>,
+        at: PathRef<'a>,
+    ) -> [Self; 2] {
+        [
+            Self {
+                name: from.unwrap_or_default(),
+                at: at.key("from"),
+            },
+            Self {
+                name: to.unwrap_or_default(),
+                at: at.key("to"),
+            },
+        ]
+    }
+}
+
+/// The settings of a link that an entry of `links` or a `set` step may change.
+#[derive(Clone, Copy)]
+pub(super) struct LinkSettings<'a> {
+    pub(super) latency: Option<&'a LatencyConfig>,
+    pub(super) loss: Option<Probability>,
+    pub(super) duplicate: Option<Probability>,
+    pub(super) reorder: Option<bool>,
+}
 
 impl PresetResolver<'_> {
     pub(super) fn network(&mut self, network: &NetworkConfig, at: PathRef) -> net::Network {
@@ -40,25 +89,31 @@ impl PresetResolver<'_> {
                 .map_or(DeliveryOrder::Unordered, delivery_order),
         };
         let mut built = net::Network::new(self.replicas.list().len(), profile);
+
         let at = at.key("links");
-        let mut named = 0;
+        let mut directed_link_count = 0;
         for (index, link) in self.up_to(&network.links, MAX_LINKS, "links", &at) {
             let at = at.index(index);
-            let between = link.between.clone();
-            let from = link.from.clone();
-            let to = link.to.clone();
-            let pairs = self.directed_links(&LinkEndpoints { between, from, to }, &at);
-            let changes = self.link_changes(
-                link.latency.as_ref(),
-                (link.loss, link.duplicate, link.reorder),
-                &at,
-            );
+            let ends = LinkEndpoints {
+                between: link.between.clone(),
+                from: link.from.clone(),
+                to: link.to.clone(),
+            };
+            let pairs = self.directed_links(&ends, &at);
+            let settings = LinkSettings {
+                latency: link.latency.as_ref(),
+                loss: link.loss,
+                duplicate: link.duplicate,
+                reorder: link.reorder,
+            };
+            let changes = self.link_changes(settings, &at);
             if changes.is_empty() {
                 let help = "give at least one of `latency`, `loss`, `duplicate`, `reorder`";
                 self.add_error(&at, "this link does not differ from the rest", help);
             }
-            named += pairs.len();
-            if named > MAX_DIRECTED_LINKS {
+
+            directed_link_count += pairs.len();
+            if directed_link_count > MAX_DIRECTED_LINKS {
                 let help = "set what most links share for the whole network";
                 self.add_error(&at, "these entries name too many links", help);
                 break;
@@ -68,37 +123,55 @@ impl PresetResolver<'_> {
         built
     }
 
-    /// The directed links between two replicas or zones; none after a problem.
+    /// Returns one change for each setting that is present.
+    pub(super) fn link_changes(&mut self, settings: LinkSettings, at: PathRef) -> Vec<LinkChange> {
+        let mut changes = Vec::new();
+        if let Some(latency) = settings.latency {
+            changes.push(LinkChange::Delay(self.delay(latency, &at.key("latency"))));
+        }
+        if let Some(share) = settings.loss {
+            changes.push(LinkChange::Loss(share));
+        }
+        if let Some(share) = settings.duplicate {
+            changes.push(LinkChange::Duplicate(share));
+        }
+        if let Some(reorder) = settings.reorder {
+            changes.push(LinkChange::Order(delivery_order(reorder)));
+        }
+        changes
+    }
+
+    /// Returns the `(from, to)` pairs of all links between two replicas or zones. After an error,
+    /// the list is empty.
     pub(super) fn directed_links(
         &mut self,
         ends: &LinkEndpoints,
         at: PathRef,
     ) -> Vec<(NodeId, NodeId)> {
-        let key = at.key("between");
-        let name = |end: &Option<String>| end.clone().unwrap_or_default();
-        let (names, places) = match &ends.between {
-            Some(names) => (names.clone(), [key.index(0), key.index(1)]),
-            None => (
-                [name(&ends.from), name(&ends.to)],
-                [at.key("from"), at.key("to")],
-            ),
+        let between_at = at.key("between");
+        let [left, right] = match &ends.between {
+            Some(names) => LinkEnd::pair(names, &between_at),
+            None => LinkEnd::directed(ends.from.as_deref(), ends.to.as_deref(), at),
         };
-        let [Some(left), Some(right)] =
-            [0, 1].map(|side| self.nodes_named(&names[side], &places[side]))
-        else {
+        let senders = self.nodes_named(left.name, &left.at);
+        let receivers = self.nodes_named(right.name, &right.at);
+        let (Some(senders), Some(receivers)) = (senders, receivers) else {
             return Vec::new();
         };
+
+        // Within a single zone, the loops visit both directions by themselves.
+        let needs_reverse = ends.between.is_some() && left.name != right.name;
         let mut pairs: Vec<(NodeId, NodeId)> = Vec::new();
-        for from in &left {
-            for to in right.iter().filter(|to| *to != from) {
+        for from in &senders {
+            for to in receivers.iter().filter(|to| *to != from) {
                 pairs.push((*from, *to));
-                if ends.between.is_some() && names[0] != names[1] {
+                if needs_reverse {
                     pairs.push((*to, *from));
                 }
             }
         }
         if pairs.is_empty() {
-            self.reject_self_link(&names[0], &places[1]);
+            self.reject_self_link(left.name, &right.at);
         }
         pairs
     }
@@ -108,7 +181,8 @@ impl PresetResolver<'_> {
         self.add_error(at, message, "a link needs two different ends");
     }
 
-    /// The replica of this name, or all replicas of the zone of this name.
+    /// Returns the replica called `name`, or all replicas of the zone with that name. If there is
+    /// neither, reports an error and returns `None`.
     pub(super) fn nodes_named(&mut self, name: &str, at: PathRef) -> Option<Vec<NodeId>> {
         if let Some(index) = self.replicas.find(name) {
             return Some(vec![NodeId::at(index)]);
@@ -276,7 +350,8 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// The points of a distribution; reports none, and too many.
+    /// Returns the points of a distribution with their indices. Reports an error if there are none
+    /// or too many.
     fn points<'i, T>(&mut self, points: &'i [T], what: &str, at: PathRef) -> NumberedItems<'i, T> {
         if points.is_empty() {
             self.add_error(
@@ -289,7 +364,7 @@ impl PresetResolver<'_> {
     }
 }
 
-pub(super) fn delivery_order(may_overtake: bool) -> DeliveryOrder {
+fn delivery_order(may_overtake: bool) -> DeliveryOrder {
     if may_overtake {
         DeliveryOrder::Unordered
     } else {

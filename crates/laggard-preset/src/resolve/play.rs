@@ -1,4 +1,4 @@
-//! `play`: the rules of a level, or the goal of a challenge.
+//! Resolves the section `play`, which has the rules of a game level or the goal of a challenge.
 
 use std::sync::Arc;
 
@@ -15,39 +15,40 @@ use crate::{
     validate::rules::command_actions,
 };
 
-/// The board of the game has room for this many.
+/// The number of replicas that fit on the screen of the game.
 const MAX_REPLICAS: usize = 5;
 const MAX_KEYS: usize = 3;
-/// Each further move multiplies the games that a complete search plays.
+/// The largest number of moves in a level. The cost of an exhaustive search grows exponentially
+/// with it.
 const MAX_MOVES: usize = 5;
 const MAX_RULES: usize = 8;
 const MAX_CURES: usize = 6;
+/// The default of `by` for a move, which is five seconds.
 const DEFAULT_AMOUNT: SignedDuration = SignedDuration(5_000_000_000);
 
 impl PresetResolver<'_> {
-    /// `None` if the preset is no challenge.
+    /// Returns the goal of a challenge, or `None` if the preset is not a challenge.
     pub(super) fn challenge(&mut self, preset: &Preset, replicas: &[ReplicaSpec]) -> Option<Goal> {
         let play = preset.play.as_ref()?;
         let top = BorrowedPath::Root;
         let actions = play.actions.as_ref()?;
         let at = top.key("play");
         let known = command_actions();
-        for (index, name) in actions
-            .iter()
-            .enumerate()
-            .filter(|(_, name)| !known.contains(&name.as_str()))
-        {
-            let message = format!("{} is no action", quoted(name));
-            let help = suggestion(name, known.iter().copied());
-            self.report
-                .add_at_value(&at.key("actions").index(index), message)
-                .help = help;
+        for (index, name) in actions.iter().enumerate() {
+            if !known.contains(&name.as_str()) {
+                let message = format!("{} is no action", quoted(name));
+                let error = self
+                    .report
+                    .add_at_value(&at.key("actions").index(index), message);
+                error.help = suggestion(name, known.iter().copied());
+            }
         }
         if !preset.script.is_empty() {
             let help = "each submission is the script; put your own under `play.solution`, and first values under `data`";
             self.add_error(&top.key("script"), "a challenge has no script", help);
         }
-        self.check_play(play, (preset, MAX_STEPS), &at);
+        self.check_play(play, preset, MAX_STEPS, &at);
+
         let solution = play.solution.as_deref().unwrap_or_default();
         Some(Goal {
             text: play.goal.trim_end().into(),
@@ -56,17 +57,18 @@ impl PresetResolver<'_> {
             reached: self.condition(&play.reached, &at.key("reached")),
             hints: self.hint_texts(&play.hints, &at.key("hints")),
             solution: self.script(solution, replicas, &at.key("solution")),
-            line: self.source_line(&at.path()).0,
+            line: self.report.document.line(&at.path()),
         })
     }
 
-    /// `None` if the preset is no level.
+    /// Returns the rules of a level, or `None` if the preset is not a level.
     pub(super) fn game_level(&mut self, preset: &Preset) -> Option<GameLevel> {
         let play = preset.play.as_ref()?;
         let top = BorrowedPath::Root;
         let allowed = play.allow.as_ref()?;
         let at = top.key("play");
-        self.check_play(play, (preset, MAX_MOVES), &at);
+
+        self.check_play(play, preset, MAX_MOVES, &at);
         self.check_max(
             self.replicas.list().len(),
             MAX_REPLICAS,
@@ -89,17 +91,13 @@ impl PresetResolver<'_> {
             let help = "write each operation as a step of the `script`";
             self.add_error(&top.key("workload"), "a level cannot have a workload", help);
         }
+        let cures_at = at.key("cures");
         for (index, cure) in play.cures.iter().enumerate() {
-            self.check_text(
-                &cure.say,
-                &at.key("cures").index(index).key("say"),
-                LineMode::One,
-            );
-            self.paragraph(
-                cure.price.as_deref(),
-                &at.key("cures").index(index).key("price"),
-            );
+            let at = cures_at.index(index);
+            self.check_text(&cure.say, &at.key("say"), LineMode::One);
+            self.paragraph(cure.price.as_deref(), &at.key("price"));
         }
+
         let rules = allowed.iter().enumerate();
         Some(GameLevel {
             goal: play.goal.trim_end().into(),
@@ -124,17 +122,12 @@ impl PresetResolver<'_> {
                 .paragraph(play.never_promised.as_deref(), &at.key("never_promised")),
             source: self.paragraph(play.source.as_deref(), &at.key("source")),
             cures: play.cures.clone(),
-            line: self.source_line(&at.path()).0,
+            line: self.report.document.line(&at.path()),
         })
     }
 
-    /// The rules that levels and challenges share.
-    fn check_play(
-        &mut self,
-        play: &PlayConfig,
-        (preset, max_moves): (&Preset, usize),
-        at: PathRef,
-    ) {
+    /// Checks the rules that apply to both levels and challenges.
+    fn check_play(&mut self, play: &PlayConfig, preset: &Preset, max_moves: usize, at: PathRef) {
         self.check_text(&play.goal, &at.key("goal"), LineMode::Many);
         self.check_max(play.moves as usize, max_moves, "moves", &at.key("moves"));
         if play.moves == 0 {
@@ -147,8 +140,9 @@ impl PresetResolver<'_> {
     }
 
     fn paragraph(&mut self, text: Option<&str>, at: PathRef) -> Option<Arc<str>> {
-        self.check_text(text?, at, LineMode::Many);
-        Some(text?.trim_end().into())
+        let text = text?;
+        self.check_text(text, at, LineMode::Many);
+        Some(text.trim_end().into())
     }
 
     pub(super) fn hint_texts(&mut self, hints: &[String], at: PathRef) -> Vec<Arc<str>> {
@@ -176,6 +170,7 @@ impl PresetResolver<'_> {
             MoveConfig::Word(kind) => plain(*kind),
             MoveConfig::Described(fields) => fields.clone(),
         };
+
         for (key, is_misplaced) in [
             ("at", names.is_some() && !kind.hits_replicas()),
             ("for", duration.is_some() && !kind.can_end()),
@@ -189,14 +184,16 @@ impl PresetResolver<'_> {
                 );
             }
         }
+
         let amount = self.offset(by.unwrap_or(DEFAULT_AMOUNT), &at.key("by"));
-        if by.is_some_and(|by| by.0 == 0 || by.0 < 0 && kind != MoveKind::Clock) {
+        if by.is_some_and(|by| by.0 == 0 || (by.0 < 0 && kind != MoveKind::Clock)) {
             self.add_error(
                 &at.key("by"),
                 "this move would do nothing",
                 "give it a time such as 5s",
             );
         }
+
         let node = |(index, name): (usize, &String)| self.node(name, &at.key("at").index(index));
         let mut replicas: Vec<NodeId> = match &names {
             Some(names) => names.iter().enumerate().map(node).collect(),
@@ -204,6 +201,7 @@ impl PresetResolver<'_> {
         };
         replicas.sort_unstable();
         replicas.dedup();
+
         self.check_text(
             say.as_deref().unwrap_or_default(),
             &at.key("say"),

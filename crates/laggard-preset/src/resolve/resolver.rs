@@ -1,4 +1,4 @@
-//! The state of the reading: the names declared so far, the settings so far, and the problems.
+//! The state of the resolver, and the checks of names and quantities that all sections share.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -9,40 +9,41 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration,
     action::{ClusterSettings, ErrorText, WritePropagation},
     data::Value,
-    scenario::{
-        PresetChange,
-        limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
-    },
+    scenario::limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
     units::{group_digits, write_duration},
 };
 
 use crate::{
     document::{DocumentPath, PathRef},
     file::{Literal, SignedDuration, VersionVectorConfig},
-    problem::{ErrorCollector, quoted, suggestion},
+    problem::{ErrorCollector, RelatedRange, quoted, suggestion},
 };
 
-/// The timeout of a client where the preset states none.
+/// The timeout of a client if the preset states none.
 const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(2);
 
 /// Turns a preset into a [`Scenario`](laggard_sim::scenario::Scenario), section by section.
+///
+/// Most methods take `at`, the path of the value that they check, so that errors can point at it. A
+/// parameter `what` is the noun by which an error refers to that value.
 pub(crate) struct PresetResolver<'a> {
     pub(crate) report: ErrorCollector<'a>,
     pub(crate) replicas: NameTable,
     pub(crate) zones: BTreeMap<Arc<str>, Vec<NodeId>>,
     /// All clients so far, also those that have left.
     pub(super) clients: NameTable,
-    /// Clients that have left. A name that was taken again stands for its latest client.
+    /// The clients that have left. If a new client reuses a name, the name refers to the new one.
     pub(super) departed: BTreeSet<ClientId>,
-    /// The place at which each client got its name.
+    /// The path at which each client's name is declared.
     pub(super) client_name_paths: BTreeMap<String, DocumentPath>,
     pub(crate) keys: NameTable,
     /// Partitions that some step of the script names.
     pub(super) partitions: NameTable,
-    /// The settings at this point of the file: a script may change N, and levels must not exceed it.
+    /// The settings at the current step of the script. A step may change N, which limits later
+    /// levels.
     pub(crate) settings: ClusterSettings,
     pub(super) has_workload: bool,
-    /// `cluster.versions`, which means something only to leaderless replicas.
+    /// The setting `cluster.versions`, which only the leaderless protocol uses.
     pub(crate) versions: Option<VersionVectorConfig>,
 }
 
@@ -51,28 +52,22 @@ pub(super) type NumberedItems<'a, T> = std::iter::Enumerate<std::slice::Iter<'a,
 
 /// The section of one protocol.
 pub(crate) trait ProtocolConfig {
-    /// Applies the section to the settings, which are the plainest so far: every replica holds every key. Returns the error
-    /// for a preset that also sets `conflicts`; `None` if the protocol allows that.
-    fn apply_to(&self, to: &mut PresetResolver<'_>, at: PathRef) -> Option<ErrorText>;
-
-    /// Changes that might prevent an anomaly, the likeliest first; `None` if another protocol runs. `inside` is the path of
-    /// the section.
-    fn changes(
-        _now: &ClusterSettings,
-        _replicas: usize,
-        _inside: &str,
-    ) -> Option<Vec<PresetChange>> {
-        None
-    }
+    /// Applies the section to the resolver's settings, in which every replica holds every key so
+    /// far.
+    ///
+    /// If the protocol has no conflicts, returns the error to report if the preset sets
+    /// `conflicts`.
+    fn apply_to(&self, resolver: &mut PresetResolver<'_>, at: PathRef) -> Option<ErrorText>;
 }
 
-/// Names in the order in which they were given, each once.
+/// Assigns consecutive indices to names, in the order of their declaration.
 #[derive(Debug, Default)]
 pub(crate) struct NameTable {
     list: Vec<Arc<str>>,
     index: BTreeMap<Arc<str>, usize>,
 }
 
+/// Whether a text may contain line breaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LineMode {
     One,
@@ -88,7 +83,7 @@ impl NameTable {
         }
     }
 
-    /// Adds a name; if it is there, it stands for the new entry from now on.
+    /// Adds a new entry even if the name exists. The name then refers to the new entry.
     pub(super) fn reassign(&mut self, name: &str) {
         self.index.remove(name);
         self.add(name);
@@ -98,7 +93,8 @@ impl NameTable {
         self.index.get(name).copied()
     }
 
-    /// The index of `name`. If there is none: 0, after a problem that begins with `complaint`.
+    /// Returns the index of `name`. If it is unknown, reports an error that begins with `complaint`
+    /// and returns 0.
     fn look_up(
         &self,
         name: &str,
@@ -131,7 +127,7 @@ impl PresetResolver<'_> {
         self.settings.propagation == WritePropagation::Gossip
     }
 
-    /// The replica called `name`; the first, after a problem, if there is none.
+    /// Returns the replica called `name`. If there is none, reports an error and returns the first.
     pub(crate) fn node(&mut self, name: &str, at: PathRef) -> NodeId {
         NodeId::at(
             self.replicas
@@ -139,7 +135,7 @@ impl PresetResolver<'_> {
         )
     }
 
-    /// The client called `name`; the first, after a problem, if there is none.
+    /// Returns the client called `name`. If there is none, reports an error and returns the first.
     pub(super) fn client(&mut self, name: &str, at: PathRef) -> ClientId {
         ClientId::at(
             self.clients
@@ -147,7 +143,7 @@ impl PresetResolver<'_> {
         )
     }
 
-    /// The client called `name`; a problem if it has left by now.
+    /// Returns the client called `name`, and reports an error if it has left before this step.
     pub(super) fn present_client(&mut self, name: &str, at: PathRef) -> ClientId {
         let client = self.client(name, at);
         if self.departed.contains(&client) {
@@ -160,18 +156,19 @@ impl PresetResolver<'_> {
         client
     }
 
-    /// The key called `name`, which the data, the script or the preset's own `key` must name.
+    /// Returns the key called `name`. If it is not declared, reports an error and returns the
+    /// first.
     pub(super) fn key(&mut self, name: &str, at: PathRef) -> KeyId {
         if let Some(index) = self.keys.find(name) {
             return KeyId::at(index);
         }
         let help = suggestion(name, self.keys.iter());
-        let usual =
+        let general_help =
             "name it under `data`, write it in the script, or make it the `key` of the preset";
         self.add_error(
             at,
             format!("nothing here has a key {}", quoted(name)),
-            help.as_deref().unwrap_or(usual),
+            help.as_deref().unwrap_or(general_help),
         );
         KeyId(0)
     }
@@ -195,7 +192,7 @@ impl PresetResolver<'_> {
     pub(super) fn add_duplicate_name(&mut self, name: &str, first: &DocumentPath, at: PathRef) {
         let message = format!("the name {} is given twice", quoted(name));
         let help = "replicas, zones and clients need different names";
-        self.add_related_error(at, message, help, (first, "first given here"));
+        self.add_related_error(at, message, help, first, "first given here");
     }
 
     pub(super) fn value(&mut self, literal: &Literal, at: PathRef) -> Value {
@@ -232,7 +229,7 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// Reports a problem with the value at `at`.
+    /// Reports an error about the value at `at`.
     pub(crate) fn add_error(
         &mut self,
         at: PathRef,
@@ -242,18 +239,22 @@ impl PresetResolver<'_> {
         self.report.add_at_value(at, message).help = Some(help.into());
     }
 
-    /// Reports a problem with the value at `at`, and points at another value, with the reason.
+    /// Reports an error about the value at `at` that also points at the value at `other`.
     pub(super) fn add_related_error(
         &mut self,
         at: PathRef,
         message: String,
         help: &str,
-        (other, reason): (&DocumentPath, &str),
+        other: &DocumentPath,
+        label: &str,
     ) {
-        let other = self.report.document.value_range(other);
+        let range = self.report.document.value_range(other);
         let problem = self.report.add_at_value(at, message);
         problem.help = Some(help.to_owned());
-        problem.related = Some((other, reason.to_owned()));
+        problem.related = Some(RelatedRange {
+            range,
+            label: label.to_owned(),
+        });
     }
 
     /// Reports a `count` above `max`.
@@ -264,7 +265,7 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// The first `max` items of a list; reports a longer one.
+    /// Returns the first `max` items with their indices, and reports an error if there are more.
     pub(super) fn up_to<'i, T>(
         &mut self,
         items: &'i [T],
@@ -276,6 +277,7 @@ impl PresetResolver<'_> {
         items[..items.len().min(max)].iter().enumerate()
     }
 
+    /// Returns `span` if it is at most [`MAX_SPAN`]. Otherwise reports an error and returns zero.
     pub(crate) fn span(&mut self, span: SimDuration, at: PathRef) -> SimDuration {
         if span > MAX_SPAN {
             let written = self.duration_text(span, at);
@@ -289,7 +291,7 @@ impl PresetResolver<'_> {
         span
     }
 
-    /// The duration as written in the file; a default as a preset would write it.
+    /// Returns the duration as the file spells it, or formats `span` if it is a default.
     fn duration_text(&self, span: SimDuration, at: PathRef) -> String {
         self.report
             .document
@@ -306,6 +308,7 @@ impl PresetResolver<'_> {
         self.span_at_least(span, SimDuration(1), what, at)
     }
 
+    /// Validates a duration like [`Self::span`], and also reports one that is shorter than `min`.
     pub(crate) fn span_at_least(
         &mut self,
         written: SimDuration,
@@ -317,10 +320,11 @@ impl PresetResolver<'_> {
         if span >= min {
             return span;
         }
+        // A duration that was too long has been reported and replaced by zero.
         if span == written {
             let message = format!("{what} of `{}` is too short", self.duration_text(span, at));
-            let is_any = min == SimDuration(1);
-            let help = if is_any {
+            let must_be_nonzero = min == SimDuration(1);
+            let help = if must_be_nonzero {
                 "it must be longer than 0"
             } else {
                 &format!("{min} is the shortest")
@@ -330,18 +334,20 @@ impl PresetResolver<'_> {
         min.max(SimDuration::millis(1))
     }
 
-    /// A period of at least 1 ms.
+    /// Validates the interval of a recurring event, which must be at least [`MIN_PERIOD`].
     pub(crate) fn period(&mut self, span: SimDuration, what: &str, at: PathRef) -> SimDuration {
         self.span_at_least(span, MIN_PERIOD, what, at)
     }
 
+    /// Validates the `timeout` of the section at `at`, or returns the default.
     pub(crate) fn timeout(&mut self, written: Option<SimDuration>, at: PathRef) -> SimDuration {
         written.map_or(DEFAULT_TIMEOUT, |timeout| {
             self.nonzero_span(timeout, "a timeout", &at.key("timeout"))
         })
     }
 
-    /// Nanoseconds; negative: behind.
+    /// Validates a clock offset and returns it in nanoseconds. It is negative for a clock that is
+    /// behind.
     pub(super) fn offset(&mut self, offset: SignedDuration, at: PathRef) -> i64 {
         if offset.0.unsigned_abs() > MAX_SPAN.0 {
             let written = self
@@ -359,7 +365,8 @@ impl PresetResolver<'_> {
         offset.0
     }
 
-    /// A number without a unit, within bounds.
+    /// Returns `number` if it is within `bounds`. Otherwise reports an error and returns the lower
+    /// bound.
     pub(super) fn number_within(
         &mut self,
         number: f64,

@@ -1,4 +1,4 @@
-//! `script`: checks the order of the steps and that each name exists.
+//! Resolves the `script`. It checks the order of the steps and the names that they refer to.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{Command, HealTarget, WorkloadSwitch},
     data::Value,
     scenario::{
-        PredictionChoice, PresetChange, ReplicaSpec, ScriptStep, StepAction, StepTiming,
+        PresetChange, ReplicaSpec, ScriptStep, StepAction, StepTiming,
         limits::{MAX_SPAN, MAX_STEPS},
     },
 };
@@ -15,29 +15,39 @@ use laggard_sim::{
 use super::{LineMode, PresetResolver};
 use crate::{
     document::{DocumentPath, PathRef},
-    file::{
-        CompareStep, ConditionConfig, ExpectedValues, PartitionStep, PauseDuration, SkewStep,
-        StepConfig,
-    },
+    file::{CompareStep, PartitionStep, PauseDuration, ReadStep, SkewStep, StepConfig},
     problem::{quoted, suggestion},
 };
 
-/// A pause without a length.
-const PAUSE: SimDuration = SimDuration::secs(1);
+/// The length of a pause that states none.
+const DEFAULT_PAUSE: SimDuration = SimDuration::secs(1);
 
 /// The effects of earlier steps that later steps depend on.
 #[derive(Default)]
 pub(super) struct ScriptState {
     /// The choices of the latest `predict`, by letter.
-    choices: Option<BTreeMap<char, Vec<Value>>>,
-    /// The latest `at` and its place.
-    last_at: Option<(SimTime, DocumentPath)>,
-    /// By label: the index of the step in the resolved script, and the place of the label.
-    labels: BTreeMap<String, (usize, DocumentPath)>,
-    /// The offset of each replica's clock by now, in nanoseconds.
+    pub(super) choices: Option<BTreeMap<char, Vec<Value>>>,
+    /// The latest step that has an `at`.
+    last_timed: Option<TimedStep>,
+    /// The steps that have a label, by that label.
+    labels: BTreeMap<String, LabelledStep>,
+    /// The offset of each replica's clock at this step, in nanoseconds.
     skews: Vec<i64>,
     /// The latest `workload` step.
     workload: Option<WorkloadSwitch>,
+}
+
+struct TimedStep {
+    time: SimTime,
+    /// The path of its `at`.
+    path: DocumentPath,
+}
+
+struct LabelledStep {
+    /// The index of the step in the resolved script.
+    index: usize,
+    /// The path of its `label`.
+    path: DocumentPath,
 }
 
 impl PresetResolver<'_> {
@@ -53,6 +63,7 @@ impl PresetResolver<'_> {
             skews,
             ..ScriptState::default()
         };
+
         let mut script: Vec<ScriptStep> = Vec::with_capacity(steps.len());
         for (index, step) in self.up_to(steps, MAX_STEPS, "steps", at) {
             let at = at.index(index);
@@ -69,6 +80,8 @@ impl PresetResolver<'_> {
                 .as_ref()
                 .map(|claim| self.condition(claim, &at.key("claim")));
             let (line, text) = self.source_line(&at.path());
+
+            // If a step has several actions, the first gets the timing and the last gets the claim.
             for action in actions {
                 let timing = std::mem::replace(&mut timing, StepTiming::Next);
                 let text = text.clone();
@@ -97,15 +110,16 @@ impl PresetResolver<'_> {
         script
     }
 
-    /// Collects the names of all partitions first, since a `heal` may stand in front of the step that names one.
+    /// Declares the names of all partitions in advance, because a `heal` may come before the step
+    /// that names its partition.
     fn collect_partition_names(&mut self, steps: &[StepConfig]) {
         for step in steps.iter().take(MAX_STEPS) {
             let described = match &step.partition {
-                Some(PartitionStep::Described(separation)) => Some(separation),
+                Some(PartitionStep::Described(partition)) => Some(partition),
                 _ => step.cut.as_ref(),
             };
             let name = described
-                .and_then(|separation| separation.name.as_ref())
+                .and_then(|partition| partition.name.as_ref())
                 .or(step.isolate.as_ref());
             if let Some(name) = name {
                 self.partitions.add(name);
@@ -117,19 +131,22 @@ impl PresetResolver<'_> {
         if let Some(time) = &step.at {
             let key = at.key("at");
             let time = SimTime::ZERO + self.span(*time, &key);
-            if let Some((earlier, place)) = state
-                .last_at
-                .as_ref()
-                .filter(|(earlier, _)| *earlier > time)
+            if let Some(previous) = &state.last_timed
+                && previous.time > time
             {
+                let earlier = previous.time;
                 let message = format!("this step comes at {time}, after one at {earlier}");
                 let help = "steps happen in the order of the file: put it before that one";
-                self.add_related_error(&key, message, help, (place, "the earlier step"));
+                self.add_related_error(&key, message, help, &previous.path, "the earlier step");
             }
-            state.last_at = Some((time, key.path()));
-            step.step.map_or(StepTiming::At(time), |step| {
-                StepTiming::AtPosition(RunPosition { step, at: time })
-            })
+            state.last_timed = Some(TimedStep {
+                time,
+                path: key.path(),
+            });
+            match step.step {
+                Some(step) => StepTiming::AtPosition(RunPosition { step, at: time }),
+                None => StepTiming::At(time),
+            }
         } else if let Some(span) = step.after {
             let span = self.span(span, &at.key("after"));
             let Some(label) = &step.since else {
@@ -149,29 +166,38 @@ impl PresetResolver<'_> {
         }
     }
 
-    fn add_label(&mut self, label: &str, step: usize, state: &mut ScriptState, at: PathRef) {
+    fn add_label(&mut self, label: &str, index: usize, state: &mut ScriptState, at: PathRef) {
         self.check_name("step", label, at);
-        if let Some((_, first)) = state.labels.insert(label.to_owned(), (step, at.path())) {
+        let step = LabelledStep {
+            index,
+            path: at.path(),
+        };
+        if let Some(first) = state.labels.insert(label.to_owned(), step) {
             let message = format!("two steps have the label {}", quoted(label));
             self.add_related_error(
                 at,
                 message,
                 "give each step its own label",
-                (&first, "the earlier step"),
+                &first.path,
+                "the earlier step",
             );
         }
     }
 
-    /// The index of the earlier step with this label; 0 after an error.
+    /// Returns the index of the earlier step with this label. If there is none, reports an error
+    /// and returns 0.
     fn labelled_step(&mut self, label: &str, state: &ScriptState, at: PathRef) -> usize {
-        if let Some((step, _)) = state.labels.get(label) {
-            return *step;
+        if let Some(step) = state.labels.get(label) {
+            return step.index;
         }
         let message = format!("no earlier step has the label {}", quoted(label));
-        let usual = "write this name as `label` beside the step from which the time counts";
-        let help = suggestion(label, state.labels.keys().map(String::as_str));
-        self.report.add_at_value(at, message).help =
-            help.or(state.labels.is_empty().then(|| usual.into()));
+        let help = if state.labels.is_empty() {
+            let help = "write this name as `label` beside the step from which the time counts";
+            Some(help.to_owned())
+        } else {
+            suggestion(label, state.labels.keys().map(String::as_str))
+        };
+        self.report.add_at_value(at, message).help = help;
         0
     }
 
@@ -181,236 +207,90 @@ impl PresetResolver<'_> {
         })
     }
 
-    /// The action of a step; several for a `set` with several settings.
+    /// Returns the actions of a step. Only a `set` step can have more than one.
     fn actions(
         &mut self,
         step: &StepConfig,
         state: &mut ScriptState,
         at: PathRef,
     ) -> Vec<StepAction> {
-        vec![match step {
-            StepConfig {
-                set: Some(settings),
-                ..
-            } => {
-                return self
-                    .set(settings, &at.key("set"))
-                    .into_iter()
-                    .map(StepAction::Do)
-                    .collect();
+        if let Some(settings) = &step.set {
+            let commands = self.set(settings, &at.key("set"));
+            return commands.into_iter().map(StepAction::Do).collect();
+        }
+
+        let action = if let Some(read) = &step.read {
+            self.read_action(read, step, state, at)
+        } else if let Some(conditions) = &step.judge {
+            let answer = step.answer.as_deref().unwrap_or_default();
+            self.judge(conditions, answer, state, at)
+        } else if let Some(condition) = &step.until {
+            let condition = self.condition(condition, &at.key("until"));
+            StepAction::Until(condition, self.wait_limit(step, at))
+        } else if let Some(PauseDuration(span)) = &step.pause {
+            StepAction::Pause(self.span(span.unwrap_or(DEFAULT_PAUSE), &at.key("pause")))
+        } else if let Some(CompareStep { set, words }) = &step.compare {
+            self.check_text(words, &at.key("compare").key("words"), LineMode::One);
+            StepAction::Compare(PresetChange {
+                set: set.clone(),
+                description: words.clone(),
+            })
+        } else if let Some(text) = &step.say {
+            self.say("", text, &at.key("say"))
+        } else if let Some(text) = &step.goal {
+            self.say("Goal: ", text, &at.key("goal"))
+        } else if let Some(text) = &step.hint {
+            self.say("Hint: ", text, &at.key("hint"))
+        } else if let Some(question) = &step.predict {
+            self.check_text(question, &at.key("predict"), LineMode::Many);
+            let choices = step.choices.clone().unwrap_or_default();
+            StepAction::Predict {
+                question: question.trim_end().into(),
+                choices: self.choices(&choices, state, &at.key("choices")),
             }
-            StepConfig {
-                read: Some(read),
-                answer,
-                ..
-            } => {
-                let command = self.read(read, &at.key("read"));
-                let letter = answer.as_deref();
-                let returns =
-                    letter.and_then(|letter| self.answer(letter, state, &at.key("answer")));
-                if step.step.is_some() && answer.is_none() && step.claim.is_none() {
-                    // The next step of a saved session has its own moment, perhaps before the answer.
-                    StepAction::Do(command)
-                } else {
-                    StepAction::Request { command, returns }
-                }
-            }
-            StepConfig {
-                judge: Some(conditions),
-                answer,
-                ..
-            } => self.judge(conditions, answer.as_deref().unwrap_or_default(), state, at),
-            StepConfig {
-                until: Some(condition),
-                ..
-            } => StepAction::Until(
-                self.condition(condition, &at.key("until")),
-                self.wait_limit(step, at),
-            ),
-            StepConfig {
-                pause: Some(PauseDuration(span)),
-                ..
-            } => StepAction::Pause(self.span(span.unwrap_or(PAUSE), &at.key("pause"))),
-            StepConfig {
-                compare: Some(CompareStep { set, words }),
-                ..
-            } => {
-                self.check_text(words, &at.key("compare").key("words"), LineMode::One);
-                StepAction::Compare(PresetChange {
-                    set: set.clone(),
-                    description: words.clone(),
-                })
-            }
-            StepConfig {
-                say: Some(text), ..
-            } => self.say("", text, &at.key("say")),
-            StepConfig {
-                goal: Some(text), ..
-            } => self.say("Goal: ", text, &at.key("goal")),
-            StepConfig {
-                hint: Some(text), ..
-            } => self.say("Hint: ", text, &at.key("hint")),
-            StepConfig {
-                predict: Some(question),
-                choices,
-                ..
-            } => {
-                self.check_text(question, &at.key("predict"), LineMode::Many);
-                let choices = choices.clone().unwrap_or_default();
-                let choices = self.choices(&choices, state, &at.key("choices"));
-                StepAction::Predict {
-                    question: question.trim_end().into(),
-                    choices,
-                }
-            }
-            step => match (self.command(step, state, at), &step.answer) {
-                (Some(command), Some(letter)) => {
+        } else if let Some(command) = self.command(step, state, at) {
+            match &step.answer {
+                Some(letter) => {
                     let returns = self.write_answer(letter, state, &at.key("answer"));
                     StepAction::Request { command, returns }
                 }
-                (Some(command), None) => StepAction::Do(command),
-                // A note by itself takes no time.
-                (None, _) if step.note.is_some() => StepAction::Pause(SimDuration::ZERO),
-                (None, _) => return Vec::new(),
-            },
-        }]
+                None => StepAction::Do(command),
+            }
+        } else if step.note.is_some() {
+            // A note by itself takes no time.
+            StepAction::Pause(SimDuration::ZERO)
+        } else {
+            return Vec::new();
+        };
+        vec![action]
     }
 
-    fn judge(
+    fn read_action(
         &mut self,
-        conditions: &BTreeMap<String, ConditionConfig>,
-        answer: &str,
+        read: &ReadStep,
+        step: &StepConfig,
         state: &ScriptState,
         at: PathRef,
     ) -> StepAction {
-        let text = |values: Option<Vec<Value>>| {
-            PredictionChoice::describe(&values.unwrap_or_default()).into()
+        let command = self.read(read, &at.key("read"));
+        let returns = match &step.answer {
+            Some(letter) => self.answer(letter, state, &at.key("answer")),
+            None => None,
         };
-        let judge_at = at.key("judge");
-        let values = self.answer(answer, state, &at.key("answer"));
-        if values.is_some() && !conditions.contains_key(answer) {
-            let message = format!("the right answer {} has no condition", quoted(answer));
-            self.add_error(
-                &judge_at,
-                message,
-                "give it one, such as `{b: {lost_writes: 1}}`",
-            );
-        }
-        let mut choices = Vec::new();
-        for (letter, condition) in conditions.iter().filter(|_| values.is_some()) {
-            let at = judge_at.key(letter);
-            choices.push((
-                text(self.answer(letter, state, &at)),
-                self.condition(condition, &at),
-            ));
-        }
-        StepAction::Judge {
-            choices,
-            answer: text(values),
+
+        // A script normally waits for the result of a read. A saved session must not, because its
+        // next step has an exact position, which may come before the result.
+        let is_from_saved_session = step.step.is_some();
+        if is_from_saved_session && step.answer.is_none() && step.claim.is_none() {
+            StepAction::Do(command)
+        } else {
+            StepAction::Request { command, returns }
         }
     }
 
     fn say(&mut self, prefix: &str, text: &str, at: PathRef) -> StepAction {
         self.check_text(text, at, LineMode::Many);
         StepAction::Say(format!("{prefix}{}", text.trim_end()).into())
-    }
-
-    fn choices(
-        &mut self,
-        written: &BTreeMap<String, ExpectedValues>,
-        state: &mut ScriptState,
-        at: PathRef,
-    ) -> Vec<PredictionChoice> {
-        if written.len() < 2 {
-            self.add_error(
-                at,
-                "there is nothing to choose from",
-                "give at least two choices",
-            );
-        }
-        let mut choices = Vec::new();
-        let mut outcomes = BTreeMap::new();
-        for (letter, outcome) in written {
-            let at = at.key(letter);
-            let values = self.expected_values(outcome, &at);
-            if let Some(letter) = letter
-                .parse::<char>()
-                .ok()
-                .filter(|letter| letter.is_alphanumeric())
-            {
-                choices.push(PredictionChoice {
-                    letter,
-                    text: PredictionChoice::describe(&values).into(),
-                });
-                outcomes.insert(letter, values);
-            } else {
-                let problem = self
-                    .report
-                    .add_at_key(&at, format!("{} is not a letter", quoted(letter)));
-                problem.help =
-                    Some("a choice is called by one letter or digit, such as `a`".to_owned());
-            }
-        }
-        let is_offered = |text: &str| choices.iter().any(|choice| *choice.text == *text);
-        let special = [PredictionChoice::REFUSED, PredictionChoice::TIMEOUT]
-            .into_iter()
-            .find(|text| is_offered(text));
-        if let Some(special) = special.filter(|_| is_offered(PredictionChoice::ERROR)) {
-            let message = format!("`an error` includes `{special}`, so two choices can be right");
-            self.add_error(
-                at,
-                message,
-                "offer `refused` and `a timeout`, or `an error` alone",
-            );
-        }
-        state.choices = Some(outcomes);
-        choices
-    }
-
-    fn answer(&mut self, letter: &str, state: &ScriptState, at: PathRef) -> Option<Vec<Value>> {
-        let Some(choices) = &state.choices else {
-            let help = "put a `predict` step with `choices` before this one";
-            self.add_error(at, "no question was asked before", help);
-            return None;
-        };
-        let values = letter
-            .parse::<char>()
-            .ok()
-            .and_then(|letter| choices.get(&letter))
-            .cloned();
-        if values.is_none() {
-            let letters: Vec<String> = choices
-                .keys()
-                .map(|letter| quoted(&letter.to_string()))
-                .collect();
-            let message = format!("{} is not a choice of the latest `predict`", quoted(letter));
-            self.add_error(
-                at,
-                message,
-                format!("the choices are {}", letters.join(", ")),
-            );
-        }
-        values
-    }
-
-    /// As [`Self::answer`], and reports a choice that only a read can have.
-    fn write_answer(
-        &mut self,
-        letter: &str,
-        state: &ScriptState,
-        at: PathRef,
-    ) -> Option<Vec<Value>> {
-        let values = self.answer(letter, state, at)?;
-        let text = PredictionChoice::describe(&values);
-        if text != PredictionChoice::OK && !PredictionChoice::FAILURES.contains(&&*text) {
-            let message = format!("a write cannot end with {}", quoted(&text));
-            self.add_error(
-                at,
-                message,
-                "its choices are `OK`, `refused`, `a timeout` and `an error`",
-            );
-        }
-        Some(values)
     }
 
     pub(super) fn skew_clock(

@@ -1,36 +1,50 @@
-//! `set`: one command for each setting. Also the settings that `set` shares with the protocols: N, levels, hints,
-//! anti-entropy.
+//! Resolves the `set` step, which becomes one command for each setting.
+//!
+//! The sections of the protocols use the same checks for N, levels, hints and anti-entropy.
 
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    NodeId, Probability, SimDuration,
+    NodeId, SimDuration,
     action::{
         AntiEntropy, ClientChange, Command, ConsistencyLevel, Durability, FailoverMode, HintRules,
         LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
     },
-    net::{LinkChange, LinkSelector},
+    net::LinkSelector,
     scenario::limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
 };
 
-use super::{PresetResolver, clients::sorted_guarantees, network::delivery_order};
+use super::{PresetResolver, clients::sorted_guarantees, network::LinkSettings};
 use crate::{
     document::{BorrowedPath, PathRef},
     file::{
         AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, GossipConfig,
-        HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep,
-        SnapshotInterval,
+        HintsConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep, SnapshotInterval,
     },
     problem::{quoted, suggestion},
 };
 
-/// N where the preset states none.
+/// The replication factor N if the preset states none.
 const DEFAULT_COPIES: usize = 3;
 
 impl PresetResolver<'_> {
     pub(super) fn set(&mut self, step: &SettingsStep, at: PathRef) -> Vec<Command> {
         let mut commands = self.set_links(step, at);
-        let mut settings: Vec<SettingChange> = Vec::new();
+        let requests = self.request_settings(step, at);
+        commands.extend(requests.into_iter().map(Command::Set));
+        if let Some(command) = self.set_client(step, at) {
+            commands.push(command);
+        }
+        let replication = self.replication_settings(step, at);
+        commands.extend(replication.into_iter().map(Command::Set));
+
+        self.check_settings(&commands, at);
+        commands
+    }
+
+    /// Resolves the settings that affect how a request is served: latency, timeout, N, W and R.
+    fn request_settings(&mut self, step: &SettingsStep, at: PathRef) -> Vec<SettingChange> {
+        let mut settings = Vec::new();
         if let Some(percent) = step.latency_percent {
             if percent > MAX_LATENCY_PERCENT {
                 self.add_error(
@@ -49,7 +63,9 @@ impl PresetResolver<'_> {
         if let Some(n) = &step.n {
             let at = at.key("n");
             let copies = self.replication_factor(Some(n), &at);
-            if self.settings.per_zone.is_empty() == matches!(copies, ReplicationFactor::InAll(_)) {
+            let was_one_number = self.settings.per_zone.is_empty();
+            let is_one_number = matches!(copies, ReplicationFactor::InAll(_));
+            if was_one_number == is_one_number {
                 self.settings.set_copies(&copies);
             } else {
                 let help =
@@ -63,32 +79,27 @@ impl PresetResolver<'_> {
             settings.push(SettingChange::Copies(copies));
         }
         if let Some(level) = step.write {
-            settings.push(SettingChange::WriteLevel(self.level(
-                level,
-                LevelUsage::Write,
-                &at.key("write"),
-            )));
+            let level = self.level(level, LevelUsage::Write, &at.key("write"));
+            settings.push(SettingChange::WriteLevel(level));
         }
         if let Some(level) = step.read {
-            settings.push(SettingChange::ReadLevel(self.level(
-                level,
-                LevelUsage::Read,
-                &at.key("read"),
-            )));
+            let level = self.level(level, LevelUsage::Read, &at.key("read"));
+            settings.push(SettingChange::ReadLevel(level));
         }
-        commands.extend(settings.drain(..).map(Command::Set));
-        commands.extend(self.set_client(step, at));
+        settings
+    }
+
+    /// Resolves the settings that belong to a particular replication protocol.
+    fn replication_settings(&mut self, step: &SettingsStep, at: PathRef) -> Vec<SettingChange> {
+        let mut settings = Vec::new();
         if let Some(count) = step.min_replicas {
             let others = self.replica_count() - 1;
             let count = self.count_up_to(count, others, "replicas", &at.key("min_replicas"));
             settings.push(SettingChange::MinReplicas(count));
         }
         if let Some(lag) = step.max_lag {
-            settings.push(SettingChange::MaxLag(self.period(
-                lag,
-                "a lag",
-                &at.key("max_lag"),
-            )));
+            let lag = self.period(lag, "a lag", &at.key("max_lag"));
+            settings.push(SettingChange::MaxLag(lag));
         }
         settings.extend(self.sql_settings(step, at));
         settings.extend(step.rules.all().map(SettingChange::Protocol));
@@ -104,12 +115,10 @@ impl PresetResolver<'_> {
         if let Some(hints) = step.hints {
             settings.push(SettingChange::Hints(self.hints(hints, &at.key("hints"))));
         }
-        commands.extend(settings.into_iter().map(Command::Set));
-        self.check_settings(&commands, at);
-        commands
+        settings
     }
 
-    /// New session rules.
+    /// Returns the command that changes the session of a client, if the step names a client.
     fn set_client(&mut self, step: &SettingsStep, at: PathRef) -> Option<Command> {
         let client = self.present_client(step.client.as_deref()?, &at.key("client"));
         let change = ClientChange {
@@ -129,22 +138,21 @@ impl PresetResolver<'_> {
     }
 
     fn set_links(&mut self, step: &SettingsStep, at: PathRef) -> Vec<Command> {
-        let SettingsStep {
-            link,
-            latency,
-            loss,
-            duplicate,
-            reorder,
-            ..
-        } = step;
-        let changes = self.link_changes(latency.as_ref(), (*loss, *duplicate, *reorder), at);
-        let Some(link) = link else {
+        let settings = LinkSettings {
+            latency: step.latency.as_ref(),
+            loss: step.loss,
+            duplicate: step.duplicate,
+            reorder: step.reorder,
+        };
+        let changes = self.link_changes(settings, at);
+        let Some(link) = &step.link else {
             let all = |change| Command::SetLink {
                 scope: LinkSelector::All,
                 change,
             };
             return changes.into_iter().map(all).collect();
         };
+
         let at = at.key("link");
         if changes.is_empty() {
             let help = "give `latency`, `loss`, `duplicate` or `reorder` beside it";
@@ -153,7 +161,9 @@ impl PresetResolver<'_> {
         let pairs = self.directed_links(link, &at);
         let known = |name: &String| self.replicas.find(name).map(NodeId::at);
         let scopes = if let Some([one, other]) = &link.between
-            && let (Some(one), Some(other), 2) = (known(one), known(other), pairs.len())
+            && let Some(one) = known(one)
+            && let Some(other) = known(other)
+            && pairs.len() == 2
         {
             vec![LinkSelector::Between(one, other)]
         } else {
@@ -162,31 +172,13 @@ impl PresetResolver<'_> {
                 .map(|(_, &(from, to))| LinkSelector::OneWay { from, to })
                 .collect()
         };
-        let commands = |scope| {
-            changes
-                .iter()
-                .cloned()
-                .map(move |change| Command::SetLink { scope, change })
-        };
-        scopes.into_iter().flat_map(commands).collect()
-    }
-
-    /// The changes of a link, in the order in which they apply.
-    pub(super) fn link_changes(
-        &mut self,
-        latency: Option<&LatencyConfig>,
-        (loss, duplicate, reorder): (Option<Probability>, Option<Probability>, Option<bool>),
-        at: PathRef,
-    ) -> Vec<LinkChange> {
-        let delay =
-            latency.map(|latency| LinkChange::Delay(self.delay(latency, &at.key("latency"))));
-        let loss = loss.map(LinkChange::Loss);
-        let duplicate = duplicate.map(LinkChange::Duplicate);
-        let order = reorder.map(|reorder| LinkChange::Order(delivery_order(reorder)));
-        [delay, loss, duplicate, order]
-            .into_iter()
-            .flatten()
-            .collect()
+        let mut commands = Vec::new();
+        for scope in scopes {
+            for change in changes.iter().cloned() {
+                commands.push(Command::SetLink { scope, change });
+            }
+        }
+        commands
     }
 
     pub(crate) fn replication_factor(
@@ -200,7 +192,7 @@ impl PresetResolver<'_> {
             Some(ReplicationFactorConfig::Everywhere(_)) => replicas,
             Some(ReplicationFactorConfig::InAll(n)) => {
                 let n = usize::try_from(*n).unwrap_or(usize::MAX);
-                // The default of a system asks for no more copies than there are replicas.
+                // A system's default for N is reduced to the size of the cluster without an error.
                 if self.report.document.is_implied(&at.path()) {
                     n.min(replicas)
                 } else {
@@ -233,8 +225,8 @@ impl PresetResolver<'_> {
         at: PathRef,
     ) -> ReplicationFactor {
         let zones = self.zones.clone();
-        let somewhere: usize = zones.values().map(Vec::len).sum();
-        if somewhere < self.replicas.list().len() {
+        let replicas_in_zones: usize = zones.values().map(Vec::len).sum();
+        if replicas_in_zones < self.replicas.list().len() {
             let help = "give each replica its zone: `{name: ams, zone: eu}`";
             self.add_error(at, "N for each zone, and some replica stands in none", help);
         }
@@ -246,6 +238,7 @@ impl PresetResolver<'_> {
             let valid = zones.keys().map(|zone| &**zone);
             self.report.add_at_value(&at.key(name), message).help = suggestion(name, valid);
         }
+
         let mut copies = Vec::new();
         for (name, members) in &zones {
             let members = members.len();
@@ -272,6 +265,8 @@ impl PresetResolver<'_> {
         ReplicationFactor::PerZone(copies)
     }
 
+    /// Resolves a consistency level. If the cluster cannot meet it, reports an error and returns
+    /// `One`.
     pub(crate) fn level(
         &mut self,
         level: ConsistencyLevelConfig,
@@ -293,6 +288,7 @@ impl PresetResolver<'_> {
         if self.rejects_level(level, used, at) {
             return ConsistencyLevel::One;
         }
+
         let copies = self.settings.copies;
         let required = level.required(copies);
         let letter = match used {
@@ -305,22 +301,16 @@ impl PresetResolver<'_> {
             ("no replica would take part".to_owned(), help)
         } else if level == ConsistencyLevel::Any && used != LevelUsage::Write {
             let message = "ANY is for writes only: a hint cannot be read";
-            (
-                message.to_owned(),
-                "write `one`, or give `any` to single writes".to_owned(),
-            )
+            let help = "write `one`, or give `any` to single writes";
+            (message.to_owned(), help.to_owned())
         } else if level.needs_zones() && self.settings.per_zone.is_empty() {
             let message = format!("{level} speaks of zones, and N = {copies} does not");
-            (
-                message,
-                "give N for each zone: `n: {eu: 3, us: 3}`".to_owned(),
-            )
+            let help = "give N for each zone: `n: {eu: 3, us: 3}`";
+            (message, help.to_owned())
         } else if required > copies {
             let message = format!("{letter} = {required} cannot be met by N = {copies}");
-            (
-                message,
-                format!("write a number up to {copies}, or one, quorum or all"),
-            )
+            let help = format!("write a number up to {copies}, or one, quorum or all");
+            (message, help)
         } else if required > 1 && used != LevelUsage::Read && self.uses_gossip() {
             let message =
                 format!("{letter} = {required} cannot be met where writes travel by gossip");
@@ -352,6 +342,7 @@ impl PresetResolver<'_> {
             "a period",
             &at.key("every"),
         );
+
         let others = self.replicas.list().len().saturating_sub(1);
         let fan_out = fan_out.map_or(1, |fan_out| usize::try_from(fan_out).unwrap_or(usize::MAX));
         let at = at.key("fan_out");
@@ -371,14 +362,12 @@ impl PresetResolver<'_> {
                 format!("write a number up to {}", others.max(1)),
             );
         }
-        let fan_out = u16::try_from(fan_out.clamp(1, MAX_REPLICAS)).unwrap_or(1);
-        let style = style.unwrap_or_default();
-        let digest = digest.unwrap_or_default();
+
         Some(AntiEntropy {
             every,
-            style,
-            fan_out,
-            digest,
+            style: style.unwrap_or_default(),
+            fan_out: u16::try_from(fan_out.clamp(1, MAX_REPLICAS)).unwrap_or(1),
+            digest: digest.unwrap_or_default(),
         })
     }
 
@@ -391,7 +380,7 @@ impl PresetResolver<'_> {
         Some(rules)
     }
 
-    /// The data that outlives a crash; all of it by default.
+    /// Resolves which data survives a crash. By default, all of it does.
     pub(crate) fn durability(
         &mut self,
         durability: Option<DurabilityConfig>,
@@ -416,7 +405,7 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// A number of replicas, at most `max`.
+    /// Returns `count` if it is at most `max`. Otherwise reports an error and returns `max`.
     pub(crate) fn count_up_to(&mut self, count: u64, max: u16, what: &str, at: PathRef) -> u16 {
         if count > u64::from(max) {
             let message = format!("{count} {what} are more than there are");
@@ -425,7 +414,7 @@ impl PresetResolver<'_> {
         u16::try_from(count).map_or(max, |count| count.min(max))
     }
 
-    /// WAIT after a write.
+    /// Resolves the `wait` of a write, which corresponds to Redis's `WAIT`.
     pub(super) fn wait(&mut self, wait: &ReplicaWaitConfig, at: PathRef) -> ReplicaWait {
         self.require_replica_set(at);
         if self.settings.regions().is_some() {
@@ -446,15 +435,15 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// The largest number of entries of a version vector.
+    /// Returns the maximum number of entries in a version vector, if the preset limits it.
     pub(crate) fn vector_limit(&mut self) -> Option<u16> {
-        let most = self.versions?.truncate_at?;
-        if most == 0 {
+        let limit = self.versions?.truncate_at?;
+        if limit == 0 {
             let at = BorrowedPath::Root.key("cluster");
             let at = at.key("versions");
             let help = "write 1 or more; Dynamo used 10";
             self.add_error(&at.key("truncate_at"), "a vector needs an entry", help);
         }
-        Some(u16::try_from(most.max(1)).unwrap_or(u16::MAX))
+        Some(u16::try_from(limit.max(1)).unwrap_or(u16::MAX))
     }
 }

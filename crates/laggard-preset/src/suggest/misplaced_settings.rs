@@ -198,7 +198,7 @@ fn find_paths(name: &str, below: &Json) -> Vec<Vec<PathSegment>> {
     let mut found: Vec<Vec<PathSegment>> = Vec::new();
     while let Some((schema, path)) = queue.pop_front() {
         if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
-            let part = reference.rsplit('/').queue().unwrap_or_default();
+            let part = reference.rsplit('/').next().unwrap_or_default();
             if seen.insert((part, path.first().cloned())) {
                 queue.push_front((&SCHEMA["$defs"][part], path));
             }

@@ -5,8 +5,8 @@ use std::{collections::BTreeMap, sync::Arc};
 use laggard_sim::{
     NodeId, SharedSort, SimDuration,
     action::{
-        ClusterSettings, ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy,
-        Protocol, ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
+        ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy, Protocol,
+        ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
     },
     data::ValueKind,
     scenario::PresetChange,
@@ -20,8 +20,8 @@ use crate::{
     resolve::{PresetResolver, ProtocolConfig},
 };
 
-/// The name of the only region of a preset that names none.
-const ONLY: &str = "region";
+/// The name of the single region of a preset that has neither regions nor zones.
+const DEFAULT_REGION: &str = "region";
 
 /// One table in several regions. Each region elects a leader that takes writes. A write is acknowledged once
 /// a majority of the region has it.
@@ -79,15 +79,12 @@ impl ProtocolConfig for MultiRegionConfig {
         let (names, groups) = self.regions_of(resolver, at);
         let one_log = self.one_log(resolver, &names, &groups, at);
         let regions = RegionPolicy { names, one_log };
-        let read = offered(
-            &regions,
-            resolver,
-            self.read.unwrap_or(regions.default_level()),
-            &at.key("read"),
-        );
-        let usual = PrimaryPolicy::of(resolver.replicas.list().len());
+        let read = self.read.unwrap_or(regions.default_level());
+        let read = checked_read_level(&regions, resolver, read, &at.key("read"));
+
+        let defaults = PrimaryPolicy::of(resolver.replicas.list().len());
         let ack_every = resolver.period(
-            self.ack_every.unwrap_or(usual.ack_every),
+            self.ack_every.unwrap_or(defaults.ack_every),
             "a period",
             &at.key("ack_every"),
         );
@@ -104,8 +101,9 @@ impl ProtocolConfig for MultiRegionConfig {
             failover,
             pre_vote,
             regions: Some(regions),
-            ..usual
+            ..defaults
         };
+
         resolver.settings.protocol = Protocol::Primary(Box::new(policy));
         resolver.settings.write_level = ConsistencyLevel::Quorum;
         resolver.settings.read_level = ConsistencyLevel::Fresh(read);
@@ -113,40 +111,53 @@ impl ProtocolConfig for MultiRegionConfig {
         let help = "remove it: between regions the last writer wins, or there is one log";
         Some(("regions have a rule of their own", help))
     }
+}
 
-    fn changes(now: &ClusterSettings, _replicas: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        let mut change = PresetChange::new("levels=strong", "strong reads");
-        if now.regions()?.one_log.is_some() {
-            // A read may not ask for more than the account's level.
-            change.set.insert(0, format!("{inside}.level=strong"));
-        }
-        Some(vec![change])
+/// Returns the changes to a multi-region cluster that might prevent an anomaly.
+pub(crate) fn mitigations(regions: &RegionPolicy) -> Vec<PresetChange> {
+    let mut change = PresetChange::new("levels=strong", "strong reads");
+    if regions.one_log.is_some() {
+        // A read may not ask for more than the account's level, so that must be raised first.
+        let account_level = "cluster.replication.multi_region.level=strong";
+        change.set.insert(0, account_level.to_owned());
     }
+    vec![change]
+}
+
+/// A region and its replicas, of which there is at least one.
+struct Region {
+    name: Arc<str>,
+    members: Vec<NodeId>,
 }
 
 impl MultiRegionConfig {
-    /// The names of the regions in the order of their first replicas, and the replicas of each.
+    /// Returns the names of the regions and their replica sets, ordered by their lowest replica id.
     fn regions_of(
         &self,
         resolver: &mut PresetResolver,
         at: PathRef,
     ) -> (Vec<Arc<str>>, Vec<ReplicaSet>) {
         let at = at.key("regions");
-        let mut regions: Vec<(Arc<str>, Vec<NodeId>)> = match &self.regions {
-            Some(regions) => listed(regions, resolver, &at),
+        let mut regions: Vec<Region> = match &self.regions {
+            Some(regions) => listed_regions(regions, resolver, &at),
             None => resolver
                 .zones
                 .iter()
-                .map(|(zone, nodes)| (Arc::clone(zone), nodes.clone()))
+                .map(|(zone, nodes)| Region {
+                    name: Arc::clone(zone),
+                    members: nodes.clone(),
+                })
                 .collect(),
         };
-        let mut everybody = (0..resolver.replicas.list().len()).map(NodeId::at);
+        let mut nodes = (0..resolver.replicas.list().len()).map(NodeId::at);
         if regions.is_empty() {
-            regions.push((ONLY.into(), everybody.clone().collect()));
+            regions.push(Region {
+                name: DEFAULT_REGION.into(),
+                members: nodes.clone().collect(),
+            });
         }
-        if let Some(first) =
-            everybody.find(|node| !regions.iter().any(|(_, nodes)| nodes.contains(node)))
-        {
+
+        if let Some(first) = nodes.find(|node| !is_in_any(&regions, *node)) {
             let message = format!(
                 "{} is in no region",
                 quoted(&resolver.replicas.list()[first.index()])
@@ -157,22 +168,20 @@ impl MultiRegionConfig {
                 "name every replica in one region, or give each a zone",
             );
         }
-        regions.shared_sort_by_key(|(_, nodes)| nodes.iter().min().copied());
-        regions
-            .into_iter()
-            .map(|(name, members)| {
-                (
-                    name,
-                    ReplicaSet {
-                        initial_primary: members[0],
-                        members,
-                    },
-                )
-            })
-            .unzip()
+        regions.shared_sort_by_key(|region| region.members.iter().min().copied());
+        let mut names = Vec::new();
+        let mut groups = Vec::new();
+        for Region { name, members } in regions {
+            names.push(name);
+            groups.push(ReplicaSet {
+                initial_primary: members[0],
+                members,
+            });
+        }
+        (names, groups)
     }
 
-    /// `None` if every region takes writes.
+    /// Resolves the settings of `between: one_log`. Returns `None` if every region takes writes.
     fn one_log(
         &self,
         resolver: &mut PresetResolver,
@@ -181,40 +190,24 @@ impl MultiRegionConfig {
         at: PathRef,
     ) -> Option<SingleWriteRegion> {
         if self.between != Some(RegionReplicationKind::OneLog) {
-            let given = [
-                self.write_region.is_some(),
-                self.level.is_some(),
-                self.bound.is_some(),
-            ];
-            for (key, _) in ["write_region", "level", "bound"]
-                .iter()
-                .zip(given)
-                .filter(|(_, given)| *given)
-            {
-                let message = format!("`{key}` only makes sense with one log");
-                resolver.add_error(
-                    &at.key(key),
-                    message,
-                    "add `between: one_log`, or remove it",
-                );
-            }
+            self.reject_one_log_settings(resolver, at);
             return None;
         }
-        let first = groups
+
+        let mut write_region = groups
             .iter()
             .position(|group| group.members.contains(&NodeId(0)))
             .unwrap_or(0);
-        let write_region = self.write_region.as_ref().map_or(first, |name| {
-            names
-                .iter()
-                .position(|known| **known == **name)
-                .unwrap_or_else(|| {
-                    let message = format!("no region is called {}", quoted(name));
-                    let help = format!("there is {}", names.join(", "));
-                    resolver.add_error(&at.key("write_region"), message, help);
-                    first
-                })
-        });
+        if let Some(name) = &self.write_region {
+            if let Some(index) = names.iter().position(|known| **known == **name) {
+                write_region = index;
+            } else {
+                let message = format!("no region is called {}", quoted(name));
+                let help = format!("there is {}", names.join(", "));
+                resolver.add_error(&at.key("write_region"), message, help);
+            }
+        }
+
         let level = self.level.unwrap_or(ReadConsistency::Session);
         if self.bound.is_some() && level != ReadConsistency::Bounded {
             let message = "a bound only makes sense where staleness is bounded";
@@ -224,6 +217,7 @@ impl MultiRegionConfig {
                 "set `level: bounded_staleness`, or remove it",
             );
         }
+
         let bound = self.bound.unwrap_or_default();
         let at = at.key("bound");
         if bound.versions == 0 {
@@ -241,14 +235,33 @@ impl MultiRegionConfig {
             bound,
         })
     }
+
+    /// Reports the settings that need `between: one_log`.
+    fn reject_one_log_settings(&self, resolver: &mut PresetResolver, at: PathRef) {
+        for (key, is_given) in [
+            ("write_region", self.write_region.is_some()),
+            ("level", self.level.is_some()),
+            ("bound", self.bound.is_some()),
+        ] {
+            if is_given {
+                let message = format!("`{key}` only makes sense with one log");
+                let help = "add `between: one_log`, or remove it";
+                resolver.add_error(&at.key(key), message, help);
+            }
+        }
+    }
 }
 
-fn listed(
+fn is_in_any(regions: &[Region], node: NodeId) -> bool {
+    regions.iter().any(|region| region.members.contains(&node))
+}
+
+fn listed_regions(
     regions: &BTreeMap<String, Vec<String>>,
     resolver: &mut PresetResolver,
     at: PathRef,
-) -> Vec<(Arc<str>, Vec<NodeId>)> {
-    let mut listed: Vec<(Arc<str>, Vec<NodeId>)> = Vec::new();
+) -> Vec<Region> {
+    let mut listed: Vec<Region> = Vec::new();
     for (name, replicas) in regions {
         let at = at.key(name);
         resolver.check_name("region", name, &at);
@@ -256,7 +269,7 @@ fn listed(
         for (index, replica) in replicas.iter().enumerate() {
             let at = at.index(index);
             let node = resolver.node(replica, &at);
-            if listed.iter().any(|(_, others)| others.contains(&node)) || nodes.contains(&node) {
+            if is_in_any(&listed, node) || nodes.contains(&node) {
                 let message = format!("{} is in a region already", quoted(replica));
                 resolver.add_error(&at, message, "a replica stands in one region only");
             } else {
@@ -271,14 +284,17 @@ fn listed(
             );
         }
         if !nodes.is_empty() {
-            listed.push((name.as_str().into(), nodes));
+            listed.push(Region {
+                name: name.as_str().into(),
+                members: nodes,
+            });
         }
     }
     listed
 }
 
-/// `level`, or after an error the default level, if reads may not ask for it here.
-fn offered(
+/// Returns `level` if reads may ask for it. Otherwise reports an error and returns the default.
+fn checked_read_level(
     regions: &RegionPolicy,
     resolver: &mut PresetResolver,
     level: ReadConsistency,
@@ -306,6 +322,8 @@ fn offered(
 }
 
 impl PresetResolver<'_> {
+    /// Resolves a level such as `strong` or `eventual`, which only reads in a multi-region cluster
+    /// have.
     pub(crate) fn fresh_level(
         &mut self,
         level: ReadConsistency,
@@ -326,18 +344,20 @@ impl PresetResolver<'_> {
             }
             (Some(_), LevelUsage::Write) => self.no_write_level(at),
             (Some(regions), LevelUsage::Read | LevelUsage::Both) => {
-                ConsistencyLevel::Fresh(offered(&regions, self, level, at))
+                ConsistencyLevel::Fresh(checked_read_level(&regions, self, level, at))
             }
         }
     }
 
+    /// Reports a level on a write, which a multi-region cluster does not support.
     pub(crate) fn no_write_level(&mut self, at: PathRef) -> ConsistencyLevel {
         let message = "here a write waits for a majority of its region";
         self.add_error(at, message, "remove the level: only reads have one");
         ConsistencyLevel::One
     }
 
-    /// Reports a level that counts replicas: here only freshness makes sense.
+    /// Reports a level such as `quorum`, because levels in a multi-region cluster do not count
+    /// replicas.
     pub(crate) fn counting_level(&mut self, used: LevelUsage, at: PathRef) -> ConsistencyLevel {
         if used == LevelUsage::Write {
             return self.no_write_level(at);
@@ -347,7 +367,8 @@ impl PresetResolver<'_> {
         ConsistencyLevel::One
     }
 
-    /// Reports counters and sets: they merge, and regions do not.
+    /// Reports counters, sets and registers, because a multi-region cluster only stores plain
+    /// values.
     pub(crate) fn regions_hold_values(&mut self, at: PathRef) {
         if self.settings.regions().is_none() {
             return;

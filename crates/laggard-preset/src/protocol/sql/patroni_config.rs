@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use crate::{document::PathRef, file::ByteSize, resolve::PresetResolver};
 
-/// A rewind by Patroni keeps a server away for at least this long (Patroni rule 11).
+/// The shortest time for which a server is unavailable while Patroni rewinds it (Patroni rule 11).
 const REWIND_TIME: SimDuration = SimDuration::secs(15);
 
 /// What promotes a standby if the primary is gone.
@@ -27,7 +27,7 @@ pub enum FailoverManager {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PatroniConfig {
-    /// The life of the leader lock: at least `loop_wait` and twice `retry_timeout`. Default: 30s.
+    /// The life of the leader lock: at min_ttl `loop_wait` and twice `retry_timeout`. Default: 30s.
     pub ttl: Option<SimDuration>,
     /// The time between two rounds: 1s to 1h. Default: 10s.
     pub loop_wait: Option<SimDuration>,
@@ -48,10 +48,12 @@ pub struct PatroniConfig {
 }
 
 impl PresetResolver<'_> {
-    /// `section` is the place of `postgres`.
+    /// Resolves the settings of Patroni, or returns `None` if it does not run. `section` is the
+    /// path of the section `postgres`.
     pub(super) fn patroni(
         &mut self,
-        (manager, written): (Option<FailoverManager>, Option<&PatroniConfig>),
+        manager: Option<FailoverManager>,
+        written: Option<&PatroniConfig>,
         section: PathRef,
     ) -> Option<PatroniRules> {
         let at = section.key("patroni");
@@ -65,17 +67,18 @@ impl PresetResolver<'_> {
             }
             return None;
         }
+
         let config = written.cloned().unwrap_or_default();
-        let mut time = |written, usual, key| {
-            self.server_timeout(written, SimDuration::secs(usual), &at.key(key))
+        let mut time = |written, default_seconds, key| {
+            self.server_timeout(written, SimDuration::secs(default_seconds), &at.key(key))
         };
         let ttl = time(config.ttl, 30, "ttl");
         let loop_wait = time(config.loop_wait, 10, "loop_wait");
         let retry_timeout = time(config.retry_timeout, 10, "retry_timeout");
-        let least = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
-        if ttl < least {
+        let min_ttl = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
+        if ttl < min_ttl {
             let help = format!(
-                "Patroni needs `loop_wait` + 2 × `retry_timeout` ≤ `ttl`: write a `ttl` of {least} or more"
+                "Patroni needs `loop_wait` + 2 × `retry_timeout` ≤ `ttl`: write a `ttl` of {min_ttl} or more"
             );
             self.add_error(
                 &at,
@@ -83,6 +86,8 @@ impl PresetResolver<'_> {
                 help,
             );
         }
+
+        let rewinds = config.use_pg_rewind.unwrap_or(false);
         Some(PatroniRules {
             ttl,
             loop_wait,
@@ -92,7 +97,7 @@ impl PresetResolver<'_> {
                 .map_or(1 << 20, |size| size.0),
             synchronous_mode: config.synchronous_mode.unwrap_or(PatroniSyncMode::Off),
             failsafe_mode: config.failsafe_mode.unwrap_or(false),
-            rewind_time: config.use_pg_rewind.unwrap_or(false).then_some(REWIND_TIME),
+            rewind_time: rewinds.then_some(REWIND_TIME),
             etcd: config.etcd.unwrap_or(EtcdReach::MajoritySide),
             replica_lag: config.replica_lag.map(|size| size.0),
         })

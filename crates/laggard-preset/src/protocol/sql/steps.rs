@@ -29,6 +29,7 @@ impl PresetResolver<'_> {
         {
             self.add_error(&at.key("do"), message, help);
         }
+
         let arguments = [
             ("primary", task.needs_primary(), step.primary.is_some()),
             ("for", task == AdminTask::LongQuery, step.duration.is_some()),
@@ -55,6 +56,7 @@ impl PresetResolver<'_> {
                 "name another one",
             );
         }
+
         let primary = step
             .primary
             .as_deref()
@@ -73,22 +75,22 @@ impl PresetResolver<'_> {
     }
 
     pub(crate) fn sql_settings(&mut self, step: &SettingsStep, at: PathRef) -> Vec<SettingChange> {
-        let apply = step.apply.as_ref().map(|delay| SettingChange::Apply {
-            standby: step
-                .standby
-                .as_deref()
-                .map(|name| self.node(name, &at.key("standby"))),
-            delay: self.delay(delay, &at.key("apply")),
-        });
-        let names = step.synchronous_standby_names.as_deref();
-        let names =
-            names.map(|text| self.standby_names(text, &at.key("synchronous_standby_names")));
-        apply
-            .into_iter()
-            .chain(names.map(SettingChange::StandbyNames))
-            .collect()
+        let mut changes = Vec::new();
+        if let Some(latency) = &step.apply {
+            let standby = step.standby.as_deref();
+            changes.push(SettingChange::Apply {
+                standby: standby.map(|name| self.node(name, &at.key("standby"))),
+                delay: self.delay(latency, &at.key("apply")),
+            });
+        }
+        if let Some(text) = &step.synchronous_standby_names {
+            let names = self.standby_names(text, &at.key("synchronous_standby_names"));
+            changes.push(SettingChange::StandbyNames(names));
+        }
+        changes
     }
 
+    /// Parses a value of PostgreSQL's `synchronous_standby_names`.
     pub(super) fn standby_names(&mut self, text: &str, at: PathRef) -> StandbyNames {
         let Some((selection, count, names)) = StandbyNames::split(text) else {
             let help = "write `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `ANY 2 (*)` or a name";
@@ -99,8 +101,9 @@ impl PresetResolver<'_> {
             );
             return StandbyNames::default();
         };
-        let is_everybody = names.contains(&"*");
-        let listed = if is_everybody {
+
+        let has_wildcard = names.contains(&"*");
+        let listed = if has_wildcard {
             usize::from(self.replica_count()) - 1
         } else {
             names.len()
@@ -109,8 +112,12 @@ impl PresetResolver<'_> {
             let message = format!("{count} standbys can never confirm where there are {listed}");
             self.add_error(at, message, "write a lower number, or name more standbys");
         }
-        let standbys =
-            (!is_everybody).then(|| names.iter().map(|name| self.node(name, at)).collect());
+
+        let standbys = if has_wildcard {
+            None
+        } else {
+            Some(names.iter().map(|name| self.node(name, at)).collect())
+        };
         StandbyNames {
             selection,
             count,
