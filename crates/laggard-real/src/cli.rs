@@ -16,9 +16,9 @@ use laggard_sim::scenario::Scenario;
 
 use crate::{
     clock::WakeupLatency,
-    luck, model,
+    model,
     network_proxy::NetworkProxy,
-    play, process,
+    nondeterminism, play, process,
     record::{self, ComparisonResult, ComparisonRow, RunRecord},
     run_environment::RunEnvironment,
     shorter, sql,
@@ -166,10 +166,13 @@ fn play(
             record::seconds(lasts)
         ));
     }
-    let alike = &luck::with_routes_of(&model, luck::with_promotions_of(&model, scenario));
+    let alike = &nondeterminism::with_routes_of(
+        &model,
+        nondeterminism::with_promotions_of(&model, scenario),
+    );
     for _ in 0..MAX_ATTEMPTS {
         match play_once(system, preset, alike, lasts)? {
-            Ok(real) => return Ok(luck::compare_best_seed(scenario, model, &real)),
+            Ok(real) => return Ok(nondeterminism::compare_best_seed(scenario, model, &real)),
             Err(mishap) => log(&format!("{preset}: {mishap}; once more")),
         }
     }

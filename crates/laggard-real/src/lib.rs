@@ -13,9 +13,9 @@ compile_error!(
 pub mod cassandra;
 pub mod cli;
 pub mod clock;
-pub mod luck;
 pub mod model;
 pub mod network_proxy;
+pub mod nondeterminism;
 pub mod play;
 pub mod postgres_remains;
 pub mod process;
