@@ -1,4 +1,4 @@
-//! Cassandra nodes that replicate to each other through the proxy. Each has all data of the preset.
+//! Runs Cassandra nodes that replicate through the proxy. Every node stores every key.
 
 mod client;
 mod cql;
@@ -32,6 +32,7 @@ use self::{
 };
 use crate::{
     clock::now,
+    error::{InconclusiveRun, InstallError, StartError},
     network_proxy::NetworkProxy,
     process::Process,
     record::ServerEvent,
@@ -39,79 +40,82 @@ use crate::{
     servers::{RealCluster, ServerReply, StepError},
 };
 
-/// The ports for other nodes and for clients.
+/// The port for traffic between nodes.
 const STORAGE_PORT: u16 = 7_000;
-pub const PORT: u16 = 9_042;
-/// On an idle machine three nodes need a quarter of a minute.
+/// The port for clients.
+const PORT: u16 = 9_042;
+/// How long a node may take to start. On an idle machine, three nodes need about 15 seconds.
 const START_TIMEOUT: Duration = Duration::from_secs(150);
 const MAX_STARTS: usize = 3;
-/// What a killed node wrote in its last tenth of a second is gone (`commitlog_sync: periodic`).
+/// The pause after the initial data is written. With `commitlog_sync: periodic`, a killed node
+/// loses what it wrote in about the last 100 ms.
 const SYNC_DELAY: Duration = Duration::from_millis(500);
 const LEVEL_ALL: u16 = 5;
 
 #[derive(Debug)]
-pub struct Cassandra<'a> {
+pub(crate) struct Cassandra<'a> {
     scenario: &'a Scenario,
     /// The settings as the steps have changed them.
     settings: ClusterSettings,
     environment: &'a RunEnvironment,
     java: JavaLauncher,
-    /// By node; `None` while it is down.
+    /// The process of each node, or `None` while the node is down.
     processes: Vec<Option<Process>>,
-    /// By node: a connection that reads its own data.
+    /// A cached connection to each node, for reading its local data.
     connections: Vec<Mutex<Option<CqlConnection>>>,
-    /// The data of each frozen node.
+    /// The values that each frozen node held when it was frozen.
     frozen: BTreeMap<NodeId, Vec<Option<String>>>,
-    /// The reason why a node does not start.
+    /// The latest fatal error that a starting node has logged.
     start_error: Arc<Mutex<Option<String>>>,
     started_at: Instant,
-    /// The start in microseconds since 1970, as Cassandra stamps writes.
+    /// The start of the run in microseconds since 1970, which is the unit of Cassandra's
+    /// timestamps.
     epoch: i64,
-    /// Dropping it ends the thread that makes nodes compact.
+    /// Dropping this sender ends the thread that triggers compactions.
     compaction: Option<mpsc::Sender<()>>,
 }
 
-pub fn version() -> Result<String, String> {
+pub(crate) fn version() -> Result<String, InstallError> {
     JavaLauncher::find().map(|_| format!("Cassandra {}", java::VERSION))
 }
 
-/// The reason why Cassandra cannot run the preset's cluster.
+/// Returns the reason why Cassandra cannot run the preset's cluster, if there is one.
 fn unsupported_reason(scenario: &Scenario) -> Option<&'static str> {
     let settings = &scenario.settings;
     let Some(policy) = settings.leaderless() else {
         return Some("it has a primary");
     };
-    let is_other = policy.asks != ReadTargets::Exactly
+    let has_other_rules = policy.asks != ReadTargets::Exactly
         || policy.quorum != Quorum::Strict
         || policy.read_repair == ReadRepair::Async
         || policy.retransmit.is_some();
-    let found = [
-        (is_other, "its replicas read or write as Cassandra's do not"),
-        (
-            usize::from(settings.copies) != scenario.replicas.len(),
-            "not every replica has every key",
-        ),
-        (
-            scenario
-                .replicas
-                .iter()
-                .any(|it| it.skew != 0 || it.drift != 0),
-            "nodes here have one clock",
-        ),
-        (scenario.workload.is_some(), "it has a workload"),
-    ];
-    found.into_iter().find_map(|(is, why)| is.then_some(why))
+    let has_wrong_clock = scenario
+        .replicas
+        .iter()
+        .any(|replica| replica.skew != 0 || replica.drift != 0);
+
+    if has_other_rules {
+        Some("its replicas read or write as Cassandra's do not")
+    } else if usize::from(settings.copies) != scenario.replicas.len() {
+        Some("not every replica has every key")
+    } else if has_wrong_clock {
+        Some("nodes here have one clock")
+    } else if scenario.workload.is_some() {
+        Some("it has a workload")
+    } else {
+        None
+    }
 }
 
 impl<'a> Cassandra<'a> {
-    /// Starts the nodes. Returns when all know each other and hold the preset's data.
-    pub fn start(
+    /// Starts the nodes, and returns once all of them know each other and hold the preset's data.
+    pub(crate) fn start(
         scenario: &'a Scenario,
         environment: &'a RunEnvironment,
         proxy: &Arc<NetworkProxy>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, StartError> {
         if let Some(why) = unsupported_reason(scenario) {
-            return Err(format!("{why}, and so it is none of Cassandra"));
+            return Err(StartError::NotCassandra(why));
         }
         let mut cassandra = Self {
             scenario,
@@ -128,12 +132,15 @@ impl<'a> Cassandra<'a> {
         };
         cassandra
             .start_with_retries(proxy)
-            .map_err(|error| format!("Cassandra did not start: {error}"))?;
+            .map_err(|error| StartError::Failed {
+                servers: "Cassandra",
+                error,
+            })?;
         Ok(cassandra)
     }
 
-    /// On a busy machine a node may miss the creation of the table, and then never gets it. So all start
-    /// again.
+    /// Starts the cluster, and starts over if that fails. On a busy machine, a node can miss the
+    /// creation of the table and never receive it.
     fn start_with_retries(&mut self, proxy: &Arc<NetworkProxy>) -> io::Result<()> {
         proxy.listen(self.environment, self.processes.len(), STORAGE_PORT)?;
         for _ in 1..MAX_STARTS {
@@ -156,15 +163,16 @@ impl<'a> Cassandra<'a> {
         for node in self.nodes() {
             self.retry_query(node, "SELECT key FROM system.local", NODE_LOCAL)?;
         }
-        // A node that the others do not know yet does not hear of the table, and may not ask for it for
-        // minutes.
-        let others = i64::try_from(self.processes.len()).unwrap_or(0) - 1;
-        let know = "SELECT count(schema_version) FROM system.peers";
+        // Wait until the nodes know each other. An unknown node would not receive the new table,
+        // and might not ask for it for minutes.
+        let peers = i64::try_from(self.processes.len()).unwrap_or(0) - 1;
+        let count_peers = "SELECT count(schema_version) FROM system.peers";
         for node in self.nodes() {
-            self.retry_query_until(node, know, NODE_LOCAL, |known| {
-                *known == Some(others.to_be_bytes().to_vec())
+            self.retry_query_until(node, count_peers, NODE_LOCAL, |count| {
+                *count == Some(peers.to_be_bytes().to_vec())
             })?;
         }
+
         let policy = self
             .scenario
             .settings
@@ -187,6 +195,7 @@ impl<'a> Cassandra<'a> {
         for node in self.nodes() {
             self.retry_query(node, "SELECT key FROM lab.data", LEVEL_ALL)?;
         }
+
         if let Some(every) = settings::compaction_interval(&policy) {
             self.compaction = Some(self.start_compaction(every));
         }
@@ -205,13 +214,13 @@ impl<'a> Cassandra<'a> {
         self.retry_query_until(node, cql, level, |_| true)
     }
 
-    /// Repeats a query until its answer fits.
+    /// Repeats a query until `is_expected` accepts its result, or until the start has failed.
     fn retry_query_until(
         &self,
         node: NodeId,
         cql: &str,
         level: u16,
-        will_do: impl Fn(&CellValue) -> bool,
+        is_expected: impl Fn(&CellValue) -> bool,
     ) -> io::Result<()> {
         let since = now();
         loop {
@@ -219,19 +228,21 @@ impl<'a> Cassandra<'a> {
                 self.environment.server_address(node, PORT),
                 Duration::from_secs(10),
             );
-            let why = match open.and_then(|mut it| it.query(cql, level)) {
-                Ok(cell) if will_do(&cell) => return Ok(()),
+            let why = match open.and_then(|mut connection| connection.query(cql, level)) {
+                Ok(cell) if is_expected(&cell) => return Ok(()),
                 Ok(_) => "the nodes do not know each other".to_owned(),
                 Err(QueryError::Server(why)) => why,
                 Err(_) => "it does not answer".to_owned(),
             };
-            let trouble = self
+            let start_error = self
                 .start_error
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
                 .take();
-            if let Some(why) = trouble.or_else(|| (since.elapsed() > START_TIMEOUT).then_some(why))
-            {
+            if let Some(line) = start_error {
+                return Err(io::Error::other(line));
+            }
+            if since.elapsed() > START_TIMEOUT {
                 return Err(io::Error::other(why));
             }
             thread::sleep(Duration::from_millis(100));
@@ -243,13 +254,13 @@ impl<'a> Cassandra<'a> {
     }
 
     fn start_node(&mut self, node: NodeId) -> io::Result<()> {
-        let trouble = Arc::clone(&self.start_error);
+        let start_error = Arc::clone(&self.start_error);
         let listen = move |line: &str| {
-            // The node survives any other error.
+            // Only these errors stop a node.
             if line.starts_with("ERROR Exception encountered during startup")
                 || line.starts_with("ERROR Fatal")
             {
-                *trouble.lock().unwrap_or_else(PoisonError::into_inner) = Some(line.to_owned());
+                *start_error.lock().unwrap_or_else(PoisonError::into_inner) = Some(line.to_owned());
             }
         };
         let program = self.java.node(&self.folder(node), self.jmx_port(node));
@@ -257,38 +268,46 @@ impl<'a> Cassandra<'a> {
         Ok(())
     }
 
-    /// The port of Java's management interface, which is on 127.0.0.1 in every run.
+    /// Returns the node's JMX port. JMX always listens on 127.0.0.1, so each run needs its own
+    /// ports.
     fn jmx_port(&self, node: NodeId) -> u16 {
         21_000 + u16::from(self.environment.number) * 100 + node.0
     }
 
-    /// Writes a row to each node alone, again and again. A node compacts after it has written a file, and it
-    /// writes one only if it has new data.
+    /// Starts a thread that periodically writes a dummy row to each node. A node only compacts
+    /// after flushing an `SSTable`, and it only flushes if it has new data.
     fn start_compaction(&self, every: Duration) -> mpsc::Sender<()> {
         let nodes: Vec<_> = self
             .nodes()
             .map(|node| self.environment.server_address(node, PORT))
             .collect();
-        let (sender, over) = mpsc::channel();
+        let (sender, stopped) = mpsc::channel();
         thread::spawn(move || {
-            while over.recv_timeout(every) == Err(mpsc::RecvTimeoutError::Timeout) {
+            while stopped.recv_timeout(every) == Err(mpsc::RecvTimeoutError::Timeout) {
                 for node in &nodes {
                     let open = CqlConnection::open(*node, Duration::from_secs(1));
                     let write = "INSERT INTO lab.data (key, number) VALUES (' ', 0)";
-                    drop(open.and_then(|mut it| it.query(write, NODE_LOCAL)));
+                    drop(open.and_then(|mut connection| connection.query(write, NODE_LOCAL)));
                 }
             }
         });
         sender
     }
 
+    fn signal(&self, node: NodeId, signal: Signal) -> io::Result<()> {
+        match &self.processes[node.index()] {
+            Some(process) => process.signal(signal),
+            None => Err(ErrorKind::NotFound.into()),
+        }
+    }
+
     fn repair(&self) -> Result<(), StepError> {
-        let lives = |node: &NodeId| {
+        let is_up = |node: &NodeId| {
             self.processes[node.index()].is_some() && !self.frozen.contains_key(node)
         };
         let node = self
             .nodes()
-            .find(lives)
+            .find(is_up)
             .ok_or(StepError::Unsupported("nobody is there to repair"))?;
         let repair = || {
             let mut program = self.java.nodetool(&self.folder(node), self.jmx_port(node));
@@ -297,7 +316,7 @@ impl<'a> Cassandra<'a> {
                 .output()
                 .is_ok_and(|output| output.status.success())
         };
-        // The others may not know a node that has just come back.
+        // The repair is retried, because the other nodes may not yet have noticed a restarted node.
         if (0..5).any(|_| repair()) {
             Ok(())
         } else {
@@ -305,23 +324,22 @@ impl<'a> Cassandra<'a> {
         }
     }
 
-    /// The node's own value.
+    /// Returns the node's local value of `key`, or `None` if the node does not answer.
     fn read(&self, node: NodeId, key: KeyId) -> Option<String> {
-        let mut place = self.connections[node.index()]
+        let mut cached = self.connections[node.index()]
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
-        // A node that is down refuses at once.
-        let open = || {
-            CqlConnection::open(
-                self.environment.server_address(node, PORT),
-                Duration::from_secs(10),
-            )
+        let mut connection = if let Some(connection) = cached.take() {
+            connection
+        } else {
+            // The long timeout does not delay the run, because a node that is down refuses at once.
+            let address = self.environment.server_address(node, PORT);
+            CqlConnection::open(address, Duration::from_secs(10)).ok()?
         };
-        let mut connection = place.take().map_or_else(open, Ok).ok()?;
         let cell = connection
             .query(&client::select(self.scenario, key), NODE_LOCAL)
             .ok()?;
-        *place = Some(connection);
+        *cached = Some(connection);
         Some(client::model_value(
             client::column(self.scenario, key),
             &cell,
@@ -362,7 +380,7 @@ impl RealCluster for Cassandra<'_> {
         }
     }
 
-    /// Cassandra writes all data to disk.
+    /// Cassandra writes all data to its commit log, so a crash loses nothing.
     fn has_lost_data(&self, _: NodeId) -> bool {
         false
     }
@@ -371,27 +389,20 @@ impl RealCluster for Cassandra<'_> {
         false
     }
 
-    /// Once all nodes agree, no message on its way changes that.
+    /// Once all nodes agree, no message in flight can change that.
     fn is_settled(&self) -> bool {
         let same = |key: KeyId| {
             let held: Vec<_> = self
                 .nodes()
                 .map(|node| self.local_value(node, key))
                 .collect();
-            held[0].is_some() && held.iter().all(|it| *it == held[0])
+            held[0].is_some() && held.iter().all(|value| *value == held[0])
         };
         self.frozen.is_empty() && (0..self.scenario.keys.len()).map(KeyId::at).all(same)
     }
 
     fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError> {
         let failed = |_: io::Error| StepError::Unsupported("it did not start again");
-        let signal = |process: &Option<Process>, signal: Signal| {
-            process
-                .as_ref()
-                .map_or(Err(ErrorKind::NotFound.into()), |process| {
-                    process.signal(signal)
-                })
-        };
         match fault {
             NodeFault::Crash => self.processes[node.index()] = None,
             NodeFault::Destroy => {
@@ -400,11 +411,10 @@ impl RealCluster for Cassandra<'_> {
                 ));
             }
             NodeFault::Stop => {
-                drop(signal(&self.processes[node.index()], Signal::TERM));
-                self.processes[node.index()]
-                    .take()
-                    .iter_mut()
-                    .for_each(Process::wait);
+                if let Some(mut process) = self.processes[node.index()].take() {
+                    drop(process.signal(Signal::TERM));
+                    process.wait();
+                }
             }
             NodeFault::Restart => {
                 self.start_node(node).map_err(failed)?;
@@ -416,10 +426,10 @@ impl RealCluster for Cassandra<'_> {
                     .map(|key| self.read(node, KeyId::at(key)))
                     .collect();
                 self.frozen.insert(node, held);
-                return signal(&self.processes[node.index()], Signal::STOP).map_err(failed);
+                return self.signal(node, Signal::STOP).map_err(failed);
             }
             NodeFault::Thaw => {
-                signal(&self.processes[node.index()], Signal::CONT).map_err(failed)?;
+                self.signal(node, Signal::CONT).map_err(failed)?;
             }
         }
         self.frozen.remove(&node);
@@ -443,7 +453,7 @@ impl RealCluster for Cassandra<'_> {
         Ok(())
     }
 
-    fn invalid_run_reason(&self) -> Option<&'static str> {
+    fn invalid_run_reason(&self) -> Option<InconclusiveRun> {
         None
     }
 

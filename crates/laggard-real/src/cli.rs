@@ -1,4 +1,4 @@
-//! The command line: the presets, the servers, the number of runs, and the document for the table.
+//! The command line. It runs each preset, repeats inconclusive runs, and prints the comparison.
 
 use std::{
     io::{self, Write as _},
@@ -11,16 +11,20 @@ use std::{
 
 use clap::Parser;
 use laggard_history::threads;
-use laggard_preset::problem::RenderStyle;
+use laggard_preset::{DocumentErrors, RenderStyle};
 use laggard_sim::scenario::Scenario;
+use thiserror::Error;
 
 use crate::{
     clock::WakeupLatency,
+    compare::{ComparisonResult, ComparisonRow, seconds},
+    error::{InconclusiveRun, InstallError, StartError},
     model,
     network_proxy::NetworkProxy,
     nondeterminism, play, process,
-    record::{self, ComparisonResult, ComparisonRow, RunRecord},
+    record::RunRecord,
     run_environment::RunEnvironment,
+    servers::RealCluster,
     shorter, sql,
     system::RealSystem,
     table::{self, PresetResult},
@@ -62,155 +66,211 @@ struct Args {
     write: Option<PathBuf>,
 }
 
-/// A preset that lasts longer is not played.
+/// The longest preset that is run. Real servers cannot skip ahead in time.
 const MAX_DURATION: Duration = Duration::from_secs(900);
-/// On a machine that is later than this, servers believe each other dead.
+/// The longest scheduling delay that a run tolerates. With more, servers may consider each other
+/// dead.
 const MAX_LATENESS: Duration = Duration::from_millis(500);
-/// The number of runs of a preset until one is conclusive.
+/// How often a preset is tried before the tool gives up on a conclusive run.
 const MAX_ATTEMPTS: usize = 20;
 
+/// An error that ends the program.
+#[derive(Debug, Error)]
+enum FatalError {
+    #[error(transparent)]
+    NotInstalled(#[from] InstallError),
+    #[error("{}", .0.render(RenderStyle::Plain))]
+    InvalidPreset(#[from] DocumentErrors),
+    #[error("{}: {error}", .file.display())]
+    TableNotWritten { file: PathBuf, error: io::Error },
+}
+
+/// The reason why one preset has no result. The other presets still run.
+#[derive(Debug, Error)]
+enum PlayError {
+    #[error("it lasts {}, and real servers live in real time", seconds(*.0))]
+    TooLong(Duration),
+    #[error(transparent)]
+    NoEnvironment(io::Error),
+    #[error(transparent)]
+    NotStarted(#[from] StartError),
+    #[error(transparent)]
+    Inconclusive(#[from] InconclusiveRun),
+    #[error("{MAX_ATTEMPTS} runs told nothing")]
+    AlwaysInconclusive,
+}
+
+struct NamedPreset {
+    name: String,
+    scenario: Scenario,
+}
+
+/// Runs the program with the arguments of this process, and returns its exit status.
 pub fn main() -> ExitCode {
     process::run_child_role();
     let args = Args::parse();
     match run(&args) {
-        Ok(code) => ExitCode::from(code),
-        Err(why) => {
-            log(&format!("error: {why}"));
+        Ok(code) => code,
+        Err(error) => {
+            log(&format!("error: {error}"));
             ExitCode::from(2)
         }
     }
 }
 
-/// Progress messages for people: standard output carries results only.
+/// Prints a progress message to standard error. Standard output carries only results.
 fn log(text: &str) {
     drop(writeln!(io::stderr(), "{text}"));
 }
 
-fn run(args: &Args) -> Result<u8, String> {
+fn run(args: &Args) -> Result<ExitCode, FatalError> {
     let version = args.system.version()?;
     let names = if args.presets.is_empty() {
         args.system.presets()
     } else {
         args.presets.clone()
     };
-    let find = |name: String| match laggard::presets::find(&name) {
-        Ok(scenario) => Ok((name, scenario)),
-        Err(problems) => Err(problems.render(RenderStyle::Plain)),
-    };
-    let presets = names.into_iter().map(find).collect::<Result<Vec<_>, _>>()?;
-    let all = play_all(args, &presets, &version);
-    if let Some(file) = &args.write {
-        table::write(file, args.system.name(), &all)
-            .map_err(|why| format!("{}: {why}", file.display()))?;
+    let mut presets = Vec::new();
+    for name in names {
+        let scenario = laggard::presets::find(&name)?;
+        presets.push(NamedPreset { name, scenario });
     }
-    let differs = |row: &ComparisonRow| {
+
+    let results = play_all(args, &presets, &version);
+    if let Some(file) = &args.write {
+        table::write(file, args.system.name(), &results).map_err(|error| {
+            FatalError::TableNotWritten {
+                file: file.clone(),
+                error,
+            }
+        })?;
+    }
+
+    if results.iter().any(|result| result.failure.is_some()) {
+        return Ok(ExitCode::from(2));
+    }
+    let mut rows = results.iter().flat_map(|result| &result.runs).flatten();
+    let has_difference = rows.any(|row| {
         row.verdict == ComparisonResult::Different
-            || row.verdict == ComparisonResult::DifferentTime && !args.untimed
-    };
-    Ok(if all.iter().any(|played| played.failure.is_some()) {
-        2
+            || (row.verdict == ComparisonResult::DifferentTime && !args.untimed)
+    });
+    Ok(if has_difference {
+        ExitCode::FAILURE
     } else {
-        u8::from(
-            all.iter()
-                .flat_map(|played| &played.runs)
-                .flatten()
-                .any(differs),
-        )
+        ExitCode::SUCCESS
     })
 }
 
-/// Plays each preset as often as the user wants, some at the same time.
-fn play_all(args: &Args, presets: &[(String, Scenario)], version: &str) -> Vec<PresetResult> {
-    let played = |(name, scenario): &(String, _)| PresetResult {
-        preset: name.clone(),
-        version: sql::helper_version(scenario)
-            .map_or_else(|| version.to_owned(), |it| format!("{version}, {it}")),
-        runs: Vec::new(),
-        failure: None,
-    };
-    let all: Mutex<Vec<PresetResult>> = Mutex::new(presets.iter().map(played).collect());
-    let turns = Mutex::new((0..args.runs).flat_map(|_| 0..presets.len()));
-    let turn = || turns.lock().unwrap_or_else(PoisonError::into_inner).next();
-    let work = || {
-        while let Some(place) = turn() {
-            let (name, scenario) = &presets[place];
-            let result = play(args.system, name, scenario);
-            let played = &mut all.lock().unwrap_or_else(PoisonError::into_inner)[place];
-            match result {
+/// Plays each preset `args.runs` times, on `args.at_once` threads.
+fn play_all(args: &Args, presets: &[NamedPreset], version: &str) -> Vec<PresetResult> {
+    let results: Vec<PresetResult> = presets
+        .iter()
+        .map(|preset| empty_result(preset, version))
+        .collect();
+    let results = Mutex::new(results);
+    let queue = Mutex::new((0..args.runs).flat_map(|_| 0..presets.len()));
+    let next_index = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
+
+    threads::run(args.at_once.into(), || {
+        while let Some(index) = next_index() {
+            let NamedPreset { name, scenario } = &presets[index];
+            let outcome = play(args.system, name, scenario);
+
+            let result = &mut results.lock().unwrap_or_else(PoisonError::into_inner)[index];
+            match outcome {
                 Ok(rows) => {
-                    drop(table::print(&format!("{name}, {}", played.version), &rows));
-                    played.runs.push(rows);
+                    drop(table::print(&format!("{name}, {}", result.version), &rows));
+                    result.runs.push(rows);
                 }
-                Err(why) => {
-                    log(&format!("{name} was not played: {why}"));
-                    played.failure = Some(why);
+                Err(error) => {
+                    log(&format!("{name} was not played: {error}"));
+                    result.failure = Some(error.to_string());
                 }
             }
         }
-    };
-    threads::run(args.at_once.into(), work);
-    all.into_inner().unwrap_or_else(PoisonError::into_inner)
+    });
+    results.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
+fn empty_result(preset: &NamedPreset, server_version: &str) -> PresetResult {
+    let version = match sql::patroni_version(&preset.scenario) {
+        Some(patroni) => format!("{server_version}, {patroni}"),
+        None => server_version.to_owned(),
+    };
+    PresetResult {
+        preset: preset.name.clone(),
+        version,
+        runs: Vec::new(),
+        failure: None,
+    }
+}
+
+/// Plays a preset in the model and on real servers, and compares the two runs.
 fn play(
     system: RealSystem,
     preset: &str,
     scenario: &Scenario,
-) -> Result<Vec<ComparisonRow>, String> {
+) -> Result<Vec<ComparisonRow>, PlayError> {
     let scenario = &shorter::hours_as_minutes(scenario);
     let model = model::play(scenario, scenario.seed);
-    let lasts = model.step_ends.last().copied().unwrap_or_default();
-    if lasts > MAX_DURATION {
-        return Err(format!(
-            "it lasts {}, and real servers live in real time",
-            record::seconds(lasts)
-        ));
+    let duration = model.step_ends.last().copied().unwrap_or_default();
+    if duration > MAX_DURATION {
+        return Err(PlayError::TooLong(duration));
     }
-    let alike = &nondeterminism::with_routes_of(
-        &model,
-        nondeterminism::with_promotions_of(&model, scenario),
-    );
+
+    let mut steered = scenario.clone();
+    nondeterminism::copy_promotions(&model, &mut steered);
+    nondeterminism::copy_routes(&model, &mut steered);
     for _ in 0..MAX_ATTEMPTS {
-        match play_once(system, preset, alike, lasts)? {
-            Ok(real) => return Ok(nondeterminism::compare_best_seed(scenario, model, &real)),
-            Err(mishap) => log(&format!("{preset}: {mishap}; once more")),
+        match play_once(system, preset, &steered, duration) {
+            Ok(real) => return Ok(nondeterminism::compare_best_seed(scenario, &model, &real)),
+            Err(PlayError::Inconclusive(reason)) => log(&format!("{preset}: {reason}; once more")),
+            Err(error) => return Err(error),
         }
     }
-    Err(format!("{MAX_ATTEMPTS} runs told nothing"))
+    Err(PlayError::AlwaysInconclusive)
 }
 
-/// The servers' results, or the reason why they mean nothing; an error if there are no servers.
+/// Starts fresh servers, plays the script on them, and stops them again.
 fn play_once(
     system: RealSystem,
     preset: &str,
     scenario: &Scenario,
-    lasts: Duration,
-) -> Result<Result<RunRecord, String>, String> {
-    let environment = RunEnvironment::acquire().map_err(|error| error.to_string())?;
+    expected_duration: Duration,
+) -> Result<RunRecord, PlayError> {
+    let environment = RunEnvironment::acquire().map_err(PlayError::NoEnvironment)?;
     log(&format!(
         "{preset}: servers start at {}, in {}",
         environment.first_address(),
         environment.folder.display()
     ));
+
     let proxy = Arc::new(NetworkProxy::new(scenario));
-    let real = system
-        .start(scenario, &environment, &proxy)
-        .map(|mut servers| {
+    let record = match system.start(scenario, &environment, &proxy) {
+        Ok(mut servers) => {
+            let duration = seconds(expected_duration);
             log(&format!(
-                "{preset}: they are ready, and play for about {}",
-                record::seconds(lasts)
+                "{preset}: they are ready, and play for about {duration}"
             ));
-            let lateness = WakeupLatency::watch();
-            let real = play::play(scenario, servers.as_mut(), &proxy);
-            let late = lateness.worst();
-            if late > MAX_LATENESS {
-                return Err(format!(
-                    "this machine was busy, and late by {}",
-                    record::seconds(late)
-                ));
-            }
-            real.map_err(str::to_owned)
-        });
+            play_unless_busy(scenario, servers.as_mut(), &proxy).map_err(PlayError::from)
+        }
+        Err(error) => Err(error.into()),
+    };
     proxy.close();
-    real
+    record
+}
+
+/// Plays the script, and discards the result if the machine was too busy to keep time.
+fn play_unless_busy(
+    scenario: &Scenario,
+    servers: &mut dyn RealCluster,
+    proxy: &NetworkProxy,
+) -> Result<RunRecord, InconclusiveRun> {
+    let latency = WakeupLatency::watch();
+    let record = play::play(scenario, servers, proxy);
+    let lateness = latency.worst();
+    if lateness > MAX_LATENESS {
+        return Err(InconclusiveRun::MachineBusy(lateness));
+    }
+    record
 }

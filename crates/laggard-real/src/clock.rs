@@ -1,4 +1,4 @@
-//! The wall clock, read in one place, and whether it can be trusted.
+//! Reads the wall clock, and detects when the machine is too busy for reliable timing.
 
 use std::{
     sync::{
@@ -10,19 +10,20 @@ use std::{
 };
 
 #[expect(clippy::disallowed_methods, reason = "real servers live in real time")]
-pub fn now() -> Instant {
+pub(crate) fn now() -> Instant {
     Instant::now()
 }
 
 const TICK: Duration = Duration::from_millis(20);
 
-/// The largest delay of this machine, in milliseconds.
+/// Tracks the longest delay with which a sleeping thread was woken, in milliseconds.
 #[derive(Debug, Default)]
-pub struct WakeupLatency(Arc<AtomicU64>);
+pub(crate) struct WakeupLatency(Arc<AtomicU64>);
 
 impl WakeupLatency {
-    /// Measures from now on how late a sleeping thread wakes: the servers are as late.
-    pub fn watch() -> Self {
+    /// Starts to measure in a background thread, until the result is dropped. The servers run on
+    /// the same machine, so they suffer similar delays.
+    pub(crate) fn watch() -> Self {
         let lateness = Self::default();
         let worst = Arc::downgrade(&lateness.0);
         thread::spawn(move || {
@@ -36,7 +37,7 @@ impl WakeupLatency {
         lateness
     }
 
-    pub fn worst(&self) -> Duration {
+    pub(crate) fn worst(&self) -> Duration {
         Duration::from_millis(self.0.load(Ordering::Relaxed))
     }
 }

@@ -1,29 +1,39 @@
-//! Plays presets against real servers, beside the model: the section "Compared with real servers" of `docs/systems.md`.
+//! Runs presets against real servers and compares the results with those of the simulation, which
+//! this crate calls the model. `docs/systems.md` has the resulting tables.
 //!
 //! ```text
-//! cli ── model ────────────────────────────────── what the model says ──┐
-//!    └── play ── servers (redis, cassandra, sql), proxy ── what they did ┴─ record: one beside the other ── table
+//! cli ─┬─ model: runs the preset in the simulation ───────────────┬─ compare ── table
+//!      └─ play: runs it on redis, cassandra or sql, via the proxy ─┘
 //! ```
+//!
+//! The library exists for the `laggard-real` binary and its tests, and exports only what they use.
 
 #[cfg(not(target_os = "linux"))]
 compile_error!(
     "laggard-real needs Linux: an address for each server on the loopback network, and servers that die with it"
 );
 
-pub mod cassandra;
-pub mod cli;
-pub mod clock;
-pub mod model;
-pub mod network_proxy;
-pub mod nondeterminism;
-pub mod play;
-pub mod postgres_remains;
-pub mod process;
-pub mod record;
-pub mod redis;
-pub mod run_environment;
-pub mod servers;
-pub mod shorter;
-pub mod sql;
-pub mod system;
-pub mod table;
+mod cassandra;
+mod cli;
+mod clock;
+mod compare;
+mod error;
+mod model;
+mod network_proxy;
+mod nondeterminism;
+mod play;
+mod postgres_remains;
+mod process;
+mod record;
+mod redis;
+mod run_environment;
+mod servers;
+mod shorter;
+mod sql;
+mod system;
+mod table;
+
+pub use cli::main;
+pub use error::InstallError;
+pub use redis::PORT as REDIS_PORT;
+pub use system::RealSystem;

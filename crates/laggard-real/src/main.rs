@@ -1,5 +1,5 @@
-//! The binary. All code is in the library.
+//! The `laggard-real` binary. Its code is in the library, which the tests also use.
 
 fn main() -> std::process::ExitCode {
-    laggard_real::cli::main()
+    laggard_real::main()
 }

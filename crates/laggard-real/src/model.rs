@@ -1,4 +1,4 @@
-//! Runs a preset in the model.
+//! Runs a preset in the simulation, and records it in the same form as a run on real servers.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -9,82 +9,96 @@ use laggard_sim::{
     Simulation,
     action::Command,
     protocol::{
-        primary::{ReplicationEvent as Told, Resync},
+        primary::{ReplicationEvent, Resync},
         sql::{ProcessState, ServerPool, SqlEvent, SqlRole, policy::SqlPolicy},
     },
-    scenario::{Scenario, ScriptStep, StepAction},
+    scenario::{Scenario, StepAction},
 };
 
 use crate::record::{
-    RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole, describe_held,
+    Answer, RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole, describe_held,
     last_action,
 };
 
-pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
-    let submits = |(place, step): (usize, &ScriptStep)| match &step.action {
-        StepAction::Do(Command::Submit(_)) | StepAction::Request { .. } => Some(place),
-        _ => None,
-    };
-    let mut asks = scenario.script.iter().enumerate().filter_map(submits);
-    let mut asked = BTreeMap::new();
+/// A request of the script that a client has sent.
+struct SentRequest {
+    step: usize,
+    at: SimTime,
+}
+
+pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
+    let mut request_steps = (0..scenario.script.len()).filter(|step| {
+        matches!(
+            scenario.script[*step].action,
+            StepAction::Do(Command::Submit(_)) | StepAction::Request { .. }
+        )
+    });
+    let has_health_check = scenario.settings.sql().is_some_and(has_health_check);
+    let mut requests = BTreeMap::new();
     let mut events = Vec::new();
     let mut record = RunRecord::default();
-    let report = run(
-        &Arc::new(scenario.clone()),
-        seed,
-        |timeline, fact| match &fact.kind {
-            EventKind::Asked { op, node, .. } => {
-                if let Some(place) = asks.next() {
-                    asked.insert(*op, (place, fact.at.at));
-                    record.routes.insert(place, *node);
-                    let has_checks =
-                        |it: &SqlPolicy| it.routing.max_lag.is_some() || it.patroni.is_some();
-                    if scenario.settings.sql().is_some_and(has_checks) {
-                        record
-                            .offered_standbys
-                            .insert(place, timeline.simulation().offered(ServerPool::Replica));
-                    }
+
+    let shared_scenario = Arc::new(scenario.clone());
+    let report = run(&shared_scenario, seed, |timeline, fact| match &fact.kind {
+        EventKind::Asked { op, node, .. } => {
+            if let Some(step) = request_steps.next() {
+                requests.insert(
+                    *op,
+                    SentRequest {
+                        step,
+                        at: fact.at.at,
+                    },
+                );
+                record.routes.insert(step, *node);
+                if has_health_check {
+                    let standbys = timeline.simulation().offered(ServerPool::Replica);
+                    record.offered_standbys.insert(step, standbys);
                 }
             }
-            EventKind::Answered { op, outcome } => {
-                if let Some((place, since)) = asked.get(op) {
-                    let took = to_duration(fact.at.at.since(*since));
-                    record
-                        .answers
-                        .insert(*place, (recorded_outcome(scenario, outcome), took));
-                }
+        }
+        EventKind::Answered { op, outcome } => {
+            if let Some(request) = requests.get(op) {
+                let answer = Answer {
+                    outcome: recorded_outcome(scenario, outcome),
+                    took: to_duration(fact.at.at.since(request.at)),
+                };
+                record.answers.insert(request.step, answer);
             }
-            EventKind::Replication { node, news } if fact.at.step > 0 => {
-                events.extend(event_kind(news).map(|what| (fact.at, *node, what)));
+        }
+        EventKind::Replication { node, news } if fact.at.step > 0 => {
+            if let Some(kind) = event_kind(news) {
+                events.push((fact.at, *node, kind));
             }
-            _ => {}
-        },
-    );
-    let done = &report.step_positions;
+        }
+        _ => {}
+    });
+
+    let step_ends = &report.step_positions;
     let since_start = |position: RunPosition| to_duration(position.at.since(SimTime::ZERO));
-    record.step_ends = done.iter().map(|position| since_start(*position)).collect();
-    record.events = events
-        .into_iter()
-        .map(|(at, node, what)| {
-            let after = last_action(scenario, |step| {
-                done.get(step).is_some_and(|done| done.step <= at.step)
-            });
-            ServerEvent {
-                at: since_start(at),
-                after_step: after,
-                node,
-                kind: what,
-            }
-        })
-        .collect();
+    record.step_ends = step_ends.iter().copied().map(since_start).collect();
+    for (position, node, kind) in events {
+        let after_step = last_action(scenario, |step| {
+            step_ends
+                .get(step)
+                .is_some_and(|end| end.step <= position.step)
+        });
+        record.events.push(ServerEvent {
+            at: since_start(position),
+            after_step,
+            node,
+            kind,
+        });
+    }
+
     for finding in &report.findings {
         if let Verdict::Violated(evidence) = &finding.verdict {
             let why = evidence
                 .first()
-                .map_or_else(|| "does not hold".to_owned(), |it| it.text.clone());
+                .map_or_else(|| "does not hold".to_owned(), |first| first.text.clone());
             record.failures.insert(finding.line, why);
         }
     }
+
     let ledger = report.timeline.ledger();
     let losses = ledger.losses(report.timeline.simulation());
     record.lost_writes = losses
@@ -100,13 +114,18 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     record
 }
 
-/// The SQL servers that become primary under the preset's own seed.
-pub fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
+/// Returns true if the load balancer checks standbys before it sends reads to them.
+fn has_health_check(policy: &SqlPolicy) -> bool {
+    policy.routing.max_lag.is_some() || policy.patroni.is_some()
+}
+
+/// Returns the SQL servers that become primary under the preset's own seed.
+pub(crate) fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
     let mut promoted = Vec::new();
     run(&Arc::new(scenario.clone()), scenario.seed, |_, fact| {
         if let EventKind::Replication {
             node,
-            news: Told::Sql(SqlEvent::Promoted { .. }),
+            news: ReplicationEvent::Sql(SqlEvent::Promoted { .. }),
         } = &fact.kind
         {
             promoted.push(*node);
@@ -116,14 +135,13 @@ pub fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
 }
 
 fn recorded_outcome(scenario: &Scenario, outcome: &OperationOutcome) -> RecordedOutcome {
-    let policy = scenario.settings.sql();
-    policy.map_or_else(
-        || outcome.into(),
-        |policy| RecordedOutcome::of_sql(outcome, policy.dialect),
-    )
+    match scenario.settings.sql() {
+        Some(policy) => RecordedOutcome::of_sql(outcome, policy.dialect),
+        None => outcome.into(),
+    }
 }
 
-/// `None` unless it is a SQL server.
+/// Describes the role and the rows of a SQL server. Returns `None` under any other protocol.
 fn last_state(simulation: &Simulation, node: NodeId) -> Option<String> {
     let server = simulation.sql_view(node)?;
     let is_away = simulation.status(node) != NodeStatus::Up
@@ -139,13 +157,13 @@ fn last_state(simulation: &Simulation, node: NodeId) -> Option<String> {
     }))
 }
 
-fn event_kind(news: &Told) -> Option<ServerEventKind> {
-    Some(match news {
-        Told::BecamePrimary { .. } => ServerEventKind::BecamePrimary,
-        Told::Resynced {
+fn event_kind(event: &ReplicationEvent) -> Option<ServerEventKind> {
+    Some(match event {
+        ReplicationEvent::BecamePrimary { .. } => ServerEventKind::BecamePrimary,
+        ReplicationEvent::Resynced {
             how: Resync::Full, ..
         } => ServerEventKind::FullResync,
-        Told::Resynced {
+        ReplicationEvent::Resynced {
             how: Resync::Partial { .. },
             ..
         } => ServerEventKind::PartialResync,
@@ -153,6 +171,6 @@ fn event_kind(news: &Told) -> Option<ServerEventKind> {
     })
 }
 
-pub fn to_duration(span: SimDuration) -> Duration {
+pub(crate) fn to_duration(span: SimDuration) -> Duration {
     Duration::from_nanos(span.0)
 }

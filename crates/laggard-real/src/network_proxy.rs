@@ -1,5 +1,7 @@
-//! The network between the servers. All their traffic goes through a proxy, which delays and cuts each
-//! directed link by the model's own rules. After a cut, packets are as late as under TCP.
+//! A TCP proxy that carries all traffic between the servers.
+//!
+//! It delays and cuts each directed link by the rules of the model. After a partition heals, data
+//! arrives when TCP's exponential backoff would have retransmitted it.
 
 use std::{
     collections::BTreeSet,
@@ -26,42 +28,54 @@ use crate::{
     run_environment::{RunEnvironment, calling_node},
 };
 
-/// The time after which TCP sends a packet again; it doubles each time. Linux has 200 ms (`TCP_RTO_MIN`) and
-/// the round trip; measured.
+/// The time after which TCP first retransmits a packet, not counting the round trip. It doubles
+/// with each attempt. Linux nominally uses 200 ms (`TCP_RTO_MIN`); this value was measured.
 const RETRANSMIT_TIMEOUT: Duration = Duration::from_millis(208);
-/// The same for the first packet of a connection (`TCP_TIMEOUT_INIT`).
+/// The retransmission timeout for the first packet of a connection (`TCP_TIMEOUT_INIT`).
 const FIRST_RETRANSMIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
-pub struct NetworkProxy {
+pub(crate) struct NetworkProxy {
     state: Mutex<ProxyState>,
-    /// The proxy's listeners: addresses and threads.
-    listeners: Mutex<Vec<(SocketAddr, JoinHandle<()>)>>,
+    listeners: Mutex<Vec<Listener>>,
     closed: AtomicBool,
+    /// Signals that a command has changed the links.
     changed: Condvar,
     seed: Seed,
+}
+
+/// A thread that accepts connections at one address.
+#[derive(Debug)]
+struct Listener {
+    address: SocketAddr,
+    thread: JoinHandle<()>,
 }
 
 #[derive(Debug)]
 struct ProxyState {
     network: Network,
     partitions: ActivePartitions,
-    /// The servers that do not reach etcd. A server's link to itself is its link to etcd.
+    /// The servers that cannot reach etcd. A server's link to itself stands for its link to etcd.
     without_etcd: BTreeSet<NodeId>,
-    /// Packets so far.
+    /// The number of packets so far. It selects the random stream of the next packet.
     packet_count: u64,
 }
 
 impl ProxyState {
-    fn blocks(&self, from: NodeId, to: NodeId) -> bool {
-        self.partitions.blocks(from, to) || from == to && self.without_etcd.contains(&from)
+    fn blocks(&self, link: DirectedLink) -> bool {
+        let DirectedLink { from, to } = link;
+        self.partitions.blocks(from, to) || (from == to && self.without_etcd.contains(&from))
     }
 }
 
 /// One direction between two servers.
-type DirectedLink = (NodeId, NodeId);
+#[derive(Debug, Clone, Copy)]
+struct DirectedLink {
+    from: NodeId,
+    to: NodeId,
+}
 
-/// Bytes on their way; `None` is the end of the stream.
+/// Bytes in flight. An empty packet marks the end of the stream.
 struct Packet {
     sent_at: Instant,
     delay: Duration,
@@ -69,7 +83,7 @@ struct Packet {
 }
 
 impl NetworkProxy {
-    pub fn new(scenario: &Scenario) -> Self {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
         let partitions = ActivePartitions::new(scenario.replicas.len());
         let links = ProxyState {
             network: scenario.network.clone(),
@@ -90,14 +104,14 @@ impl NetworkProxy {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// True if a partition blocks either direction.
-    pub fn is_cut(&self, one: NodeId, other: NodeId) -> bool {
+    /// Returns true if a partition blocks either direction between the two servers.
+    pub(crate) fn is_cut(&self, one: NodeId, other: NodeId) -> bool {
         let partitions = &self.lock_state().partitions;
         partitions.blocks(one, other) || partitions.blocks(other, one)
     }
 
-    /// Executes a command about links; false for any other command.
-    pub fn execute(&self, command: &Command) -> bool {
+    /// Applies `command` and returns true if it concerns the network. Otherwise returns false.
+    pub(crate) fn execute(&self, command: &Command) -> bool {
         let mut links = self.lock_state();
         match command {
             Command::Partition { name, shape } => {
@@ -133,63 +147,69 @@ impl NetworkProxy {
         true
     }
 
-    /// Listens for the others at the address that each server announces.
-    pub fn listen(
+    /// Listens at the address that each server announces, and forwards connections to that server.
+    pub(crate) fn listen(
         self: &Arc<Self>,
         environment: &RunEnvironment,
         nodes: usize,
         port: u16,
     ) -> io::Result<()> {
         for node in (0..nodes).map(NodeId::at) {
-            let own = environment.server_address(node, port);
-            self.accept_at(
-                environment.proxy_address(node, port),
-                move |proxy, stream| {
-                    if let (Some(from), Ok(there)) =
-                        (calling_node(&stream), TcpStream::connect(own))
-                    {
-                        drop(proxy.connect((from, node), &stream, &there));
-                    }
-                },
-            )?;
+            let server = environment.server_address(node, port);
+            let address = environment.proxy_address(node, port);
+            self.accept_at(address, move |proxy, incoming| {
+                let caller = calling_node(&incoming);
+                let outgoing = TcpStream::connect(server);
+                if let (Some(from), Ok(outgoing)) = (caller, outgoing) {
+                    drop(proxy.connect(DirectedLink { from, to: node }, &incoming, &outgoing));
+                }
+            })?;
         }
         Ok(())
     }
 
-    /// Listens at an address for each pair of servers. A server learns of a call only when the link is whole:
-    /// MariaDB speaks first, and would not wait for the heal.
-    pub fn listen_by_link(
+    /// Listens at a separate address for each directed pair of servers.
+    ///
+    /// A connection is forwarded only once its link is not cut. MariaDB sends its greeting first,
+    /// and would time out if it received a connection during a partition.
+    pub(crate) fn listen_by_link(
         self: &Arc<Self>,
         environment: &RunEnvironment,
         nodes: usize,
         port: u16,
     ) -> io::Result<()> {
-        let all = || (0..nodes).map(NodeId::at);
-        for (from, to) in all().flat_map(|from| all().map(move |to| (from, to))) {
-            let own = environment.server_address(to, port);
-            self.accept_at(
-                environment.link_address(from, to, port),
-                move |proxy, stream| {
+        for from in (0..nodes).map(NodeId::at) {
+            for to in (0..nodes).map(NodeId::at) {
+                let link = DirectedLink { from, to };
+                let server = environment.server_address(to, port);
+                let address = environment.link_address(from, to, port);
+                self.accept_at(address, move |proxy, incoming| {
                     let proxy = Arc::clone(proxy);
-                    thread::spawn(move || {
-                        let request = Packet {
-                            sent_at: now(),
-                            delay: Duration::ZERO,
-                            bytes: Vec::new(),
-                        };
-                        proxy.wait((from, to), &request, FIRST_RETRANSMIT_TIMEOUT);
-                        // After the end, the address may belong to another run.
-                        if !proxy.closed.load(Ordering::Relaxed) {
-                            drop(
-                                TcpStream::connect(own)
-                                    .and_then(|it| proxy.connect((from, to), &stream, &it)),
-                            );
-                        }
-                    });
-                },
-            )?;
+                    thread::spawn(move || proxy.connect_when_healed(link, &incoming, server));
+                })?;
+            }
         }
         Ok(())
+    }
+
+    fn connect_when_healed(
+        self: &Arc<Self>,
+        link: DirectedLink,
+        incoming: &TcpStream,
+        server: SocketAddr,
+    ) {
+        let handshake = Packet {
+            sent_at: now(),
+            delay: Duration::ZERO,
+            bytes: Vec::new(),
+        };
+        self.wait(link, &handshake, FIRST_RETRANSMIT_TIMEOUT);
+        // Once the proxy is closed, the server's address may belong to another run.
+        if !self.closed.load(Ordering::Relaxed)
+            && let Ok(outgoing) = TcpStream::connect(server)
+        {
+            drop(self.connect(link, incoming, &outgoing));
+        }
     }
 
     fn accept_at(
@@ -200,61 +220,72 @@ impl NetworkProxy {
         let listener = TcpListener::bind(address)?;
         let proxy = Arc::clone(self);
         let thread = thread::spawn(move || {
-            for stream in listener
-                .incoming()
-                .flatten()
-                .take_while(|_| !proxy.closed.load(Ordering::Relaxed))
-            {
+            for stream in listener.incoming().flatten() {
+                if proxy.closed.load(Ordering::Relaxed) {
+                    break;
+                }
                 on_call(&proxy, stream);
             }
         });
         self.listeners
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
-            .push((address, thread));
+            .push(Listener { address, thread });
         Ok(())
     }
 
-    /// Gives the addresses back.
-    pub fn close(&self) {
+    /// Stops all listeners, which frees their addresses for another run.
+    pub(crate) fn close(&self) {
         self.closed.store(true, Ordering::Relaxed);
         self.lock_state().without_etcd.clear();
         self.execute(&Command::Heal(HealTarget::All));
-        for (address, proxy) in self
+        let mut listeners = self
             .listeners
             .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .drain(..)
-        {
-            // A listener notices the end only at its next connection.
-            drop(TcpStream::connect(address));
-            drop(proxy.join());
+            .unwrap_or_else(PoisonError::into_inner);
+        for listener in listeners.drain(..) {
+            // A listener checks `closed` only when it accepts a connection.
+            drop(TcpStream::connect(listener.address));
+            drop(listener.thread.join());
         }
     }
 
+    /// Forwards data in both directions between the caller's connection and the one to the server.
     fn connect(
         self: &Arc<Self>,
-        (from, to): DirectedLink,
-        here: &TcpStream,
-        there: &TcpStream,
+        link: DirectedLink,
+        incoming: &TcpStream,
+        outgoing: &TcpStream,
     ) -> io::Result<()> {
-        let first = self
-            .lock_state()
-            .blocks(from, to)
-            .then_some(FIRST_RETRANSMIT_TIMEOUT);
-        for (link, source, target, first) in [
-            ((from, to), here, there, first),
-            ((to, from), there, here, None),
-        ] {
-            let (packets, arriving) = mpsc::channel();
-            let wires = Arc::clone(self);
-            let source = source.try_clone()?;
-            let target = target.try_clone()?;
-            target.set_nodelay(true)?;
-            let sender = Arc::clone(self);
-            thread::spawn(move || sender.send(link, source, &packets));
-            thread::spawn(move || wires.deliver(link, target, &arriving, first));
-        }
+        let is_cut = self.lock_state().blocks(link);
+        let first_timeout = is_cut.then_some(FIRST_RETRANSMIT_TIMEOUT);
+        self.forward(link, incoming, outgoing, first_timeout)?;
+
+        let reverse = DirectedLink {
+            from: link.to,
+            to: link.from,
+        };
+        self.forward(reverse, outgoing, incoming, None)
+    }
+
+    /// Starts two threads that carry the data of one direction. One reads packets, and the other
+    /// delivers them after their delay.
+    fn forward(
+        self: &Arc<Self>,
+        link: DirectedLink,
+        source: &TcpStream,
+        target: &TcpStream,
+        first_timeout: Option<Duration>,
+    ) -> io::Result<()> {
+        let source = source.try_clone()?;
+        let target = target.try_clone()?;
+        target.set_nodelay(true)?;
+
+        let (sender, receiver) = mpsc::channel();
+        let proxy = Arc::clone(self);
+        thread::spawn(move || proxy.send(link, source, &sender));
+        let proxy = Arc::clone(self);
+        thread::spawn(move || proxy.deliver(link, target, &receiver, first_timeout));
         Ok(())
     }
 
@@ -262,39 +293,32 @@ impl NetworkProxy {
         let mut buffer = vec![0; 1 << 14];
         loop {
             let read = source.read(&mut buffer).unwrap_or(0);
-            let sent_at = now();
-            let delay = self.delay(link);
-            let bytes = buffer[..read].to_vec();
-            if packets
-                .send(Packet {
-                    sent_at,
-                    delay,
-                    bytes,
-                })
-                .is_err()
-                || read == 0
-            {
+            let packet = Packet {
+                sent_at: now(),
+                delay: self.delay(link),
+                bytes: buffer[..read].to_vec(),
+            };
+            if packets.send(packet).is_err() || read == 0 {
                 return;
             }
         }
     }
 
-    /// `first`: the time before the first packet is sent again, if the connection began during a cut.
+    /// Writes each packet to `target` when it is due. If the connection began during a partition,
+    /// `first_timeout` is the retransmission timeout of its first packet.
     fn deliver(
         &self,
         link: DirectedLink,
         mut target: TcpStream,
         arriving: &Receiver<Packet>,
-        mut first: Option<Duration>,
+        mut first_timeout: Option<Duration>,
     ) {
         for packet in arriving {
-            self.wait(
-                link,
-                &packet,
-                first
-                    .take()
-                    .unwrap_or(RETRANSMIT_TIMEOUT + 2 * packet.delay),
-            );
+            let round_trip = 2 * packet.delay;
+            let timeout = first_timeout
+                .take()
+                .unwrap_or(RETRANSMIT_TIMEOUT + round_trip);
+            self.wait(link, &packet, timeout);
             if packet.bytes.is_empty() {
                 drop(target.shutdown(Shutdown::Write));
             } else if target.write_all(&packet.bytes).is_err() {
@@ -304,7 +328,9 @@ impl NetworkProxy {
         }
     }
 
-    fn delay(&self, (from, to): DirectedLink) -> Duration {
+    /// Draws the delay of the next packet on `link`.
+    fn delay(&self, link: DirectedLink) -> Duration {
+        let DirectedLink { from, to } = link;
         let mut links = self.lock_state();
         links.packet_count += 1;
         if from == to {
@@ -318,23 +344,25 @@ impl NetworkProxy {
             .delay
             .sample(&mut stream)
             .scaled(links.network.latency_percent);
-        // TCP sends lost packets again, so they are late.
+
+        // TCP retransmits a lost packet, so each loss only adds a timeout that doubles every time.
         let lost = (0..10).take_while(|_| stream.hits(profile.loss)).count();
         Duration::from_nanos(delay.0) + RETRANSMIT_TIMEOUT * ((1 << lost) - 1)
     }
 
-    /// Waits until the packet arrives. If it meets a cut, TCP sends it again after the heal.
-    fn wait(&self, (from, to): DirectedLink, packet: &Packet, again: Duration) {
+    /// Sleeps until `packet` arrives. If the link is cut, the packet arrives with the first
+    /// retransmission after the partition heals.
+    fn wait(&self, link: DirectedLink, packet: &Packet, retransmit_timeout: Duration) {
         let mut due = packet.sent_at + packet.delay;
         loop {
             thread::sleep(due.saturating_duration_since(now()));
-            let blocked = |links: &mut ProxyState| links.blocks(from, to);
+            let blocked = |links: &mut ProxyState| links.blocks(link);
             if !blocked(&mut self.lock_state()) {
                 return;
             }
             drop(self.changed.wait_while(self.lock_state(), blocked));
             let healed = now();
-            let mut after = again;
+            let mut after = retransmit_timeout;
             while packet.sent_at + after < healed {
                 after *= 2;
             }

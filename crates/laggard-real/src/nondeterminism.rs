@@ -1,5 +1,8 @@
-//! Chance in the model and in real servers: when a server's work of every second is due, which of several equal
-//! replicas is promoted, and which server a load balancer chooses.
+//! Keeps random choices from showing up as differences between the model and real servers.
+//!
+//! Both sides choose at random when periodic tasks run, which of several equal replicas is
+//! promoted, and which server a load balancer picks. The real servers are steered to make the
+//! model's choices where that is possible. For the rest, the model tries several seeds.
 
 use laggard_sim::{
     Seed,
@@ -8,67 +11,78 @@ use laggard_sim::{
 };
 
 use crate::{
+    compare::{ComparisonResult, ComparisonRow, compare},
     model,
-    record::{self, ComparisonResult, ComparisonRow, RunRecord, ServerEventKind},
+    record::{RunRecord, ServerEventKind},
 };
 
 /// The number of seeds that the model tries.
 const SEEDS: u64 = 20;
 
-/// Compares the servers' run with the model under the seed that comes nearest. The first is the preset's own,
-/// which `model` has.
-pub fn compare_best_seed(
+/// Compares the real run with the model's run under the seed that matches it best. `model` is the
+/// run under the preset's own seed, which wins a tie.
+pub(crate) fn compare_best_seed(
     scenario: &Scenario,
-    model: RunRecord,
+    model: &RunRecord,
     real: &RunRecord,
 ) -> Vec<ComparisonRow> {
-    let others = (1..SEEDS).map(|seed| model::play(scenario, Seed(seed)));
-    let all = [model]
-        .into_iter()
-        .chain(others)
-        .map(|model| record::compare(scenario, &model, real));
-    let weight = |row: &ComparisonRow| match row.verdict {
-        ComparisonResult::Same
-        | ComparisonResult::SameUntimed
-        | ComparisonResult::NotComparable => 0,
-        ComparisonResult::DifferentTime => 1,
-        ComparisonResult::Different => 100,
+    let mut best = compare(scenario, model, real);
+    for seed in 1..SEEDS {
+        let rows = compare(scenario, &model::play(scenario, Seed(seed)), real);
+        if distance(&rows) < distance(&best) {
+            best = rows;
+        }
+    }
+    best
+}
+
+/// Scores a comparison. A different result weighs far more than a different time.
+fn distance(rows: &[ComparisonRow]) -> u32 {
+    rows.iter()
+        .map(|row| match row.verdict {
+            ComparisonResult::Same
+            | ComparisonResult::SameUntimed
+            | ComparisonResult::NotComparable => 0,
+            ComparisonResult::DifferentTime => 1,
+            ComparisonResult::Different => 100,
+        })
+        .sum()
+}
+
+/// Sets priorities that make Sentinel promote the same replicas as the model, unless the preset has
+/// priorities of its own. Among equal replicas, Sentinel would otherwise go by their random run ids.
+pub(crate) fn copy_promotions(model: &RunRecord, scenario: &mut Scenario) {
+    let Protocol::Primary(policy) = &mut scenario.settings.protocol else {
+        return;
     };
-    all.min_by_key(|rows| rows.iter().map(weight).sum::<u32>())
-        .unwrap_or_default()
+    if policy
+        .priorities
+        .iter()
+        .any(|priority| *priority != PrimaryPolicy::DEFAULT_PRIORITY)
+    {
+        return;
+    }
+    let promotions = model
+        .events
+        .iter()
+        .filter(|event| event.kind == ServerEventKind::BecamePrimary);
+    for (priority, event) in (1..).zip(promotions) {
+        policy.priorities[event.node.index()] = priority;
+    }
 }
 
-/// Sentinels promote the replica with the smallest run id among equally good ones, and run ids are random.
-/// Here it is the one that the model has promoted.
-pub fn with_promotions_of(model: &RunRecord, scenario: &Scenario) -> Scenario {
-    let mut scenario = scenario.clone();
-    if let Protocol::Primary(policy) = &mut scenario.settings.protocol {
-        let equal = policy
-            .priorities
-            .iter()
-            .all(|priority| *priority == PrimaryPolicy::DEFAULT_PRIORITY);
-        let promoted = model
-            .events
-            .iter()
-            .filter(|news| equal && news.kind == ServerEventKind::BecamePrimary);
-        for (priority, news) in (1..).zip(promoted) {
-            policy.priorities[news.node.index()] = priority;
+/// Sends each SQL request to the server that the model's load balancer chose, because the real
+/// servers run without a balancer.
+pub(crate) fn copy_routes(model: &RunRecord, scenario: &mut Scenario) {
+    if scenario.settings.sql().is_none() {
+        return;
+    }
+    for (step, node) in &model.routes {
+        if let StepAction::Do(command) | StepAction::Request { command, .. } =
+            &mut scenario.script[*step].action
+            && let Command::Submit(operation) = command
+        {
+            operation.node = Some(*node);
         }
     }
-    scenario
-}
-
-/// No real balancer stands before SQL servers. Each request goes to the server that the model's has chosen.
-pub fn with_routes_of(model: &RunRecord, mut scenario: Scenario) -> Scenario {
-    if scenario.settings.sql().is_some() {
-        for (step, node) in &model.routes {
-            if let StepAction::Do(command) | StepAction::Request { command, .. } =
-                &mut scenario.script[*step].action
-                && let Command::Submit(operation) = command
-            {
-                operation.node = Some(*node);
-            }
-        }
-    }
-    scenario
 }

@@ -16,17 +16,20 @@ use laggard_sim::{
 
 use crate::{
     clock::now,
+    error::InconclusiveRun,
     model::to_duration,
     network_proxy::NetworkProxy,
-    record::{RecordedOutcome, RunRecord, last_action},
+    record::{Answer, RecordedOutcome, RunRecord, last_action},
     servers::{RealCluster, ServerReply, StepError},
 };
 
 /// The interval at which conditions are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// A client stands beside its server: an answer within this time comes before the next step.
+/// How long the script waits for the answer to a request before it goes on. Clients run beside
+/// their server, so any answer that needs no other server arrives within this time.
 const IMMEDIATE: Duration = Duration::from_millis(100);
-/// Servers without news for this long will not agree any more.
+/// How long the tool waits after the last server event before it stops expecting the servers to
+/// settle.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 const NOT_OBSERVABLE: &str = "cannot be told of real servers";
@@ -37,19 +40,26 @@ struct PresetPlayer<'a> {
     proxy: &'a NetworkProxy,
     started_at: Instant,
     record: RunRecord,
-    /// By client: its unanswered request, and the step that made it.
-    pending: BTreeMap<ClientId, (usize, PendingRequest)>,
+    /// The unanswered request of each client.
+    pending: BTreeMap<ClientId, PendingRequest>,
     writes: Vec<TrackedWrite>,
     last_read: Option<String>,
-    /// The start of this step's command to a SQL server. In the model that step ends at once, and the next one
-    /// waits. Here the command's time counts for the next step, too.
+    /// The time at which the current step gave a command to a SQL server. Such a command takes no
+    /// time in the model, so the step counts as ended then, and the time goes to the next step.
     command_began: Option<Duration>,
 }
 
 struct PendingRequest {
+    /// The index of the step that sent the request.
+    step: usize,
     operation: ClientOperation,
     at: NodeId,
-    reply: Receiver<(ServerReply, Duration)>,
+    reply: Receiver<TimedReply>,
+}
+
+struct TimedReply {
+    reply: ServerReply,
+    took: Duration,
 }
 
 /// A write that succeeded, or may have.
@@ -62,81 +72,88 @@ struct TrackedWrite {
     acknowledged: bool,
 }
 
-/// The servers' results; an error if the run means nothing.
-pub fn play(
+/// Plays the script on `servers` and records the results.
+pub(crate) fn play(
     scenario: &Scenario,
     servers: &mut dyn RealCluster,
     proxy: &NetworkProxy,
-) -> Result<RunRecord, &'static str> {
-    let started_at = servers.started_at();
-    let record = RunRecord::default();
-    let pending = BTreeMap::new();
-    let writes = Vec::new();
+) -> Result<RunRecord, InconclusiveRun> {
     let mut player = PresetPlayer {
         scenario,
+        started_at: servers.started_at(),
         servers,
         proxy,
-        started_at,
-        record,
-        pending,
-        writes,
+        record: RunRecord::default(),
+        pending: BTreeMap::new(),
+        writes: Vec::new(),
         last_read: None,
         command_began: None,
     };
     for (index, step) in scenario.script.iter().enumerate() {
-        match player.perform(index, step) {
-            Ok(true) => {}
-            Ok(false) => drop(
-                player
-                    .record
-                    .failures
-                    .insert(step.line, "waited in vain".into()),
-            ),
-            Err(StepError::Unsupported(why)) => {
-                drop(player.record.skipped.insert(index, why.into()));
-            }
-            Err(StepError::Failed(why)) => drop(player.record.failures.insert(step.line, why)),
-        }
-        let end = player
-            .command_began
-            .take()
-            .unwrap_or_else(|| player.started_at.elapsed());
-        player.record.step_ends.push(end);
-        player.collect_replies();
-        if let Some(claim) = &step.claim {
-            player.check_condition(step.line, claim);
-        }
-        player.servers.invalid_run_reason().map_or(Ok(()), Err)?;
+        player.play_step(index, step);
+        player.check_conclusive()?;
     }
     player.wait_until_settled();
-    player.servers.invalid_run_reason().map_or(Ok(()), Err)?;
-    for expectation in &scenario.expect {
-        player.check_condition(expectation.line, &expectation.condition);
-    }
-    player.record.lost_writes = player.lost_writes();
-    player.record.last_states = player
-        .nodes()
-        .filter_map(|node| player.last_state(node))
-        .collect();
-    let PresetPlayer {
-        servers,
-        mut record,
-        ..
-    } = player;
-    record.events = servers.events();
-    for news in &mut record.events {
-        // A step begins when the previous one is done.
-        let start = |step: usize| {
-            step.checked_sub(1)
-                .map_or(Duration::ZERO, |before| record.step_ends[before])
-        };
-        news.after_step = last_action(scenario, |step| start(step) <= news.at);
-    }
-    Ok(record)
+    player.check_conclusive()?;
+    Ok(player.finish())
 }
 
 impl PresetPlayer<'_> {
-    /// True if the step's condition holds.
+    fn play_step(&mut self, index: usize, step: &ScriptStep) {
+        match self.perform(index, step) {
+            Ok(true) => {}
+            Ok(false) => {
+                self.record
+                    .failures
+                    .insert(step.line, "waited in vain".into());
+            }
+            Err(StepError::Unsupported(why)) => {
+                self.record.skipped.insert(index, why.into());
+            }
+            Err(StepError::Failed(why)) => {
+                self.record.failures.insert(step.line, why);
+            }
+        }
+
+        let end = self
+            .command_began
+            .take()
+            .unwrap_or_else(|| self.started_at.elapsed());
+        self.record.step_ends.push(end);
+        self.collect_replies();
+        if let Some(claim) = &step.claim {
+            self.check_condition(step.line, claim);
+        }
+    }
+
+    fn check_conclusive(&self) -> Result<(), InconclusiveRun> {
+        match self.servers.invalid_run_reason() {
+            Some(reason) => Err(reason),
+            None => Ok(()),
+        }
+    }
+
+    /// Checks the expectations and records the final state.
+    fn finish(mut self) -> RunRecord {
+        let scenario = self.scenario;
+        for expectation in &scenario.expect {
+            self.check_condition(expectation.line, &expectation.condition);
+        }
+        self.record.lost_writes = self.lost_writes();
+        self.record.last_states = self
+            .nodes()
+            .filter_map(|node| self.last_state(node))
+            .collect();
+
+        let mut record = self.record;
+        for mut event in self.servers.events() {
+            event.after_step = last_action(scenario, |step| record.step_start(step) <= event.at);
+            record.events.push(event);
+        }
+        record
+    }
+
+    /// Performs one step. Returns false if it waited for a condition that never became true.
     fn perform(&mut self, index: usize, step: &ScriptStep) -> Result<bool, StepError> {
         let before = self.record.step_ends.last().copied().unwrap_or_default();
         match &step.timing {
@@ -154,12 +171,14 @@ impl PresetPlayer<'_> {
             }
         }
         match &step.action {
-            StepAction::Do(Command::Submit(ask)) => self.submit(index, ask, IMMEDIATE)?,
+            StepAction::Do(Command::Submit(operation)) => {
+                self.submit(index, operation, IMMEDIATE)?
+            }
             StepAction::Request {
-                command: Command::Submit(ask),
+                command: Command::Submit(operation),
                 ..
             } => {
-                self.submit(index, ask, Duration::MAX)?;
+                self.submit(index, operation, Duration::MAX)?;
             }
             StepAction::Do(command) | StepAction::Request { command, .. } => {
                 self.execute(command)?;
@@ -183,6 +202,7 @@ impl PresetPlayer<'_> {
         thread::sleep(until.saturating_sub(self.started_at.elapsed()));
     }
 
+    /// Polls `condition` for at most `limit`, and returns whether it became true.
     fn wait(&mut self, condition: &Condition, limit: Duration) -> Result<bool, StepError> {
         let since = now();
         loop {
@@ -213,48 +233,47 @@ impl PresetPlayer<'_> {
         }
     }
 
-    /// Sends a client's request, and waits a limited time for its answer.
+    /// Sends a client's request, and waits at most `timeout` for its answer.
     fn submit(
         &mut self,
         index: usize,
         operation: &ClientOperation,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<(), StepError> {
-        // A client does one thing at a time.
+        // A client has at most one request in flight.
         self.wait_for_reply(operation.client, Duration::MAX);
         let home = self
             .scenario
             .client(operation.client)
             .map_or(NodeId(0), |client| client.node);
         let at = operation.node.unwrap_or(home);
-        if operation.action == KeyOperation::Read {
-            self.record
-                .offered_standbys
-                .extend(self.servers.offered_standbys().map(|it| (index, it)));
+        if operation.action == KeyOperation::Read
+            && let Some(standbys) = self.servers.offered_standbys()
+        {
+            self.record.offered_standbys.insert(index, standbys);
         }
-        let request = self.servers.prepare_request(operation, at)?;
-        let (tell, reply) = mpsc::channel();
+
+        let send_request = self.servers.prepare_request(operation, at)?;
+        let (sender, receiver) = mpsc::channel();
         let since = now();
         thread::spawn(move || {
-            let told = request();
-            drop(tell.send((told, since.elapsed())));
+            let reply = send_request();
+            let took = since.elapsed();
+            drop(sender.send(TimedReply { reply, took }));
         });
-        self.pending.insert(
-            operation.client,
-            (
-                index,
-                PendingRequest {
-                    operation: operation.clone(),
-                    at,
-                    reply,
-                },
-            ),
-        );
-        self.wait_for_reply(operation.client, patience);
+
+        let request = PendingRequest {
+            step: index,
+            operation: operation.clone(),
+            at,
+            reply: receiver,
+        };
+        self.pending.insert(operation.client, request);
+        self.wait_for_reply(operation.client, timeout);
         Ok(())
     }
 
-    /// Takes in all answers that have arrived.
+    /// Records all answers that have arrived, without waiting.
     fn collect_replies(&mut self) {
         let waiting: Vec<ClientId> = self.pending.keys().copied().collect();
         for client in waiting {
@@ -262,19 +281,18 @@ impl PresetPlayer<'_> {
         }
     }
 
-    fn wait_for_reply(&mut self, client: ClientId, patience: Duration) {
-        let Some((index, request)) = self.pending.remove(&client) else {
+    fn wait_for_reply(&mut self, client: ClientId, timeout: Duration) {
+        let Some(request) = self.pending.remove(&client) else {
             return;
         };
-        // Longer times would overflow the clock.
-        let Ok((reply, took)) = request
-            .reply
-            .recv_timeout(patience.min(Duration::from_secs(3_600)))
-        else {
-            self.pending.insert(client, (index, request));
+        // `Duration::MAX` would overflow the clock.
+        let timeout = timeout.min(Duration::from_secs(3_600));
+        let Ok(TimedReply { reply, took }) = request.reply.recv_timeout(timeout) else {
+            self.pending.insert(client, request);
             return;
         };
-        let value = match &request.operation.action {
+
+        let written = match &request.operation.action {
             KeyOperation::Read => None,
             KeyOperation::Write { value, .. } if value.is_tombstone() => {
                 Some(PredictionChoice::describe(&[]))
@@ -286,29 +304,34 @@ impl PresetPlayer<'_> {
             reply.outcome,
             RecordedOutcome::Written | RecordedOutcome::Waited(_)
         );
-        if let (Some(value), true) = (value, acknowledged || reply.outcome.is_uncertain()) {
-            let key = request.operation.key;
-            let at = request.at;
+        if let Some(value) = written
+            && (acknowledged || reply.outcome.is_uncertain())
+        {
             self.writes.push(TrackedWrite {
-                key,
+                key: request.operation.key,
                 value,
                 previous: reply.previous,
                 client,
-                at,
+                at: request.at,
                 acknowledged,
             });
         }
+
         if let RecordedOutcome::Found(value) = &reply.outcome {
             self.last_read = Some(value.clone());
         }
-        self.record.answers.insert(index, (reply.outcome, took));
+        let answer = Answer {
+            outcome: reply.outcome,
+            took,
+        };
+        self.record.answers.insert(request.step, answer);
     }
 
     fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.scenario.replicas.len()).map(NodeId::at)
     }
 
-    /// The values of a key at all servers.
+    /// Returns each server's value of `key`, or `None` for a server that does not answer.
     fn held_values(&self, key: KeyId) -> Vec<Option<String>> {
         self.nodes()
             .map(|node| self.servers.local_value(node, key))
@@ -332,14 +355,11 @@ impl PresetPlayer<'_> {
         })
     }
 
-    /// Whether it holds now; `None` if that is unknown.
+    /// Returns whether `condition` holds now, or `None` if that cannot be observed on real servers.
     fn holds(&self, condition: &Condition) -> Option<bool> {
-        let count = |answers: fn(&RecordedOutcome) -> bool| {
-            self.record
-                .answers
-                .values()
-                .filter(|(answer, _)| answers(answer))
-                .count() as u64
+        let count = |is_counted: fn(&RecordedOutcome) -> bool| {
+            let answers = self.record.answers.values();
+            answers.filter(|answer| is_counted(&answer.outcome)).count() as u64
         };
         Some(match condition {
             Condition::Settled => self.pending.is_empty() && self.servers.is_settled(),
@@ -370,25 +390,26 @@ impl PresetPlayer<'_> {
             })),
             Condition::TimedOut(wanted) => wanted.contains(count(RecordedOutcome::is_uncertain)),
             Condition::Elapsed(span) => self.started_at.elapsed() >= to_duration(*span),
-            Condition::All(parts) => return all_hold(parts.iter().map(|part| self.holds(part))),
-            Condition::Any(parts) => !all_hold(
-                parts
-                    .iter()
-                    .map(|part| self.holds(part).map(|holds| !holds)),
-            )?,
+            Condition::All(parts) => all_hold(&self.evaluate_each(parts))?,
+            Condition::Any(parts) => any_holds(&self.evaluate_each(parts))?,
             Condition::Not(inner) => !self.holds(inner)?,
             _ => return None,
         })
     }
 
-    /// Records the expectations that do not hold, without the unknown ones.
+    fn evaluate_each(&self, conditions: &[Condition]) -> Vec<Option<bool>> {
+        conditions.iter().map(|part| self.holds(part)).collect()
+    }
+
+    /// Records a failure if `condition` is false. A condition that cannot be observed is ignored.
     fn check_condition(&mut self, line: usize, condition: &Condition) {
         if self.holds(condition) == Some(false) {
             self.record.failures.insert(line, "does not hold".into());
         }
     }
 
-    /// Waits until the servers' own work is done.
+    /// Waits until all requests are answered and the servers have finished replicating or gone
+    /// idle.
     fn wait_until_settled(&mut self) {
         let since = self.started_at.elapsed();
         loop {
@@ -397,7 +418,7 @@ impl PresetPlayer<'_> {
                 .servers
                 .events()
                 .last()
-                .map_or(since, |news| news.at.max(since));
+                .map_or(since, |event| event.at.max(since));
             let given_up = self.started_at.elapsed() > last + IDLE_TIMEOUT;
             if self.pending.is_empty() && (self.servers.is_settled() || given_up) {
                 return;
@@ -406,74 +427,97 @@ impl PresetPlayer<'_> {
         }
     }
 
-    /// Acknowledged writes that no server has, neither as its value nor in that value's past, and that their
-    /// own client has not replaced.
+    /// Returns the acknowledged writes that were lost, each as `key = value`.
+    ///
+    /// A write is lost unless it survives on some server, or its own client replaced it with a
+    /// write that survives.
     fn lost_writes(&self) -> Vec<String> {
-        let mut kept = BTreeSet::new();
-        for (node, key) in self
-            .nodes()
-            .flat_map(|node| self.keys().map(move |key| (node, key)))
-        {
-            let mut value = self.servers.local_value(node, key);
-            if value.is_none() && !self.servers.has_lost_data(node) {
-                // A server that gives no answer may still have the write.
-                kept.extend((0..self.writes.len()).filter(|place| self.writes[*place].at == node));
+        let surviving = self.surviving_writes();
+        let mut lost = Vec::new();
+        for (index, write) in self.writes.iter().enumerate() {
+            let is_replaced = surviving.range(index + 1..).any(|later| {
+                let later = &self.writes[*later];
+                later.client == write.client && later.key == write.key
+            });
+            if !write.acknowledged || surviving.contains(&index) || is_replaced {
+                continue;
             }
-            let mut later = self.writes.len();
-            while let Some(now) = value {
-                let is_it = |write: &TrackedWrite| write.key == key && write.value == now;
-                let Some(place) = self.writes[..later].iter().rposition(is_it) else {
-                    break;
-                };
-                kept.insert(place);
-                later = place;
-                let write = &self.writes[place];
-                // A write without an answer did not report the previous value.
-                let before = || {
-                    self.writes[..place]
-                        .iter()
-                        .rfind(|it| it.key == key && it.at == write.at)
-                };
-                value = write
-                    .previous
-                    .clone()
-                    .or_else(|| before().map(|it| it.value.clone()));
+
+            let key = &self.scenario.keys[write.key.index()];
+            if write.value == PredictionChoice::describe(&[]) {
+                lost.push(format!("{key} = {}", Value::Tombstone));
+            } else {
+                lost.push(format!("{key} = {}", write.value));
             }
         }
-        let all = || self.writes.iter().enumerate();
-        let replaced = |place: usize, write: &TrackedWrite| {
-            let later = all()
-                .skip(place + 1)
-                .filter(|(later, _)| kept.contains(later));
-            later
-                .map(|(_, it)| it)
-                .any(|it| (it.client, it.key) == (write.client, write.key))
-        };
-        let lost = all().filter(|(place, it)| {
-            it.acknowledged && !kept.contains(place) && !replaced(*place, it)
-        });
-        let name = |key: KeyId| &self.scenario.keys[key.index()];
-        let value = |write: &TrackedWrite| {
-            if write.value == PredictionChoice::describe(&[]) {
-                Value::Tombstone.to_string()
-            } else {
-                write.value.clone()
-            }
-        };
-        let mut lost: Vec<_> = lost
-            .map(|(_, it)| format!("{} = {}", name(it.key), value(it)))
-            .collect();
         lost.sort();
         lost
     }
+
+    /// Returns the indices of the writes that some server holds, or that a value it holds replaced.
+    fn surviving_writes(&self) -> BTreeSet<usize> {
+        let mut surviving = BTreeSet::new();
+        for node in self.nodes() {
+            for key in self.keys() {
+                if let Some(value) = self.servers.local_value(node, key) {
+                    surviving.extend(self.history_of(key, &value));
+                } else if !self.servers.has_lost_data(node) {
+                    // A server that does not answer may still have the writes that it received.
+                    let indices = 0..self.writes.len();
+                    surviving.extend(indices.filter(|index| self.writes[*index].at == node));
+                }
+            }
+        }
+        surviving
+    }
+
+    /// Returns the index of the write that gave `key` this `value`, followed by the indices of the
+    /// writes that it replaced, directly or indirectly.
+    fn history_of(&self, key: KeyId, value: &str) -> Vec<usize> {
+        let mut history = Vec::new();
+        let mut value = value;
+        let mut earlier = &self.writes[..];
+        while let Some(index) = earlier
+            .iter()
+            .rposition(|write| write.key == key && write.value == value)
+        {
+            history.push(index);
+            let write = &earlier[index];
+            earlier = &earlier[..index];
+
+            // A write without an answer did not report what it replaced. Assume that this was the
+            // previous write to the same server.
+            let same_server = |other: &&TrackedWrite| other.key == key && other.at == write.at;
+            if let Some(previous) = &write.previous {
+                value = previous;
+            } else if let Some(previous) = earlier.iter().rfind(same_server) {
+                value = &previous.value;
+            } else {
+                break;
+            }
+        }
+        history
+    }
 }
 
-/// True if all hold. One that does not hold decides, even if others are unknown.
-fn all_hold(parts: impl Iterator<Item = Option<bool>>) -> Option<bool> {
-    let parts: Vec<_> = parts.collect();
-    if parts.contains(&Some(false)) {
+/// Combines three-valued results with "and", where `None` means unknown.
+fn all_hold(results: &[Option<bool>]) -> Option<bool> {
+    if results.contains(&Some(false)) {
         Some(false)
+    } else if results.contains(&None) {
+        None
     } else {
-        (!parts.contains(&None)).then_some(true)
+        Some(true)
+    }
+}
+
+/// Combines three-valued results with "or", where `None` means unknown.
+fn any_holds(results: &[Option<bool>]) -> Option<bool> {
+    if results.contains(&Some(true)) {
+        Some(true)
+    } else if results.contains(&None) {
+        None
+    } else {
+        Some(false)
     }
 }

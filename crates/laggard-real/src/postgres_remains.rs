@@ -1,33 +1,28 @@
-//! The remains of a PostgreSQL outside its folder: its System V shared memory, and a server whose Patroni has died.
+//! Cleans up what a killed PostgreSQL leaves outside its folder: its System V shared memory, and
+//! the server process itself if it was started by a Patroni that has been killed.
 
 use std::{fs, path::Path, process::Command};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-/// The folder of a server's data, inside the folder of its host.
-pub const DATA_FOLDER: &str = "data";
+/// The name of a server's data folder, inside the folder of its host.
+pub(crate) const DATA_FOLDER: &str = "data";
 
-/// Removes them, and the file that names them. Does nothing on a host of another system.
-pub fn remove(host_folder: &Path) {
+/// Kills the server and removes the shared memory that `postmaster.pid` names, and then removes
+/// that file. Does nothing if the host has no such file.
+pub(crate) fn remove(host_folder: &Path) {
     let data = host_folder.join(DATA_FOLDER);
     let file = data.join("postmaster.pid");
     let text = fs::read_to_string(&file).unwrap_or_default();
-    // The id of a dead server may be another process's by now.
-    let is_the_server = |id: &&str| {
-        let arguments = fs::read_to_string(format!("/proc/{id}/cmdline")).unwrap_or_default();
-        arguments
-            .split('\0')
-            .any(|argument| Path::new(argument) == data)
-    };
-    if let Some(id) = text
-        .lines()
-        .next()
-        .filter(is_the_server)
-        .and_then(|id| Pid::from_raw(id.parse().ok()?))
+    // The first line has the process id, which may have been reused if the server has ended.
+    if let Some(id) = text.lines().next()
+        && has_argument(id, &data)
+        && let Some(pid) = id.parse().ok().and_then(Pid::from_raw)
     {
-        let _ = kill_process(id, Signal::KILL);
+        let _ = kill_process(pid, Signal::KILL);
     }
-    // The seventh line has the key and the id.
+
+    // The seventh line has the key and the id of the shared memory segment.
     if let Some(id) = text
         .lines()
         .nth(6)
@@ -36,4 +31,12 @@ pub fn remove(host_folder: &Path) {
         drop(Command::new("ipcrm").args(["-m", id]).output());
     }
     drop(fs::remove_file(file));
+}
+
+/// Returns true if the process with this `id` has `path` among its arguments.
+fn has_argument(id: &str, path: &Path) -> bool {
+    let arguments = fs::read_to_string(format!("/proc/{id}/cmdline")).unwrap_or_default();
+    arguments
+        .split('\0')
+        .any(|argument| Path::new(argument) == path)
 }

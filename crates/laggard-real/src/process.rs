@@ -1,4 +1,7 @@
-//! Servers that the kernel kills when this program ends, for any reason.
+//! Starts servers so that the kernel kills them when this program ends, however it ends.
+//!
+//! To do so, the program runs itself with a special first argument. That child asks the kernel for
+//! a signal on its parent's death, and then replaces itself with the server.
 
 use std::{
     env,
@@ -22,34 +25,38 @@ use rustix::{
 
 use crate::postgres_remains;
 
-/// The first argument that makes this program start a server. Its parent's id, the server's program and the
-/// arguments follow.
+/// The first argument that makes this program become a server. It is followed by the parent's
+/// process id, the server's program and the server's arguments.
 const SERVER_FLAG: &str = "--serve-for";
-/// The same for a program that must not run as root.
+/// Like [`SERVER_FLAG`], for a program that must not run as root.
 const UNPRIVILEGED_FLAG: &str = "--serve-unprivileged-for";
-/// The first argument that makes this program remove a folder, once every holder of its standard input has
-/// ended. That input lists processes that may be frozen.
+/// The first argument that makes this program remove a folder once its standard input is closed.
+/// That input lists the ids of processes that may be frozen.
 const CLEANUP_FLAG: &str = "--sweep";
 /// The id of the user `nobody`, and of its group.
 const NOBODY: u32 = 65_534;
 
-/// Does the work for which this program started itself. Returns if a person started it.
-pub fn run_child_role() {
+/// Does the work that the first argument selects and exits, if this program was started by itself.
+/// Returns without effect if the user started it.
+pub(crate) fn run_child_role() {
     let mut args = env::args_os().skip(1);
     let Some(role) = args.next() else { return };
     if role == SERVER_FLAG || role == UNPRIVILEGED_FLAG {
-        // A change of the user clears the death signal, so it comes first.
+        // Changing the user clears the parent-death signal, so it must happen before that is set.
         let may_run = role == SERVER_FLAG || give_up_root().is_ok();
         process::exit(if may_run { become_server(args) } else { 1 });
     } else if role == CLEANUP_FLAG {
         let is_clean = args
             .next()
             .is_some_and(|folder| clean_up(Path::new(&folder)));
-        process::exit(i32::from(!is_clean));
+        if !is_clean {
+            process::exit(1);
+        }
+        process::exit(0);
     }
 }
 
-/// Call it only while the process has one thread.
+/// Switches from root to `nobody`. It affects only the calling thread, so there must be no other.
 fn give_up_root() -> io::Result<()> {
     if geteuid().is_root() {
         set_thread_groups(&[])?;
@@ -59,12 +66,14 @@ fn give_up_root() -> io::Result<()> {
     Ok(())
 }
 
-/// Returns an exit status if that fails.
+/// Replaces this process with the server. It returns, with an exit status, only if that fails.
 fn become_server(mut args: impl Iterator<Item = OsString>) -> i32 {
     let parent = args.next().and_then(|id| id.to_string_lossy().parse().ok());
-    let lives =
-        set_parent_process_death_signal(Some(Signal::KILL)).is_ok() && parent == Some(parent_id());
-    let Some(program) = args.next().filter(|_| lives) else {
+    // If the parent ended before the signal was set, the signal will never come.
+    if set_parent_process_death_signal(Some(Signal::KILL)).is_err() || parent != Some(parent_id()) {
+        return 1;
+    }
+    let Some(program) = args.next() else {
         return 1;
     };
     let error = Command::new(&program).args(args).exec();
@@ -72,32 +81,33 @@ fn become_server(mut args: impl Iterator<Item = OsString>) -> i32 {
     error.raw_os_error().unwrap_or(1)
 }
 
-/// True if the folder is gone.
+/// Waits until standard input is closed, and then removes `folder`. Returns true if it is gone.
 fn clean_up(folder: &Path) -> bool {
     let frozen: Vec<String> = io::stdin().lines().map_while(Result::ok).collect();
-    // A server's children end when they notice its death. Frozen ones notice nothing.
+    // A server's children exit when they notice that it has ended, which frozen ones cannot.
     for id in frozen
         .iter()
         .filter_map(|id| Pid::from_raw(id.parse().ok()?))
     {
         let _ = kill_process(id, Signal::CONT);
     }
-    // Dying servers may still write.
-    (0..50).any(|_| {
-        fs::read_dir(folder)
-            .into_iter()
-            .flatten()
-            .flatten()
-            .for_each(|it| postgres_remains::remove(&it.path()));
-        !folder.exists() || fs::remove_dir_all(folder).is_ok() || {
-            thread::sleep(Duration::from_millis(100));
-            false
+    // Servers that are still exiting may create new files, so the removal is retried.
+    for _ in 0..50 {
+        if let Ok(hosts) = fs::read_dir(folder) {
+            for host in hosts.flatten() {
+                postgres_remains::remove(&host.path());
+            }
         }
-    })
+        if !folder.exists() || fs::remove_dir_all(folder).is_ok() {
+            return true;
+        }
+        thread::sleep(Duration::from_millis(100));
+    }
+    false
 }
 
-/// Makes a file or folder the property of the user who runs unprivileged programs.
-pub fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
+/// Makes `nobody` the owner of a file or folder if this program runs as root.
+pub(crate) fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
     if geteuid().is_root() {
         chown(path, Some(NOBODY), Some(NOBODY))
     } else {
@@ -105,8 +115,9 @@ pub fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Runs a program to its end, as `nobody` if this is root. The error has the program's output.
-pub fn run_unprivileged(command: &Command) -> io::Result<()> {
+/// Runs a program and waits for it, as `nobody` if this program runs as root. If it fails, the
+/// error contains its standard error.
+pub(crate) fn run_unprivileged(command: &Command) -> io::Result<()> {
     let output = unprivileged(command)?.output()?;
     if output.status.success() {
         return Ok(());
@@ -122,38 +133,43 @@ pub fn run_unprivileged(command: &Command) -> io::Result<()> {
 }
 
 fn unprivileged(command: &Command) -> io::Result<Command> {
-    let mut ours = wrap(UNPRIVILEGED_FLAG, command)?;
-    // Ctrl-C must not reach the program's children: they would have no time to give shared memory back.
-    ours.current_dir("/").env("LC_ALL", "C").process_group(0);
-    Ok(ours)
+    let mut wrapper = wrap(UNPRIVILEGED_FLAG, command)?;
+    // A separate process group keeps Ctrl-C from killing the program's children before they have
+    // released their shared memory.
+    wrapper.current_dir("/").env("LC_ALL", "C").process_group(0);
+    Ok(wrapper)
 }
 
-/// The command that starts `command` through this program.
+/// Returns a command that runs this program with `flag`, which in turn runs `command`.
 fn wrap(flag: &str, command: &Command) -> io::Result<Command> {
-    let mut ours = Command::new(env::current_exe()?);
-    ours.arg(flag)
+    let mut wrapper = Command::new(env::current_exe()?);
+    wrapper
+        .arg(flag)
         .arg(process::id().to_string())
         .arg(command.get_program())
         .args(command.get_args());
-    ours.envs(
-        command
-            .get_envs()
-            .filter_map(|(name, value)| Some((name, value?))),
-    )
-    .stdin(Stdio::null());
-    Ok(ours)
+    wrapper
+        .envs(
+            command
+                .get_envs()
+                .filter_map(|(name, value)| Some((name, value?))),
+        )
+        .stdin(Stdio::null());
+    Ok(wrapper)
 }
 
-/// A process that dies when this is dropped.
+/// A child process that is killed when this value is dropped.
 #[derive(Debug)]
-pub struct Process(Child);
+pub(crate) struct Process(Child);
 
 impl Process {
-    /// Starts a server, and passes on each line that it prints. Call it from the main thread: the kernel
-    /// takes the end of the starting thread for the end of the parent.
-    pub fn spawn_server(
+    /// Starts a server, and calls `on_line` for each line that it prints.
+    ///
+    /// The calling thread must outlive the server, because the kernel sends the parent-death signal
+    /// when that thread ends.
+    pub(crate) fn spawn_server(
         command: &Command,
-        mut line: impl FnMut(&str) + Send + 'static,
+        mut on_line: impl FnMut(&str) + Send + 'static,
     ) -> io::Result<Self> {
         let mut child = wrap(SERVER_FLAG, command)?
             .stdout(Stdio::piped())
@@ -161,17 +177,16 @@ impl Process {
             .spawn()?;
         if let Some(stdout) = child.stdout.take() {
             thread::spawn(move || {
-                BufReader::new(stdout)
-                    .lines()
-                    .map_while(Result::ok)
-                    .for_each(|told| line(&told));
+                for line in BufReader::new(stdout).lines().map_while(Result::ok) {
+                    on_line(&line);
+                }
             });
         }
         Ok(Self(child))
     }
 
-    /// The same for a server that must not run as root. It prints into `log`.
-    pub fn spawn_unprivileged(command: &Command, log: File) -> io::Result<Self> {
+    /// Starts a server that must not run as root, and writes its output to `log`.
+    pub(crate) fn spawn_unprivileged(command: &Command, log: File) -> io::Result<Self> {
         Ok(Self(
             unprivileged(command)?
                 .stdout(log.try_clone()?)
@@ -180,10 +195,10 @@ impl Process {
         ))
     }
 
-    /// Removes `folder` after this program has ended; at once if it is dropped.
-    pub fn spawn_cleanup(folder: &Path) -> io::Result<CleanupProcess> {
+    /// Starts a process that removes `folder` when this program ends or the result is dropped.
+    pub(crate) fn spawn_cleanup(folder: &Path) -> io::Result<CleanupProcess> {
         let mut command = Command::new(env::current_exe()?);
-        // Ctrl-C ends this program, but not the process that cleans up.
+        // A separate process group lets the cleanup survive Ctrl-C.
         let child = command
             .arg(CLEANUP_FLAG)
             .arg(folder)
@@ -193,13 +208,13 @@ impl Process {
         Ok(CleanupProcess(child))
     }
 
-    pub fn signal(&self, signal: Signal) -> io::Result<()> {
+    pub(crate) fn signal(&self, signal: Signal) -> io::Result<()> {
         Ok(kill_process(Pid::from_child(&self.0), signal)?)
     }
 
     /// Signals the process and its children. Returns the children.
-    pub fn signal_with_children(&self, signal: Signal) -> Vec<Pid> {
-        // A stopped process starts no more children.
+    pub(crate) fn signal_with_children(&self, signal: Signal) -> Vec<Pid> {
+        // Stop the process first, so that it cannot start more children while they are listed.
         drop(self.signal(Signal::STOP));
         let id = self.0.id();
         let listed =
@@ -215,12 +230,12 @@ impl Process {
         children
     }
 
-    pub fn has_ended(&mut self) -> bool {
+    pub(crate) fn has_ended(&mut self) -> bool {
         !matches!(self.0.try_wait(), Ok(None))
     }
 
     /// Waits until the process has ended.
-    pub fn wait(&mut self) {
+    pub(crate) fn wait(&mut self) {
         drop(self.0.wait());
     }
 }
@@ -233,11 +248,12 @@ impl Drop for Process {
 }
 
 #[derive(Debug)]
-pub struct CleanupProcess(Child);
+pub(crate) struct CleanupProcess(Child);
 
 impl CleanupProcess {
-    /// Thaws these processes after this program has ended.
-    pub fn thaw_at_exit(&self, processes: &[Pid]) {
+    /// Registers frozen processes that must be resumed when this program ends, so that they can
+    /// exit.
+    pub(crate) fn thaw_at_exit(&self, processes: &[Pid]) {
         let Some(mut input) = self.0.stdin.as_ref() else {
             return;
         };
@@ -249,7 +265,7 @@ impl CleanupProcess {
 
 impl Drop for CleanupProcess {
     fn drop(&mut self) {
-        // Closes its standard input first.
+        // `wait` closes the child's standard input, which starts the cleanup.
         drop(self.0.wait());
     }
 }

@@ -1,130 +1,90 @@
-//! The result of a preset's run, in the same words for the model and for real servers.
+//! The observable results of a run, in a form that fits both the model and real servers.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt::{self, Write as _},
-    time::Duration,
-};
+use std::{collections::BTreeMap, fmt, time::Duration};
 
 use laggard_sim::{
     KeyId, NodeId, OperationOutcome,
     action::Command,
     data::KeyState,
     protocol::sql::{SqlError, policy::SqlDialect},
-    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
+    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 
+/// The result of a request, as its client sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum RecordedOutcome {
+pub(crate) enum RecordedOutcome {
     Written,
-    /// The number of replicas that had the write when the client stopped waiting.
+    /// The write succeeded, and this many replicas had it when the client stopped waiting.
     Waited(u64),
     Found(String),
-    /// The operation did not happen, with the reason.
+    /// The operation was refused for this reason and had no effect.
     Refused(String),
-    /// The client does not know whether it happened.
+    /// The client does not know whether the operation took effect.
     Unknown,
-    /// The same, and the client has this error code.
+    /// Like `Unknown`, but the connection ended with this error code.
     Disconnected(String),
 }
 
-/// The refusal of an address at which no server listens.
-pub const NO_SERVER: &str = "nobody there";
+/// The outcome of a request and the time that its client waited for it.
+#[derive(Debug)]
+pub(crate) struct Answer {
+    pub outcome: RecordedOutcome,
+    pub took: Duration,
+}
 
-/// The part that a SQL server plays.
+/// The reason that is recorded if no server listens at the client's address.
+pub(crate) const NO_SERVER: &str = "nobody there";
+
+/// The role of a SQL server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ServerRole {
+pub(crate) enum ServerRole {
     Primary,
     Standby,
-    /// A standby that an error keeps from following its primary.
+    /// A standby that cannot follow its primary because of an error.
     Stranded,
-    /// It is down or frozen.
+    /// A server that is down or frozen.
     Away,
 }
 
-/// An event at a server that no step caused.
+/// Something that a server did by itself, such as a failover or a resynchronisation.
 #[derive(Debug, Clone, Copy)]
-pub struct ServerEvent {
+pub(crate) struct ServerEvent {
     /// The time since the start.
-    pub at: Duration,
+    pub(crate) at: Duration,
     /// The last earlier step that changed the cluster.
-    pub after_step: Option<usize>,
-    pub node: NodeId,
-    pub kind: ServerEventKind,
+    pub(crate) after_step: Option<usize>,
+    pub(crate) node: NodeId,
+    pub(crate) kind: ServerEventKind,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ServerEventKind {
+pub(crate) enum ServerEventKind {
     BecamePrimary,
     FullResync,
     PartialResync,
 }
 
+/// Everything that is compared about one run. Steps are identified by their index in the script.
 #[derive(Debug, Default)]
-pub struct RunRecord {
-    /// By step: its end, as the time since the start.
-    pub step_ends: Vec<Duration>,
-    /// By step: the client's answer, and the time that it took.
-    pub answers: BTreeMap<usize, (RecordedOutcome, Duration)>,
-    /// By line of the preset: the failure of its condition, claim or expectation.
-    pub failures: BTreeMap<usize, String>,
-    /// By step: the reason why it could not be done or observed.
-    pub skipped: BTreeMap<usize, String>,
-    pub events: Vec<ServerEvent>,
+pub(crate) struct RunRecord {
+    /// The time at which each step ended, measured from the start of the run.
+    pub(crate) step_ends: Vec<Duration>,
+    /// The answer to each step that sent a request.
+    pub(crate) answers: BTreeMap<usize, Answer>,
+    /// The conditions, claims and expectations that failed, keyed by their line in the preset.
+    pub(crate) failures: BTreeMap<usize, String>,
+    /// The steps that could not be performed or observed, each with the reason.
+    pub(crate) skipped: BTreeMap<usize, String>,
+    pub(crate) events: Vec<ServerEvent>,
     /// Acknowledged writes that no server has any more.
-    pub lost_writes: Vec<String>,
-    /// By step: the server that got the request. Only the model records it.
-    pub routes: BTreeMap<usize, NodeId>,
-    /// By step that reads: the SQL standbys that pass the balancer's check, if it has one.
-    pub offered_standbys: BTreeMap<usize, Vec<NodeId>>,
-    /// By SQL server: its role and its rows in the end.
-    pub last_states: Vec<String>,
-}
-
-/// One line of the comparison.
-#[derive(Debug)]
-pub struct ComparisonRow {
-    pub what: String,
-    pub model: String,
-    pub real: String,
-    pub verdict: ComparisonResult,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ComparisonResult {
-    Same,
-    /// The same; the times are not compared.
-    SameUntimed,
-    /// The same, at another time.
-    DifferentTime,
-    Different,
-    /// There is nothing to compare.
-    NotComparable,
-}
-
-impl ComparisonResult {
-    pub fn mark(self) -> char {
-        match self {
-            Self::Same | Self::SameUntimed => ' ',
-            Self::DifferentTime => '~',
-            Self::Different => 'X',
-            Self::NotComparable => '-',
-        }
-    }
-
-    pub fn agrees(self) -> bool {
-        matches!(self, Self::Same | Self::SameUntimed)
-    }
-
-    /// Compares two results with their times.
-    fn of<T: PartialEq>(model: Option<(T, Duration)>, real: Option<(T, Duration)>) -> Self {
-        match (model, real) {
-            (Some(one), Some(other)) if one.0 != other.0 => Self::Different,
-            (Some(one), Some(other)) if is_close(one.1, other.1) => Self::Same,
-            (Some(_), Some(_)) => Self::DifferentTime,
-            (None, _) | (_, None) => Self::Different,
-        }
-    }
+    pub(crate) lost_writes: Vec<String>,
+    /// The server that received the request of each step. Only the model records this.
+    pub(crate) routes: BTreeMap<usize, NodeId>,
+    /// For each read, the SQL standbys that passed the load balancer's health check, if there is
+    /// one.
+    pub(crate) offered_standbys: BTreeMap<usize, Vec<NodeId>>,
+    /// The role and the rows of each SQL server at the end of the run.
+    pub(crate) last_states: Vec<String>,
 }
 
 impl fmt::Display for RecordedOutcome {
@@ -140,8 +100,8 @@ impl fmt::Display for RecordedOutcome {
     }
 }
 
-/// The value of a key, as a real server shows it.
-pub fn describe_held(held: &KeyState) -> String {
+/// Formats the value of a key as a real server would return it, without versions or tombstones.
+pub(crate) fn describe_held(held: &KeyState) -> String {
     let versions = held
         .versions()
         .iter()
@@ -172,8 +132,8 @@ impl From<&OperationOutcome> for RecordedOutcome {
 }
 
 impl RecordedOutcome {
-    /// The outcome with the error code of a SQL database.
-    pub fn of_sql(outcome: &OperationOutcome, dialect: SqlDialect) -> Self {
+    /// Converts an outcome of the model, using the error codes of the given SQL database.
+    pub(crate) fn of_sql(outcome: &OperationOutcome, dialect: SqlDialect) -> Self {
         let code = match (outcome, dialect) {
             (OperationOutcome::Sql(error), _) => error.code(dialect),
             (OperationOutcome::CoordinatorDown, SqlDialect::Mariadb) => Some("2002"),
@@ -191,14 +151,14 @@ impl RecordedOutcome {
         }
     }
 
-    pub fn is_uncertain(&self) -> bool {
+    pub(crate) fn is_uncertain(&self) -> bool {
         matches!(self, Self::Unknown | Self::Disconnected(_))
     }
 }
 
 impl ServerRole {
-    /// The role, and the value of each key at that server.
-    pub fn describe(self, scenario: &Scenario, value: impl Fn(KeyId) -> String) -> String {
+    /// Describes a server by its role and the `value` of each of its keys.
+    pub(crate) fn describe(self, scenario: &Scenario, value: impl Fn(KeyId) -> String) -> String {
         let role = match self {
             Self::Primary => "primary",
             Self::Standby => "standby",
@@ -211,7 +171,7 @@ impl ServerRole {
 }
 
 impl ServerEventKind {
-    fn description(self) -> &'static str {
+    pub(crate) fn description(self) -> &'static str {
         match self {
             Self::BecamePrimary => "becomes primary",
             Self::FullResync => "full resync",
@@ -221,276 +181,33 @@ impl ServerEventKind {
 }
 
 impl RunRecord {
-    /// The time from the end of the previous step.
-    fn step_duration(&self, step: usize) -> Option<Duration> {
-        let before = step
-            .checked_sub(1)
-            .map_or(Duration::ZERO, |before| self.step_ends[before]);
-        Some(self.step_ends.get(step)?.saturating_sub(before))
+    /// Returns the time at which `step` began, which is when the previous step ended.
+    pub(crate) fn step_start(&self, step: usize) -> Duration {
+        if step == 0 {
+            Duration::ZERO
+        } else {
+            self.step_ends[step - 1]
+        }
     }
 
-    /// The time after the step before it.
-    fn time_since_step(&self, news: &ServerEvent) -> (Option<usize>, Duration) {
-        let before = news
-            .after_step
-            .and_then(|step| self.step_ends.get(step))
-            .copied()
-            .unwrap_or_default();
-        (news.after_step, news.at.saturating_sub(before))
+    /// Returns how long `step` took, or `None` if it never ended.
+    pub(crate) fn step_duration(&self, step: usize) -> Option<Duration> {
+        let end = self.step_ends.get(step)?;
+        Some(end.saturating_sub(self.step_start(step)))
     }
 }
 
-/// The last step that changed the cluster, among those for which `had_begun` is true.
-pub fn last_action(scenario: &Scenario, had_begun: impl Fn(usize) -> bool) -> Option<usize> {
-    let does = |step: &ScriptStep| matches!(&step.action, StepAction::Do(command) if !matches!(command, Command::Submit(_)));
+/// Returns the last step that changed the cluster, among those for which `had_begun` is true.
+pub(crate) fn last_action(scenario: &Scenario, had_begun: impl Fn(usize) -> bool) -> Option<usize> {
     (0..scenario.script.len())
         .rev()
-        .find(|place| does(&scenario.script[*place]) && had_begun(*place))
+        .find(|index| changes_cluster(&scenario.script[*index]) && had_begun(*index))
 }
 
-/// Within a factor of 1.5, or closer than a busy machine can measure.
-fn is_close(one: Duration, other: Duration) -> bool {
-    let less = one.min(other);
-    let more = one.max(other);
-    more <= less.mul_f64(1.5) || more.saturating_sub(less) <= Duration::from_millis(250)
-}
-
-pub fn seconds(time: Duration) -> String {
-    format!("{:.1} s", time.as_secs_f64())
-}
-
-/// Compares everything observable: step by step, then the servers' own events, their last states and the lost
-/// writes.
-pub fn compare(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<ComparisonRow> {
-    let mut rows = Vec::new();
-    let mut is_timed = true;
-    for (place, step) in scenario.script.iter().enumerate() {
-        // After a partition the times of SQL servers depend on TCP, which the proxy ends.
-        let is_partition = matches!(step.action, StepAction::Do(Command::Partition { .. }));
-        is_timed &= !(is_partition && scenario.settings.sql().is_some());
-        if let (Some(one), Some(other)) = (
-            model.offered_standbys.get(&place),
-            real.offered_standbys.get(&place),
-        ) {
-            let what = format!("standbys that pass the check, before {}", step.text);
-            rows.push(compare_texts(
-                what,
-                list_names(scenario, one),
-                list_names(scenario, other),
-            ));
-        }
-        let Some(mut row) = compare_step(place, step, model, real) else {
-            continue;
-        };
-        if !is_timed
-            && matches!(
-                row.verdict,
-                ComparisonResult::Same | ComparisonResult::DifferentTime
-            )
-        {
-            row.verdict = ComparisonResult::SameUntimed;
-        }
-        rows.push(row);
+/// Returns true if `step` gives a command other than a client's request.
+fn changes_cluster(step: &ScriptStep) -> bool {
+    match &step.action {
+        StepAction::Do(command) => !matches!(command, Command::Submit(_)),
+        _ => false,
     }
-    let wrong: BTreeSet<usize> = model
-        .failures
-        .keys()
-        .chain(real.failures.keys())
-        .copied()
-        .collect();
-    rows.extend(
-        wrong
-            .into_iter()
-            .map(|line| compare_claims(line, model, real)),
-    );
-    rows.extend(compare_events(scenario, model, real));
-    for ((replica, model), real) in scenario
-        .replicas
-        .iter()
-        .zip(&model.last_states)
-        .zip(&real.last_states)
-    {
-        rows.push(compare_texts(
-            format!("{} in the end", replica.name),
-            model.clone(),
-            real.clone(),
-        ));
-    }
-    let lost = |record: &RunRecord| {
-        if record.lost_writes.is_empty() {
-            "nothing".into()
-        } else {
-            record.lost_writes.join(", ")
-        }
-    };
-    rows.push(compare_texts(
-        "lost in the end".into(),
-        lost(model),
-        lost(real),
-    ));
-    // The table tells events apart by their subjects.
-    for place in 1..rows.len() {
-        let before = rows[..place]
-            .iter()
-            .filter(|row| row.what.starts_with(&rows[place].what))
-            .count();
-        if before > 0 {
-            let _ = write!(rows[place].what, " ({})", before + 1);
-        }
-    }
-    rows
-}
-
-/// `None` if the step has neither an answer nor a time of its own.
-fn compare_step(
-    place: usize,
-    step: &ScriptStep,
-    model: &RunRecord,
-    real: &RunRecord,
-) -> Option<ComparisonRow> {
-    let what = step.text.clone();
-    if let Some(why) = real.skipped.get(&place) {
-        let verdict = ComparisonResult::NotComparable;
-        return Some(ComparisonRow {
-            what,
-            model: "-".into(),
-            real: why.clone(),
-            verdict,
-        });
-    }
-    let one = model.answers.get(&place);
-    let other = real.answers.get(&place);
-    if one.is_none() && other.is_none() {
-        let waits = matches!(step.action, StepAction::Until(..))
-            || matches!(step.timing, StepTiming::When(..));
-        return waits
-            .then(|| compare_times(what, model.step_duration(place), real.step_duration(place)));
-    }
-    let words = |it: Option<&(RecordedOutcome, Duration)>| match it {
-        Some((answer, took)) if took.as_millis() < 250 => answer.to_string(),
-        Some((answer, took)) => format!("{answer} after {}", seconds(*took)),
-        None => "never asked".to_owned(),
-    };
-    let verdict = ComparisonResult::of(one.cloned(), other.cloned());
-    Some(ComparisonRow {
-        what,
-        model: words(one),
-        real: words(other),
-        verdict,
-    })
-}
-
-fn list_names(scenario: &Scenario, nodes: &[NodeId]) -> String {
-    let names: Vec<&str> = nodes
-        .iter()
-        .map(|node| &*scenario.replicas[node.index()].name)
-        .collect();
-    if names.is_empty() {
-        "none".to_owned()
-    } else {
-        names.join(", ")
-    }
-}
-
-fn compare_texts(what: String, model: String, real: String) -> ComparisonRow {
-    let verdict = if model == real {
-        ComparisonResult::Same
-    } else {
-        ComparisonResult::Different
-    };
-    ComparisonRow {
-        what,
-        model,
-        real,
-        verdict,
-    }
-}
-
-/// The failed condition, claim or expectation of a line.
-fn compare_claims(line: usize, model: &RunRecord, real: &RunRecord) -> ComparisonRow {
-    let words = |record: &RunRecord| {
-        record
-            .failures
-            .get(&line)
-            .map_or_else(|| "holds".to_owned(), Clone::clone)
-    };
-    let is_same = model.failures.contains_key(&line) == real.failures.contains_key(&line);
-    let what = format!("what line {line} waits for, claims or expects");
-    let verdict = if is_same {
-        ComparisonResult::Same
-    } else {
-        ComparisonResult::Different
-    };
-    ComparisonRow {
-        what,
-        model: words(model),
-        real: words(real),
-        verdict,
-    }
-}
-
-fn compare_times(what: String, model: Option<Duration>, real: Option<Duration>) -> ComparisonRow {
-    let words = |time: Option<Duration>| time.map_or_else(|| "never".to_owned(), seconds);
-    let verdict = ComparisonResult::of(model.map(|time| ((), time)), real.map(|time| ((), time)));
-    ComparisonRow {
-        what,
-        model: words(model),
-        real: words(real),
-        verdict,
-    }
-}
-
-/// Compares the first event of a kind at a server with the first one there, and so on.
-fn compare_events(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<ComparisonRow> {
-    let mut theirs: Vec<&ServerEvent> = real.events.iter().collect();
-    let mut pairs = Vec::new();
-    for one in &model.events {
-        let same = theirs
-            .iter()
-            .position(|other| (one.node, one.kind) == (other.node, other.kind));
-        pairs.push((Some(one), same.map(|place| theirs.remove(place))));
-    }
-    // The model stops after the last step.
-    let end = real.step_ends.last().copied().unwrap_or_default();
-    pairs.extend(
-        theirs
-            .into_iter()
-            .filter(|other| other.at <= end)
-            .map(|other| (None, Some(other))),
-    );
-    let row = |(one, other): (Option<&ServerEvent>, Option<&ServerEvent>)| {
-        let news = one.or(other)?;
-        let one = one.map(|it| model.time_since_step(it));
-        let other = other.map(|it| real.time_since_step(it));
-        let after =
-            |step: Option<usize>| step.map_or("the start", |step| &*scenario.script[step].text);
-        let first = one.or(other)?.0;
-        let words = |since: Option<(Option<usize>, Duration)>| match since {
-            None => "no".to_owned(),
-            Some((step, time)) if step == first => seconds(time),
-            Some((step, time)) => format!("{} after {}", seconds(time), after(step)),
-        };
-        let verdict =
-            match ComparisonResult::of(one.map(|it| ((), it.1)), other.map(|it| ((), it.1))) {
-                ComparisonResult::Same
-                    if one.zip(other).is_some_and(|(one, other)| one.0 != other.0) =>
-                {
-                    ComparisonResult::DifferentTime
-                }
-                verdict => verdict,
-            };
-        let name = &scenario.replicas[news.node.index()].name;
-        let what = format!(
-            "{name}: {}, after {}",
-            news.kind.description(),
-            after(first)
-        );
-        Some(ComparisonRow {
-            what,
-            model: words(one),
-            real: words(other),
-            verdict,
-        })
-    };
-    pairs.into_iter().filter_map(row).collect()
 }

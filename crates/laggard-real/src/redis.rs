@@ -1,4 +1,4 @@
-//! Three Redis servers, each with a Sentinel that shares its faults.
+//! Runs Redis servers. A Sentinel may run beside each, and suffers the same faults as its server.
 
 mod client;
 mod resp;
@@ -30,6 +30,7 @@ use self::{
 };
 use crate::{
     clock::now,
+    error::{InconclusiveRun, InstallError, StartError},
     model::to_duration,
     network_proxy::NetworkProxy,
     process::Process,
@@ -38,72 +39,76 @@ use crate::{
     servers::{RealCluster, ServerReply, StepError},
 };
 
+/// The port on which the Redis servers of a run listen.
 pub const PORT: u16 = 7_379;
 const SENTINEL_PORT: u16 = 27_379;
-/// Servers on a busy machine need this long; the usual time is five seconds.
+/// How long the servers may take to start on a busy machine. They usually need five seconds.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 
 #[derive(Debug)]
-pub struct Redis<'a> {
+pub(crate) struct Redis<'a> {
     scenario: &'a Scenario,
     policy: &'a PrimaryPolicy,
     environment: &'a RunEnvironment,
-    /// By server: its processes; `None` while it is down.
+    /// The processes of each server and its Sentinel. The list is empty while the server is down.
     processes: Vec<Vec<Process>>,
-    /// Servers that lost their data when they died: it was in memory only, in an older snapshot, or on a lost
-    /// disk.
+    /// The servers that lost data, because they crashed without a journal or their disk was
+    /// destroyed.
     lost_data: BTreeSet<NodeId>,
-    /// The data of each frozen server.
+    /// The values that each frozen server held when it was frozen.
     frozen: BTreeMap<NodeId, Vec<Option<String>>>,
-    events: Arc<Mutex<Vec<(Instant, NodeId, ServerEventKind)>>>,
-    failure: Arc<OnceLock<&'static str>>,
+    events: Arc<Mutex<Vec<LoggedEvent>>>,
+    failure: Arc<OnceLock<InconclusiveRun>>,
     started_at: Instant,
 }
 
-/// The version of the installed `redis-server`; without one, advice how to install it.
-pub fn version() -> Result<String, String> {
-    let told = Program::new("redis-server").arg("--version").output();
-    let told = told.map_err(|_| {
-        "no redis-server here: on Debian and Ubuntu, apt-get install redis-server".to_owned()
-    })?;
-    let told = String::from_utf8_lossy(&told.stdout).into_owned();
-    let version = told
+/// An event from a server's log, and the time at which the line was read.
+#[derive(Debug)]
+struct LoggedEvent {
+    at: Instant,
+    node: NodeId,
+    kind: ServerEventKind,
+}
+
+/// Returns the name and version of the installed `redis-server`.
+pub(crate) fn version() -> Result<String, InstallError> {
+    let output = Program::new("redis-server").arg("--version").output();
+    let output = output.map_err(|_| InstallError::NoRedis)?;
+    let text = String::from_utf8_lossy(&output.stdout);
+    let version = text
         .split_whitespace()
         .find_map(|word| word.strip_prefix("v="));
     Ok(format!("Redis {}", version.unwrap_or("of unknown version")))
 }
 
 impl<'a> Redis<'a> {
-    /// Starts the servers. Returns when all know each other and hold the preset's data.
-    pub fn start(
+    /// Starts the servers, and returns once all of them know each other and hold the preset's data.
+    pub(crate) fn start(
         scenario: &'a Scenario,
         environment: &'a RunEnvironment,
         proxy: &Arc<NetworkProxy>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, StartError> {
         let policy = scenario
             .settings
             .primary()
             .filter(|policy| policy.regions.is_none());
-        let policy = policy.ok_or("it has no primary, as Redis has")?;
-        let processes = scenario.replicas.iter().map(|_| Vec::new()).collect();
-        let frozen = BTreeMap::new();
-        let events = Arc::default();
-        let failure = Arc::default();
-        let lost_data = BTreeSet::new();
         let mut redis = Self {
             scenario,
-            policy,
+            policy: policy.ok_or(StartError::NoPrimary)?,
             environment,
-            processes,
-            lost_data,
-            frozen,
-            events,
-            failure,
+            processes: scenario.replicas.iter().map(|_| Vec::new()).collect(),
+            lost_data: BTreeSet::new(),
+            frozen: BTreeMap::new(),
+            events: Arc::default(),
+            failure: Arc::default(),
             started_at: now(),
         };
         redis
             .start_cluster(proxy)
-            .map_err(|error| format!("Redis did not start: {error}"))?;
+            .map_err(|error| StartError::Failed {
+                servers: "Redis",
+                error,
+            })?;
         Ok(redis)
     }
 
@@ -116,7 +121,8 @@ impl<'a> Redis<'a> {
             self.configure(node)?;
             self.start_server(node)?;
         }
-        // The first full resyncs need not wait for others.
+
+        // The initial full resyncs start at once. The preset's delay is set afterwards.
         self.command_all(&["CONFIG", "SET", "repl-diskless-sync-delay", "0"])?;
         for (key, value) in &self.scenario.initial {
             send_command(
@@ -127,6 +133,7 @@ impl<'a> Redis<'a> {
         while !(self.is_settled() && self.sentinels_ready()) {
             self.wait_or_time_out()?;
         }
+
         let delay = to_duration(self.policy.sync_delay).as_secs().to_string();
         self.command_all(&["CONFIG", "SET", "repl-diskless-sync-delay", &delay])?;
         self.command_all(&["SAVE"])?;
@@ -165,36 +172,45 @@ impl<'a> Redis<'a> {
     }
 
     fn start_server(&mut self, node: NodeId) -> io::Result<()> {
-        let start = |file: &str, mode: &[&str], line: Box<dyn FnMut(&str) + Send>| {
-            let mut program = Program::new("redis-server");
-            program.arg(self.folder(node).join(file)).args(mode);
-            Process::spawn_server(&program, line)
-        };
-        let listen = || {
-            let news = Arc::clone(&self.events);
-            let trouble = Arc::clone(&self.failure);
-            Box::new(move |line: &str| {
-                let _ = parse_failure(line).map(|why| trouble.set(why));
-                let change = parse_event(line).map(|change| (now(), node, change));
-                news.lock()
-                    .unwrap_or_else(PoisonError::into_inner)
-                    .extend(change);
-            })
-        };
-        let mut running = vec![start("redis.conf", &[], listen())?];
+        let mut running = vec![self.spawn(node, "redis.conf", &[])?];
         if self
             .policy
             .monitors()
             .is_some_and(|monitors| monitors.nodes.contains(&node))
         {
-            running.push(start("sentinel.conf", &["--sentinel"], listen())?);
+            running.push(self.spawn(node, "sentinel.conf", &["--sentinel"])?);
         }
         self.processes[node.index()] = running;
         Ok(())
     }
 
-    /// True if every Sentinel has heard from every server and every other Sentinel. Before that it gives up
-    /// the first failover, and tries none for six minutes.
+    /// Starts one `redis-server` process, and watches its log for events and failures.
+    fn spawn(&self, node: NodeId, config_file: &str, flags: &[&str]) -> io::Result<Process> {
+        let mut program = Program::new("redis-server");
+        program.arg(self.folder(node).join(config_file)).args(flags);
+
+        let events = Arc::clone(&self.events);
+        let failure = Arc::clone(&self.failure);
+        Process::spawn_server(&program, move |line| {
+            if let Some(reason) = parse_failure(line) {
+                failure.get_or_init(|| reason);
+            }
+            if let Some(kind) = parse_event(line) {
+                let event = LoggedEvent {
+                    at: now(),
+                    node,
+                    kind,
+                };
+                events
+                    .lock()
+                    .unwrap_or_else(PoisonError::into_inner)
+                    .push(event);
+            }
+        })
+    }
+
+    /// Returns true if every Sentinel has discovered all servers and all other Sentinels. A failover
+    /// that starts earlier is aborted, and is not retried for six minutes.
     fn sentinels_ready(&self) -> bool {
         let Some(monitors) = self.policy.monitors() else {
             return true;
@@ -202,66 +218,60 @@ impl<'a> Redis<'a> {
         let others = monitors.nodes.len() - 1;
         monitors.nodes.iter().all(|node| {
             let at = self.environment.server_address(*node, SENTINEL_PORT);
-            let told = |what: &str| {
-                send_command(at, &["SENTINEL", what, "lab"]).map_or(String::new(), |it| it.text())
+            let count = |list: &str, pattern: &str| {
+                let reply = send_command(at, &["SENTINEL", list, "lab"]);
+                reply.map_or(0, |reply| reply.text().matches(pattern).count())
             };
-            let replicas = told("REPLICAS");
-            let sentinels = told("SENTINELS");
-            let known = |text: &str, sign: &str| text.matches(sign).count();
-            known(&replicas, "master-link-status\nok\n") == self.processes.len() - 1
-                && known(&sentinels, "flags\nsentinel\n") == others
+            count("REPLICAS", "master-link-status\nok\n") == self.processes.len() - 1
+                && count("SENTINELS", "flags\nsentinel\n") == others
         })
     }
 
     fn info(&self, node: NodeId) -> BTreeMap<String, String> {
-        let told = send_command(self.address(node), &["INFO", "replication"])
+        let text = send_command(self.address(node), &["INFO", "replication"])
             .map_or(String::new(), |reply| reply.text());
         let pair = |line: &str| {
             line.split_once(':')
                 .map(|(name, value)| (name.to_owned(), value.to_owned()))
         };
-        told.lines().filter_map(pair).collect()
+        text.lines().filter_map(pair).collect()
     }
 
     fn promote(&self, node: NodeId, how: PromotionMethod) {
         let nodes = || (0..self.processes.len()).map(NodeId::at);
-        let told = self.environment.proxy_address(node, PORT);
-        let ip = told.ip().to_string();
-        let port = told.port().to_string();
+        let announced = self.environment.proxy_address(node, PORT);
+        let ip = announced.ip().to_string();
+        let port = announced.port().to_string();
         match how {
             PromotionMethod::Hand => {
                 send_command(self.address(node), &["REPLICAOF", "NO", "ONE"]);
-                // If no Sentinel does it, the administrator tells the others.
-                let others =
-                    nodes().filter(|other| *other != node && self.policy.monitors().is_none());
-                others.for_each(|other| {
-                    drop(send_command(
-                        self.address(other),
-                        &["REPLICAOF", &ip, &port],
-                    ));
-                });
+                // Without Sentinels, the administrator must point the others at the new primary.
+                if self.policy.monitors().is_none() {
+                    for other in nodes().filter(|other| *other != node) {
+                        send_command(self.address(other), &["REPLICAOF", &ip, &port]);
+                    }
+                }
             }
-            // The Sentinel chooses the replica. The preset's priorities tell it which one to take.
+            // Sentinel chooses the replica itself, according to the priorities of the preset.
             PromotionMethod::Sentinel => {
-                drop(send_command(
-                    self.environment.server_address(node, SENTINEL_PORT),
-                    &["SENTINEL", "FAILOVER", "lab"],
-                ));
+                let sentinel = self.environment.server_address(node, SENTINEL_PORT);
+                send_command(sentinel, &["SENTINEL", "FAILOVER", "lab"]);
             }
             PromotionMethod::Failover => {
-                let primary = nodes().find(|node| self.is_primary(*node));
-                // Without a timeout pings go on. One that is always on its way when the replica reports its
-                // offset keeps it up.
-                let order = ["FAILOVER", "TO", &ip, &port, "TIMEOUT", "60000"];
-                primary.map(|primary| send_command(self.address(primary), &order));
+                // Without a timeout, the primary keeps sending pings. If one is always in flight
+                // when the replica reports its offset, the failover never finishes.
+                let command = ["FAILOVER", "TO", &ip, &port, "TIMEOUT", "60000"];
+                if let Some(primary) = nodes().find(|node| self.is_primary(*node)) {
+                    send_command(self.address(primary), &command);
+                }
             }
         }
     }
 
     fn signal(&self, node: NodeId, signal: Signal) {
-        self.processes[node.index()]
-            .iter()
-            .for_each(|process| drop(process.signal(signal)));
+        for process in &self.processes[node.index()] {
+            drop(process.signal(signal));
+        }
     }
 
     fn read(&self, node: NodeId, key: KeyId) -> Option<String> {
@@ -275,39 +285,28 @@ impl<'a> Redis<'a> {
     }
 }
 
-/// The event in a line of a server's log.
+/// Returns the event that a line of a server's log reports, if any.
 fn parse_event(line: &str) -> Option<ServerEventKind> {
-    let signs = [
-        ("MASTER MODE enabled", ServerEventKind::BecamePrimary),
-        (
-            "Successful partial resynchronization with master",
-            ServerEventKind::PartialResync,
-        ),
-        (
-            "MASTER <-> REPLICA sync: Finished with success",
-            ServerEventKind::FullResync,
-        ),
-    ];
-    signs
-        .into_iter()
-        .find_map(|(sign, change)| line.contains(sign).then_some(change))
+    if line.contains("MASTER MODE enabled") {
+        Some(ServerEventKind::BecamePrimary)
+    } else if line.contains("Successful partial resynchronization with master") {
+        Some(ServerEventKind::PartialResync)
+    } else if line.contains("MASTER <-> REPLICA sync: Finished with success") {
+        Some(ServerEventKind::FullResync)
+    } else {
+        None
+    }
 }
 
-/// The reason why a run means nothing, if a line of a Sentinel's log gives one.
-fn parse_failure(line: &str) -> Option<&'static str> {
-    let signs = [
-        (
-            "-failover-abort-not-elected",
-            "each Sentinel voted for itself, and nobody is promoted for six minutes",
-        ),
-        (
-            "+tilt",
-            "a Sentinel found itself asleep, and does nothing for half a minute",
-        ),
-    ];
-    signs
-        .into_iter()
-        .find_map(|(sign, why)| line.contains(sign).then_some(why))
+/// Returns the reason why the run is inconclusive, if a line of a Sentinel's log gives one.
+fn parse_failure(line: &str) -> Option<InconclusiveRun> {
+    if line.contains("-failover-abort-not-elected") {
+        Some(InconclusiveRun::SentinelSplitVote)
+    } else if line.contains("+tilt") {
+        Some(InconclusiveRun::SentinelTilt)
+    } else {
+        None
+    }
 }
 
 impl RealCluster for Redis<'_> {
@@ -321,12 +320,12 @@ impl RealCluster for Redis<'_> {
         at: NodeId,
     ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
         let request = RedisRequest::new(operation, self.scenario)?;
-        let mut places = vec![self.address(at)];
+        let mut addresses = vec![self.address(at)];
         if self.policy.writes_elsewhere == NonPrimaryWrites::Redirect {
-            // The client finds the primary itself.
-            places.extend((0..self.processes.len()).map(|node| self.address(NodeId::at(node))));
+            // Redis does not redirect, so the client tries each server until it finds the primary.
+            addresses.extend((0..self.processes.len()).map(|node| self.address(NodeId::at(node))));
         }
-        Ok(Box::new(move || request.send(&places)))
+        Ok(Box::new(move || request.send(&addresses)))
     }
 
     fn local_value(&self, node: NodeId, key: KeyId) -> Option<String> {
@@ -356,15 +355,13 @@ impl RealCluster for Redis<'_> {
             all.iter()
                 .all(|info| info.contains_key(name) && info.get(name) == all[0].get(name))
         };
-        let is = |info: &BTreeMap<_, _>, name: &str, value: &str| {
-            info.get(name).is_some_and(|it| it == value)
-        };
-        let follow = all
+        let connected_replicas = all
             .iter()
-            .filter(|info| is(info, "master_link_status", "up"))
+            .filter_map(|info| info.get("master_link_status"))
+            .filter(|status| *status == "up")
             .count();
         self.frozen.is_empty()
-            && follow == all.len() - 1
+            && connected_replicas == all.len() - 1
             && same("master_replid")
             && same("master_repl_offset")
     }
@@ -385,9 +382,9 @@ impl RealCluster for Redis<'_> {
             }
             NodeFault::Stop => {
                 self.signal(node, Signal::TERM);
-                self.processes[node.index()]
-                    .iter_mut()
-                    .for_each(Process::wait);
+                for process in &mut self.processes[node.index()] {
+                    process.wait();
+                }
                 self.processes[node.index()].clear();
             }
             NodeFault::Restart => {
@@ -428,20 +425,21 @@ impl RealCluster for Redis<'_> {
         Ok(())
     }
 
-    fn invalid_run_reason(&self) -> Option<&'static str> {
+    fn invalid_run_reason(&self) -> Option<InconclusiveRun> {
         self.failure.get().copied()
     }
 
     fn events(&self) -> Vec<ServerEvent> {
-        let news = self.events.lock().unwrap_or_else(PoisonError::into_inner);
-        let since = |(at, node, what): &(Instant, NodeId, ServerEventKind)| {
-            Some(ServerEvent {
-                at: at.checked_duration_since(self.started_at)?,
+        let logged = self.events.lock().unwrap_or_else(PoisonError::into_inner);
+        logged
+            .iter()
+            .filter(|event| event.at >= self.started_at)
+            .map(|event| ServerEvent {
+                at: event.at.duration_since(self.started_at),
                 after_step: None,
-                node: *node,
-                kind: *what,
+                node: event.node,
+                kind: event.kind,
             })
-        };
-        news.iter().filter_map(since).collect()
+            .collect()
     }
 }

@@ -7,24 +7,27 @@ use laggard_sim::{
     action::{ClientOperation, Command, NodeFault},
 };
 
-use crate::record::{RecordedOutcome, ServerEvent, ServerRole};
+use crate::{
+    error::InconclusiveRun,
+    record::{RecordedOutcome, ServerEvent, ServerRole},
+};
 
-/// A client's answer.
+/// The answer that a client received.
 #[derive(Debug, Clone)]
-pub struct ServerReply {
-    pub outcome: RecordedOutcome,
-    /// The value after an update.
-    pub value: Option<String>,
+pub(crate) struct ServerReply {
+    pub(crate) outcome: RecordedOutcome,
+    /// The value of a counter after an increment or a decrement.
+    pub(crate) value: Option<String>,
     /// The value that a write replaced, if the server reports it.
-    pub previous: Option<String>,
+    pub(crate) previous: Option<String>,
 }
 
-/// The reason why a step was not done.
+/// The reason why a step was not performed.
 #[derive(Debug)]
-pub enum StepError {
+pub(crate) enum StepError {
     /// The real servers do not have this feature.
     Unsupported(&'static str),
-    /// They have it, and it failed with this message.
+    /// The servers have the feature, but it failed with this message.
     Failed(String),
 }
 
@@ -34,46 +37,49 @@ impl From<io::Error> for StepError {
     }
 }
 
-pub trait RealCluster {
-    /// The time at which all servers were ready.
+/// A running cluster of one real system.
+pub(crate) trait RealCluster {
+    /// Returns the time at which all servers were ready.
     fn started_at(&self) -> Instant;
 
-    /// Performs a client's operation; returns with the answer.
+    /// Returns a function that sends `operation` to the server `at` and blocks until it is
+    /// answered.
     fn prepare_request(
         &self,
         operation: &ClientOperation,
         at: NodeId,
     ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError>;
 
-    /// A server's own value of a key; `None` if it does not answer.
+    /// Returns the server's own value of `key`, or `None` if the server does not answer.
     fn local_value(&self, node: NodeId, key: KeyId) -> Option<String>;
 
-    /// True if a server lost data when it died: it was killed before it had written them to disk.
+    /// Returns true if the server lost data that was not on disk when it crashed, or lost its disk.
     fn has_lost_data(&self, node: NodeId) -> bool;
 
     fn is_primary(&self, node: NodeId) -> bool;
 
-    /// `None` if the comparison of this system has no line for each server's last state.
+    /// Returns the role of the server, or `None` if this system's final states are not compared.
     fn role(&self, _node: NodeId) -> Option<ServerRole> {
         None
     }
 
-    /// The standbys that pass the balancer's check, `max_lag` or Patroni's; `None` without a check.
+    /// Returns the standbys that pass the load balancer's health check, which is `max_lag` or that
+    /// of Patroni. Returns `None` if there is no check.
     fn offered_standbys(&self) -> Option<Vec<NodeId>> {
         None
     }
 
-    /// True if the servers have no more work before they agree.
+    /// Returns true if no replication is left to do.
     fn is_settled(&self) -> bool;
 
     fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError>;
 
-    /// Executes any other command that is not about links.
+    /// Executes a command that is not a request, a fault or a change of the network.
     fn apply_command(&mut self, command: &Command) -> Result<(), StepError>;
 
-    /// An event that makes the run meaningless.
-    fn invalid_run_reason(&self) -> Option<&'static str>;
+    /// Returns the reason why this run cannot be compared with the model, if there is one.
+    fn invalid_run_reason(&self) -> Option<InconclusiveRun>;
 
-    /// The servers' events since the clock began.
+    /// Returns the events that the servers have logged since [`Self::started_at`].
     fn events(&self) -> Vec<ServerEvent>;
 }

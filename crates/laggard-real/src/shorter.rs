@@ -10,12 +10,12 @@ use laggard_sim::{
 
 use crate::model::to_duration;
 
-/// Times from this length on are divided by sixty.
+/// Durations of at least this length are divided by sixty.
 const LONG: Duration = Duration::from_secs(600);
 
-/// The same preset with an hour in a minute, for the model and for real servers. Changes the pauses, the claims
-/// about elapsed time, and the time for which hints are kept.
-pub fn hours_as_minutes(scenario: &Scenario) -> Scenario {
+/// Returns a copy of the scenario in which each hour takes a minute. This affects long pauses,
+/// claims about elapsed time, and the time for which hints are kept.
+pub(crate) fn hours_as_minutes(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     for step in &mut scenario.script {
         if let StepTiming::After(span) | StepTiming::Since { span, .. } = &mut step.timing {
@@ -24,7 +24,9 @@ pub fn hours_as_minutes(scenario: &Scenario) -> Scenario {
         if let StepAction::Pause(span) = &mut step.action {
             shorten(span);
         }
-        step.claim.iter_mut().for_each(shorten_elapsed);
+        if let Some(claim) = &mut step.claim {
+            shorten_elapsed(claim);
+        }
     }
     if let Some(hints) = scenario
         .settings

@@ -1,4 +1,4 @@
-//! A PostgreSQL or MariaDB primary and its standbys, which replicate through the proxy.
+//! Runs a PostgreSQL or MariaDB primary and its standbys, which replicate through the proxy.
 
 mod client;
 mod database;
@@ -34,6 +34,7 @@ use self::{
 };
 use crate::{
     clock::now,
+    error::{InconclusiveRun, InstallError, StartError},
     model::{self, to_duration},
     network_proxy::NetworkProxy,
     record::{ServerEvent, ServerRole},
@@ -42,7 +43,7 @@ use crate::{
 };
 
 #[derive(Debug)]
-pub struct SqlCluster<'a> {
+pub(crate) struct SqlCluster<'a> {
     scenario: &'a Scenario,
     /// The settings as the steps have changed them.
     policy: SqlPolicy,
@@ -50,26 +51,26 @@ pub struct SqlCluster<'a> {
     hosts: Vec<SqlHost<'a>>,
     patroni: Option<Patroni<'a>>,
     proxy: Arc<NetworkProxy>,
-    /// The data of each frozen server.
+    /// The values that each frozen server held when it was frozen.
     frozen: BTreeMap<NodeId, Vec<Option<String>>>,
     tokens: RefCell<BTreeMap<ClientId, Arc<SessionToken>>>,
     started_at: Instant,
 }
 
-fn find_database(dialect: SqlDialect) -> Result<Arc<dyn SqlDatabase>, String> {
+fn find_database(dialect: SqlDialect) -> Result<Arc<dyn SqlDatabase>, InstallError> {
     Ok(match dialect {
         SqlDialect::Postgres => Arc::new(Postgres::find()?),
         SqlDialect::Mariadb => Arc::new(Mariadb::find()?),
     })
 }
 
-/// The version of the installed server; without one, advice how to install it.
-pub fn version(dialect: SqlDialect) -> Result<String, String> {
+/// Returns the name and version of the installed server.
+pub(crate) fn version(dialect: SqlDialect) -> Result<String, InstallError> {
     find_database(dialect).map(|database| database.version())
 }
 
-/// The version of the servers that play this preset beside the database.
-pub fn helper_version(scenario: &Scenario) -> Option<String> {
+/// Returns the version of Patroni if the preset uses it and it is installed.
+pub(crate) fn patroni_version(scenario: &Scenario) -> Option<String> {
     scenario
         .settings
         .sql()?
@@ -78,37 +79,38 @@ pub fn helper_version(scenario: &Scenario) -> Option<String> {
 }
 
 impl<'a> SqlCluster<'a> {
-    /// Starts the servers. Returns when all standbys are connected and hold the preset's data.
-    pub fn start(
+    /// Starts the servers, and returns once all standbys are connected and hold the preset's data.
+    pub(crate) fn start(
         dialect: SqlDialect,
         scenario: &'a Scenario,
         environment: &'a RunEnvironment,
         proxy: &Arc<NetworkProxy>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, StartError> {
         let policy = scenario
             .settings
             .sql()
             .filter(|policy| policy.dialect == dialect);
-        let policy = policy.ok_or("it is a preset of another system")?.clone();
+        let policy = policy.ok_or(StartError::OtherSystem)?.clone();
         let database = find_database(dialect)?;
         limits::check(scenario, &policy, &*database)?;
-        let hosts = Vec::new();
-        let proxy = Arc::clone(proxy);
-        let frozen = BTreeMap::new();
+
         let mut cluster = Self {
             scenario,
             policy,
             database,
-            hosts,
+            hosts: Vec::new(),
             patroni: None,
-            proxy,
-            frozen,
+            proxy: Arc::clone(proxy),
+            frozen: BTreeMap::new(),
             tokens: RefCell::default(),
             started_at: now(),
         };
         cluster
             .start_cluster(environment)
-            .map_err(|error| format!("the servers did not start: {error}"))?;
+            .map_err(|error| StartError::Failed {
+                servers: "the servers",
+                error,
+            })?;
         Ok(cluster)
     }
 
@@ -121,12 +123,13 @@ impl<'a> SqlCluster<'a> {
                     self.database.client(folder, user)
                 })?);
         }
+
         let primary = self.policy.servers.initial_primary;
         let nodes = self.hosts.len();
         let host = &mut self.hosts[primary.index()];
         if let Some(rules) = self.policy.patroni {
             let favourites = model::promoted_servers(self.scenario);
-            let patroni = Patroni::new(rules, (environment, &self.proxy), nodes, favourites);
+            let patroni = Patroni::new(rules, environment, &self.proxy, nodes, favourites);
             self.patroni
                 .insert(patroni.map_err(io::Error::other)?)
                 .start(host, &self.policy)?;
@@ -138,6 +141,7 @@ impl<'a> SqlCluster<'a> {
         for (key, value) in &self.scenario.initial {
             host.query(&client::insert_statement(*key, value))?;
         }
+
         for node in self.nodes().filter(|node| *node != primary) {
             match &self.patroni {
                 Some(patroni) => patroni.start(&mut self.hosts[node.index()], &self.policy)?,
@@ -155,17 +159,21 @@ impl<'a> SqlCluster<'a> {
         (0..self.scenario.replicas.len()).map(NodeId::at)
     }
 
-    /// `None` if the server is down or frozen.
+    /// Returns the host of `node`, or `None` if the server is down or frozen.
     fn answering(&self, node: NodeId) -> Option<&SqlHost<'a>> {
-        Some(&self.hosts[node.index()])
-            .filter(|host| host.is_running() && !self.frozen.contains_key(&node))
+        let host = &self.hosts[node.index()];
+        if host.is_running() && !self.frozen.contains_key(&node) {
+            Some(host)
+        } else {
+            None
+        }
     }
 
     fn status(&self, node: NodeId) -> Option<ReplicationStatus> {
         self.database.status(self.answering(node)?).ok()
     }
 
-    /// The server that a running standby follows, or that Patroni wants it to follow.
+    /// Returns the server that a running standby follows, or that Patroni wants it to follow.
     fn upstream(&self, node: NodeId) -> Option<NodeId> {
         if self.patroni.is_none() {
             return self.answering(node)?.follows;
@@ -180,28 +188,31 @@ impl<'a> SqlCluster<'a> {
             .monitored_lag(self.answering(node)?, self.answering(self.upstream(node)?))
     }
 
-    /// True if the server has applied all that it can get.
+    /// Returns true if the server has applied everything that it can currently receive.
     fn is_idle(&self, node: NodeId) -> bool {
         let Some(primary) = self.upstream(node) else {
             return true;
         };
-        let source = self
-            .status(primary)
-            .filter(|_| !self.proxy.is_cut(node, primary));
-        self.status(node).is_some_and(|own| match own.activity {
+        let source = self.status(primary);
+        let Some(own) = self.status(node) else {
+            return false;
+        };
+        match own.activity {
             ReplicationActivity::Applying => false,
             ReplicationActivity::Writing
             | ReplicationActivity::Paused
             | ReplicationActivity::Stranded => true,
-            ReplicationActivity::Waiting => source.is_none_or(|it| {
-                // The positions of a standby say nothing about those who follow it.
-                let is_standby = it.activity != ReplicationActivity::Writing;
-                is_standby || own.log == it.log && own.position >= it.position
+            ReplicationActivity::Waiting if self.proxy.is_cut(node, primary) => true,
+            ReplicationActivity::Waiting => source.is_none_or(|source| {
+                // If the upstream server is itself a standby, its position cannot be compared.
+                let is_standby = source.activity != ReplicationActivity::Writing;
+                is_standby || (own.log == source.log && own.position >= source.position)
             }),
-        })
+        }
     }
 
-    /// Rewinds a server, or makes it a new copy. Then it follows `primary`.
+    /// Rewinds a server or replaces it by a fresh copy, as `task` says, and makes it follow
+    /// `primary`.
     fn replace_data(&mut self, node: NodeId, primary: NodeId, task: AdminTask) -> io::Result<()> {
         let [host, source] = self
             .hosts
@@ -243,7 +254,7 @@ impl<'a> SqlCluster<'a> {
             NodeFault::Freeze => host.freeze(),
             NodeFault::Thaw => {
                 host.thaw();
-                // It may have missed a change of the settings.
+                // The server may have missed a change of the settings while it was frozen.
                 self.configure(node)?;
             }
         }
@@ -304,7 +315,7 @@ impl RealCluster for SqlCluster<'_> {
     ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
         let mut request = SqlRequest::new(operation, self.scenario)?;
         let is_read = operation.action == KeyOperation::Read;
-        // A primary has all its own writes.
+        // A read from the primary need not wait, because the primary has every write.
         if self.policy.routing.wait_for_own_write && !(is_read && self.is_primary(at)) {
             request.token = Some(Arc::clone(
                 self.tokens
@@ -316,7 +327,8 @@ impl RealCluster for SqlCluster<'_> {
         let database = Arc::clone(&self.database);
         let sessions = Arc::clone(&self.hosts[at.index()].application);
         if self.patroni.is_some() {
-            // Patroni may have restarted the server. The request's time must not include the start of a new client.
+            // Patroni may have restarted the server. Reconnect now, so that the time to connect is not
+            // counted as part of the request.
             sessions.close_idle();
             drop(sessions.query("SELECT 1", Duration::from_secs(5)));
         }
@@ -376,7 +388,7 @@ impl RealCluster for SqlCluster<'_> {
     }
 
     fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
-        Ok(match command {
+        let result = match command {
             Command::Promote(node, _) => {
                 let host = &mut self.hosts[node.index()];
                 host.follows = None;
@@ -384,13 +396,14 @@ impl RealCluster for SqlCluster<'_> {
             }
             Command::Admin(node, order) => self.perform_order(*node, *order),
             Command::Set(change) => self.change_setting(change),
-            // The model's balancer has chosen the server of each request.
+            // A client's route does not matter here, because each request already names its server.
             Command::SetClient { .. } => Ok(()),
             _ => Err(io::ErrorKind::Unsupported.into()),
-        }?)
+        };
+        Ok(result?)
     }
 
-    fn invalid_run_reason(&self) -> Option<&'static str> {
+    fn invalid_run_reason(&self) -> Option<InconclusiveRun> {
         None
     }
 

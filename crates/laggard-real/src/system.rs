@@ -12,6 +12,7 @@ use laggard_sim::{protocol::sql::policy::SqlDialect, scenario::Scenario};
 
 use crate::{
     cassandra::{self, Cassandra},
+    error::{InstallError, StartError},
     network_proxy::NetworkProxy,
     redis::{self, Redis},
     run_environment::RunEnvironment,
@@ -19,6 +20,7 @@ use crate::{
     sql::{self, SqlCluster},
 };
 
+/// A database system that the tool can run.
 #[derive(Debug, Clone, Copy, ValueEnum)]
 pub enum RealSystem {
     /// `redis-server`, a Sentinel beside each
@@ -42,8 +44,11 @@ impl RealSystem {
         }
     }
 
-    /// The version of the installed servers; without them, advice how to install them.
-    pub fn version(self) -> Result<String, String> {
+    /// Returns the name and version of the installed servers.
+    ///
+    /// # Errors
+    /// Fails with advice on how to install them if they are missing.
+    pub fn version(self) -> Result<String, InstallError> {
         match self {
             Self::Redis => redis::version(),
             Self::Cassandra => cassandra::version(),
@@ -52,13 +57,13 @@ impl RealSystem {
         }
     }
 
-    /// Starts the servers. Returns when they are in the preset's first state.
-    pub fn start<'a>(
+    /// Starts the servers, and returns once they are in the preset's initial state.
+    pub(crate) fn start<'a>(
         self,
         scenario: &'a Scenario,
         environment: &'a RunEnvironment,
         proxy: &Arc<NetworkProxy>,
-    ) -> Result<Box<dyn RealCluster + 'a>, String> {
+    ) -> Result<Box<dyn RealCluster + 'a>, StartError> {
         Ok(match self {
             Self::Redis => Box::new(Redis::start(scenario, environment, proxy)?),
             Self::Cassandra => Box::new(Cassandra::start(scenario, environment, proxy)?),
@@ -77,32 +82,35 @@ impl RealSystem {
         })
     }
 
-    /// The built-in presets of the system, and the test cases of the model.
-    pub fn presets(self) -> Vec<String> {
-        let shipped =
-            systems::find_profile(self.name()).map_or(&[][..], |profile| &profile.presets[..]);
-        let project = Path::new(env!("CARGO_MANIFEST_DIR"))
-            .ancestors()
-            .nth(2)
-            .unwrap_or(Path::new("."));
-        let cases = fs::read_dir(project.join("tests/cases"))
-            .into_iter()
-            .flatten();
-        let line = format!("system: {}", self.name());
-        let is_its = |path: &PathBuf| {
-            fs::read_to_string(path).is_ok_and(|text| text.lines().any(|other| other == line))
+    /// Returns the built-in presets of this system, followed by its files in `tests/cases`.
+    pub(crate) fn presets(self) -> Vec<String> {
+        let mut presets = Vec::new();
+        if let Some(profile) = systems::find_profile(self.name()) {
+            presets.extend(profile.presets.iter().map(ToString::to_string));
+        }
+        for path in self.test_cases() {
+            presets.push(path.display().to_string());
+        }
+        presets
+    }
+
+    fn test_cases(self) -> Vec<PathBuf> {
+        let manifest_folder = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let workspace = manifest_folder.ancestors().nth(2).unwrap_or(Path::new("."));
+        let Ok(entries) = fs::read_dir(workspace.join("tests/cases")) else {
+            return Vec::new();
         };
-        let mut cases: Vec<PathBuf> = cases
+
+        let system_line = format!("system: {}", self.name());
+        let is_for_this_system = |path: &PathBuf| {
+            fs::read_to_string(path).is_ok_and(|text| text.lines().any(|line| line == system_line))
+        };
+        let mut cases: Vec<PathBuf> = entries
             .flatten()
             .map(|entry| entry.path())
-            .filter(is_its)
+            .filter(is_for_this_system)
             .collect();
         cases.sort();
-        let cases = cases.iter().map(|path| path.display().to_string());
-        shipped
-            .iter()
-            .map(|name| (*name).to_owned())
-            .chain(cases)
-            .collect()
+        cases
     }
 }

@@ -1,4 +1,4 @@
-//! Agreement and differences: on the screen, and as the table in the documentation.
+//! Prints a comparison, and writes the Markdown table of differences for the documentation.
 
 use std::{
     fmt::Write as _,
@@ -8,24 +8,24 @@ use std::{
     process::Command,
 };
 
-use crate::record::{ComparisonResult, ComparisonRow};
+use crate::compare::{ComparisonResult, ComparisonRow};
 
-/// The table lists this many results of one line in their order.
+/// The largest number of results that one cell lists in the order of the runs.
 const MAX_LISTED: usize = 3;
 const UNTIMED: &str = "times after the partition";
 
 /// A preset with the result of each run.
 #[derive(Debug)]
-pub struct PresetResult {
-    pub preset: String,
+pub(crate) struct PresetResult {
+    pub(crate) preset: String,
     /// The versions of the servers.
-    pub version: String,
-    pub runs: Vec<Vec<ComparisonRow>>,
-    /// The reason why it was not played, or not often enough.
-    pub failure: Option<String>,
+    pub(crate) version: String,
+    pub(crate) runs: Vec<Vec<ComparisonRow>>,
+    /// The reason why at least one run could not be played.
+    pub(crate) failure: Option<String>,
 }
 
-pub fn print(heading: &str, rows: &[ComparisonRow]) -> io::Result<()> {
+pub(crate) fn print(heading: &str, rows: &[ComparisonRow]) -> io::Result<()> {
     let out = &mut io::stdout().lock();
     let width = |cell: fn(&ComparisonRow) -> &String| {
         rows.iter()
@@ -61,42 +61,31 @@ fn has_untimed(rows: &[ComparisonRow]) -> bool {
         .any(|row| row.verdict == ComparisonResult::SameUntimed)
 }
 
-/// Writes the table into the document. Presets outside `all` keep their lines, and the last column keeps the
-/// text that people have written there.
-pub fn write(file: &Path, system: &str, all: &[PresetResult]) -> io::Result<()> {
+/// Updates the table of `system` in the Markdown `file`. Presets that are not in `results` keep
+/// their rows, and the handwritten last column keeps its text.
+pub(crate) fn write(file: &Path, system: &str, results: &[PresetResult]) -> io::Result<()> {
     let text = fs::read_to_string(file)?;
     let open = format!("<!-- real {system} -->\n");
     let close = format!("<!-- /real {system} -->");
-    let parts = text
-        .split_once(&open)
-        .and_then(|(before, rest)| Some((before, rest.split_once(&close)?)));
-    let (before, (old, after)) =
-        parts.ok_or_else(|| io::Error::other(format!("it lacks {open}")))?;
-    let day = String::from_utf8_lossy(&Command::new("date").arg("-I").output()?.stdout)
-        .trim()
-        .to_owned();
-    let mut presets: Vec<(&str, String)> = Vec::new();
-    for line in old.lines().filter(|line| line.starts_with("| `")) {
-        let name = line.split('`').nth(1).unwrap_or_default();
-        match presets.last_mut().filter(|(last, _)| *last == name) {
-            Some((_, lines)) => lines.extend([line, "\n"]),
-            None => presets.push((name, format!("{line}\n"))),
+    let missing_marker = || io::Error::other(format!("it lacks {open}"));
+    let (before, rest) = text.split_once(&open).ok_or_else(missing_marker)?;
+    let (old, after) = rest.split_once(&close).ok_or_else(missing_marker)?;
+
+    let date = Command::new("date").arg("-I").output()?;
+    let date = String::from_utf8_lossy(&date.stdout);
+    let mut sections = split_by_preset(old);
+    for result in results {
+        let file_name = result.preset.rsplit('/').next().unwrap_or_default();
+        let name = file_name.trim_end_matches(".yaml");
+        let when = format!("{}, {}", result.version, date.trim());
+        let rows = preset_rows(name, result, &when, old);
+        match sections.iter_mut().find(|section| section.preset == name) {
+            Some(section) => section.rows = rows,
+            None => sections.push(TableSection { preset: name, rows }),
         }
     }
-    for played in all {
-        let name = played
-            .preset
-            .rsplit('/')
-            .next()
-            .unwrap_or_default()
-            .trim_end_matches(".yaml");
-        let lines = preset_rows(name, played, &format!("{}, {day}", played.version), old);
-        match presets.iter_mut().find(|(known, _)| *known == name) {
-            Some(known) => known.1 = lines,
-            None => presets.push((name, lines)),
-        }
-    }
-    let table: String = presets.into_iter().map(|(_, lines)| lines).collect();
+
+    let table: String = sections.into_iter().map(|section| section.rows).collect();
     let head = "| preset | what | model | real | why |\n|---|---|---|---|---|";
     fs::write(
         file,
@@ -104,7 +93,29 @@ pub fn write(file: &Path, system: &str, all: &[PresetResult]) -> io::Result<()> 
     )
 }
 
-/// `when`: the date, and the version of the servers.
+/// The consecutive rows of the Markdown table that belong to one preset.
+struct TableSection<'a> {
+    preset: &'a str,
+    rows: String,
+}
+
+fn split_by_preset(table: &str) -> Vec<TableSection<'_>> {
+    let mut sections: Vec<TableSection> = Vec::new();
+    for line in table.lines().filter(|line| line.starts_with("| `")) {
+        let preset = line.split('`').nth(1).unwrap_or_default();
+        match sections.last_mut() {
+            Some(section) if section.preset == preset => section.rows.extend([line, "\n"]),
+            _ => sections.push(TableSection {
+                preset,
+                rows: format!("{line}\n"),
+            }),
+        }
+    }
+    sections
+}
+
+/// Returns the Markdown rows of one preset. `when` has the server version and the date, and `old`
+/// is the previous table, from which the explanations are copied.
 fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> String {
     let mut text = String::new();
     let mut line = |what: &str, model: &str, real: &str| {
@@ -116,6 +127,7 @@ fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> Stri
         let why = why.map_or("", |why| why.trim_end_matches('|').trim());
         let _ = writeln!(text, "{known} {model} | {real} | {why} |");
     };
+
     let runs = played.runs.len();
     if let Some(why) = &played.failure {
         line("not played", "", &format!("{why} ({when})"));
@@ -134,45 +146,54 @@ fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> Stri
     if has_untimed(first) {
         line(UNTIMED, "", "*not compared*");
     }
-    for (what, model, real) in differs {
-        line(&what, &model, &real);
+    for difference in differs {
+        line(difference.what, difference.model, &difference.real);
     }
     text
 }
 
-/// The differences that every run had: the subject, the model, the servers.
-fn differences(runs: &[Vec<ComparisonRow>]) -> Vec<(String, String, String)> {
-    let mut found: Vec<(String, String, String)> = Vec::new();
+/// A row on which the model and the real servers disagreed in at least one run.
+struct Difference<'a> {
+    what: &'a str,
+    model: &'a str,
+    /// The real results of all runs.
+    real: String,
+}
+
+fn differences(runs: &[Vec<ComparisonRow>]) -> Vec<Difference<'_>> {
+    let mut found: Vec<Difference> = Vec::new();
     for row in runs.iter().flatten().filter(|row| !row.verdict.agrees()) {
-        if found.iter().any(|(what, ..)| *what == row.what) {
+        if found.iter().any(|difference| difference.what == row.what) {
             continue;
         }
-        let same = runs.iter().flatten().filter(|other| other.what == row.what);
-        let real = summary(same.clone());
-        let lucky = runs.len() - same.filter(|row| !row.verdict.agrees()).count();
-        let luck = if lucky > 0 {
-            format!(" (luck: {lucky} of {} runs agree)", runs.len())
-        } else {
-            String::new()
-        };
-        found.push((row.what.clone(), row.model.clone(), real + &luck));
+        let in_all_runs = runs.iter().flatten().filter(|other| other.what == row.what);
+        let mut real = summary(in_all_runs.clone());
+        let agreeing = runs.len() - in_all_runs.filter(|row| !row.verdict.agrees()).count();
+        if agreeing > 0 {
+            let _ = write!(real, " (luck: {agreeing} of {} runs agree)", runs.len());
+        }
+        found.push(Difference {
+            what: &row.what,
+            model: &row.model,
+            real,
+        });
     }
     found
 }
 
-/// The servers' results in the rows of several runs. Of many different times only the range.
+/// Lists the real results of one row in several runs. Many different times are shown as a range.
 fn summary<'a>(mut rows: impl Iterator<Item = &'a ComparisonRow> + Clone) -> String {
     let mut results: Vec<&str> = rows.clone().map(|row| &*row.real).collect();
     results.dedup();
     if results.len() <= MAX_LISTED {
         return results.join(", ");
     }
-    // A longer text has a longer time.
+    // Sorting by length first puts "9.9 s" before "10.0 s".
     results.sort_by_key(|text| (text.len(), *text));
     results.dedup();
     let differs_in_time_only = rows.all(|row| row.verdict != ComparisonResult::Different);
     match results[..] {
-        [least, _, .., most] if differs_in_time_only => format!("{least} to {most}"),
+        [shortest, _, .., longest] if differs_in_time_only => format!("{shortest} to {longest}"),
         _ => results.join(", "),
     }
 }

@@ -1,4 +1,4 @@
-# Waits for conditions alone, and lets clients be patient: a busy machine is no reason to fail.
+# The script waits only for conditions and uses long timeouts, so it also passes on a busy machine.
 title: A write is lost in a failover
 system: redis
 cluster:

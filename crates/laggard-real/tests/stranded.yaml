@@ -1,4 +1,4 @@
-# No answer depends on a time, and clients are patient: a busy machine is no reason to fail.
+# No result depends on timing and the timeouts are long, so this also passes on a busy machine.
 title: A stale read, a rewind and a stranded server
 system: postgres
 cluster:

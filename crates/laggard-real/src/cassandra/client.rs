@@ -1,4 +1,4 @@
-//! A preset client's operations in Cassandra's language, and their answers.
+//! Translates the operations of clients to CQL, and Cassandra's answers back to the model's terms.
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -18,23 +18,29 @@ use crate::{
     servers::{ServerReply, StepError},
 };
 
-/// Numbers have a column of their own. Among equal stamps the larger bytes win, and those of a number are not
-/// its digits.
+/// Returns the column that stores the values of `key`.
+///
+/// Numbers have their own `bigint` column. Cassandra breaks a tie between equal timestamps by
+/// comparing bytes, and numbers stored as text would compare in the wrong order.
 pub(super) fn column(scenario: &Scenario, key: KeyId) -> &'static str {
-    let is_text = |it: &Value| !it.is_tombstone() && !matches!(it, Value::Number(_));
-    let first = scenario
+    let is_text = |value: &Value| !value.is_tombstone() && !matches!(value, Value::Number(_));
+    let starts_as_text = scenario
         .initial
         .iter()
-        .any(|(it, value)| *it == key && is_text(value));
-    let later = scenario.script.iter().any(|step| match &step.action {
+        .any(|(other_key, value)| *other_key == key && is_text(value));
+    let becomes_text = scenario.script.iter().any(|step| match &step.action {
         StepAction::Do(Command::Submit(ClientOperation {
-            key: it,
+            key: other_key,
             action: KeyOperation::Write { value, .. },
             ..
-        })) => *it == key && is_text(value),
+        })) => *other_key == key && is_text(value),
         _ => false,
     });
-    if first || later { "word" } else { "number" }
+    if starts_as_text || becomes_text {
+        "word"
+    } else {
+        "number"
+    }
 }
 
 pub(super) fn select(scenario: &Scenario, key: KeyId) -> String {
@@ -45,7 +51,8 @@ pub(super) fn select(scenario: &Scenario, key: KeyId) -> String {
     )
 }
 
-/// `stamp`: in microseconds; `None`: the node's clock.
+/// Returns the statement that writes or deletes `key`. `stamp` is in microseconds since 1970.
+/// Without it, the node uses its own clock.
 pub(super) fn write(scenario: &Scenario, key: KeyId, value: &Value, stamp: Option<i64>) -> String {
     let column = column(scenario, key);
     let key = name(scenario, key);
@@ -69,7 +76,7 @@ fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', "''"))
 }
 
-/// A value as the model writes it.
+/// Formats a cell in the way that the model formats a value.
 pub(super) fn model_value(column: &str, cell: &CellValue) -> String {
     match cell {
         None => PredictionChoice::describe(&[]),
@@ -86,15 +93,15 @@ pub(super) fn model_value(column: &str, cell: &CellValue) -> String {
 pub(super) struct CassandraRequest {
     select: String,
     column: &'static str,
-    /// The value to write; `None` reads.
+    /// The statement of a write, or `None` for a read.
     change: Option<String>,
     level: u16,
     timeout: Duration,
 }
 
 impl CassandraRequest {
-    /// `settings`: as the earlier steps have left them; `epoch`: the preset's start, in microseconds since
-    /// 1970.
+    /// Prepares a request under the current `settings`. `epoch` is the start of the run in
+    /// microseconds since 1970.
     pub(super) fn new(
         operation: &ClientOperation,
         scenario: &Scenario,
@@ -121,11 +128,20 @@ impl CassandraRequest {
             )),
         };
         let client = scenario.client(operation.client);
-        let (own, usual) = match operation.action.kind() {
-            OperationKind::Read => (client.and_then(|it| it.read_level), settings.read_level),
-            OperationKind::Write => (client.and_then(|it| it.write_level), settings.write_level),
+        let (client_level, cluster_level) = match operation.action.kind() {
+            OperationKind::Read => (
+                client.and_then(|client| client.read_level),
+                settings.read_level,
+            ),
+            OperationKind::Write => (
+                client.and_then(|client| client.write_level),
+                settings.write_level,
+            ),
         };
-        let level = cql::level_code(operation.level.or(own).unwrap_or(usual), settings.copies);
+        let level = cql::level_code(
+            operation.level.or(client_level).unwrap_or(cluster_level),
+            settings.copies,
+        );
         Ok(Self {
             select: select(scenario, operation.key),
             column: column(scenario, operation.key),
@@ -141,23 +157,8 @@ impl CassandraRequest {
 
     pub(super) fn send(&self, at: SocketAddr) -> ServerReply {
         let mut previous = None;
-        let done =
-            CqlConnection::open(at, self.timeout).and_then(|mut connection| match &self.change {
-                None => Ok(RecordedOutcome::Found(model_value(
-                    self.column,
-                    &connection.query(&self.select, self.level)?,
-                ))),
-                Some(change) => {
-                    previous = Some(model_value(
-                        self.column,
-                        &connection.query(&self.select, NODE_LOCAL)?,
-                    ));
-                    connection
-                        .query(change, self.level)
-                        .map(|_| RecordedOutcome::Written)
-                }
-            });
-        let outcome = done.unwrap_or_else(|fail| match fail {
+        let result = self.execute(at, &mut previous);
+        let outcome = result.unwrap_or_else(|error| match error {
             QueryError::Unavailable => RecordedOutcome::Refused("Unavailable".into()),
             QueryError::ConnectionRefused => RecordedOutcome::Refused(NO_SERVER.into()),
             QueryError::Server(why) => RecordedOutcome::Refused(why),
@@ -168,5 +169,24 @@ impl CassandraRequest {
             value: None,
             previous,
         }
+    }
+
+    /// Executes the request. A write first stores the node's local value in `previous`, where it
+    /// remains even if the write then fails.
+    fn execute(
+        &self,
+        at: SocketAddr,
+        previous: &mut Option<String>,
+    ) -> Result<RecordedOutcome, QueryError> {
+        let mut connection = CqlConnection::open(at, self.timeout)?;
+        let Some(change) = &self.change else {
+            let cell = connection.query(&self.select, self.level)?;
+            return Ok(RecordedOutcome::Found(model_value(self.column, &cell)));
+        };
+
+        let cell = connection.query(&self.select, NODE_LOCAL)?;
+        *previous = Some(model_value(self.column, &cell));
+        connection.query(change, self.level)?;
+        Ok(RecordedOutcome::Written)
     }
 }

@@ -1,4 +1,5 @@
-//! The necessary part of Cassandra's protocol, version 4: a query at a consistency level, and its answer.
+//! A minimal client for version 4 of Cassandra's native protocol. It sends a query at a consistency
+//! level and returns the first cell of the result.
 
 use std::{
     io::{self, Read as _, Write as _},
@@ -8,14 +9,14 @@ use std::{
 
 use laggard_sim::action::ConsistencyLevel;
 
-/// The node's own data, read from it alone; also for writes.
+/// The consistency level at which a node reads or writes only its own data.
 pub(super) const NODE_LOCAL: u16 = 11;
 
 #[derive(Debug)]
 pub(super) enum QueryError {
-    /// Nothing was done: the node believes too few replicas up.
+    /// The node refused the query, because it considers too few replicas to be up.
     Unavailable,
-    /// No node listens there.
+    /// No node listens at the address.
     ConnectionRefused,
     /// The outcome is unknown.
     Unknown,
@@ -33,7 +34,7 @@ impl From<io::Error> for QueryError {
     }
 }
 
-/// The number of a level; `None` if Cassandra has none.
+/// Returns the protocol's code for `level`, or `None` if Cassandra has no such level.
 pub(super) fn level_code(level: ConsistencyLevel, copies: u16) -> Option<u16> {
     Some(match level {
         ConsistencyLevel::Any => 0,
@@ -50,14 +51,14 @@ pub(super) fn level_code(level: ConsistencyLevel, copies: u16) -> Option<u16> {
     })
 }
 
-/// The first column of the first row; `None` without a row or a value.
+/// The first column of the first row, or `None` if there is no row or the cell is null.
 pub(super) type CellValue = Option<Vec<u8>>;
 
 #[derive(Debug)]
 pub(super) struct CqlConnection(TcpStream);
 
 impl CqlConnection {
-    /// `patience`: the timeout for connecting, and for each answer.
+    /// Connects to a node. `timeout` applies to the connection and to each response.
     pub(super) fn open(address: SocketAddr, timeout: Duration) -> Result<Self, QueryError> {
         let stream = TcpStream::connect_timeout(&address, timeout)?;
         stream.set_nodelay(true)?;
@@ -124,16 +125,18 @@ fn first_cell(answer: &mut ResponseReader) -> io::Result<CellValue> {
     }
     for _ in 0..columns {
         answer.skip_strings(if one_table { 1 } else { 3 })?;
-        // The type, which has no parameters.
+        // Skip the column's type. None of our types has parameters.
         answer.short()?;
     }
     if answer.int()? == 0 {
         return Ok(None);
     }
-    let length = usize::try_from(answer.int()?.cast_signed()).ok();
-    length
-        .map(|length| Ok(answer.take(length)?.to_vec()))
-        .transpose()
+
+    // A negative length stands for null.
+    let Ok(length) = usize::try_from(answer.int()?.cast_signed()) else {
+        return Ok(None);
+    };
+    Ok(Some(answer.take(length)?.to_vec()))
 }
 
 /// The unread part of an answer.
@@ -169,6 +172,9 @@ impl<'a> ResponseReader<'a> {
     }
 
     fn skip_strings(&mut self, count: usize) -> io::Result<()> {
-        (0..count).try_for_each(|_| self.text().map(drop))
+        for _ in 0..count {
+            self.text()?;
+        }
+        Ok(())
     }
 }

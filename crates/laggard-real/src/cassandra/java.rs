@@ -1,4 +1,4 @@
-//! Java, and Cassandra's own files.
+//! Finds or downloads Cassandra's JAR files, and builds the Java commands that run them.
 
 use std::{
     env, fs,
@@ -7,12 +7,14 @@ use std::{
     process::Command,
 };
 
+use crate::error::InstallError;
+
 pub(super) const VERSION: &str = "5.0.9";
-/// The environment variable with the folder of the files.
+/// The environment variable that names a folder with the JAR files.
 const JARS: &str = "CASSANDRA_JARS";
 
-/// Modules that Java 17 closes and Cassandra needs, as in its `jvm17-server.options`: `exports` opens the
-/// public parts of a package to a module, `opens` all of it.
+/// The packages that Java 17 hides and Cassandra needs, by module, as in its
+/// `jvm17-server.options`. These are passed to `--add-exports`.
 const EXPORTS: &[(&str, &str)] = &[
     (
         "java.base",
@@ -23,6 +25,7 @@ const EXPORTS: &[(&str, &str)] = &[
     ("java.sql", "java.sql"),
     ("jdk.unsupported", "sun.misc"),
 ];
+/// The packages that Cassandra accesses by reflection. These are passed to `--add-opens`.
 const OPENS: &[(&str, &str)] = &[
     (
         "java.base",
@@ -39,7 +42,8 @@ const OPENS: &[(&str, &str)] = &[
     ("java.base", "java.lang.reflect"),
     ("jdk.management", "com.sun.management.internal"),
 ];
-/// Little memory and a quick start. Without the size of a row, a node measures it for ten seconds and more.
+/// Options for low memory use and a fast start. Without `row_overhead_size`, a node spends ten
+/// seconds or more measuring that size.
 const OPTIONS: &str = "-Xms192m -Xmx192m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -Djdk.attach.allowAttachSelf=true -Dio.netty.tryReflectionSetAccessible=true -Djava.net.preferIPv4Stack=true \
     -Dcassandra-foreground=yes -Dcassandra.ring_delay_ms=100 -Dcassandra.skip_wait_for_gossip_to_settle=0 \
@@ -54,32 +58,27 @@ pub(super) struct JavaLauncher {
 }
 
 impl JavaLauncher {
-    /// Finds the files, or downloads them once.
-    pub(super) fn find() -> Result<Self, String> {
-        let told = Command::new("java").arg("-version").output();
-        let told = told
-            .map(|it| String::from_utf8_lossy(&it.stderr).into_owned())
-            .unwrap_or_default();
-        if !told.contains(" version \"17.") {
-            return Err(
-                "no Java 17 here: on Debian and Ubuntu, apt-get install openjdk-17-jre-headless"
-                    .into(),
-            );
+    /// Checks for Java 17 and finds the JAR files. It downloads them if they are not cached yet.
+    pub(super) fn find() -> Result<Self, InstallError> {
+        let output = Command::new("java").arg("-version").output();
+        let output = output.map_err(|_| InstallError::NoJava)?;
+        if !String::from_utf8_lossy(&output.stderr).contains(" version \"17.") {
+            return Err(InstallError::NoJava);
         }
-        let cache =
-            || Some(env::home_dir()?.join(format!(".cache/laggard-real/cassandra-{VERSION}")));
-        let jars = env::var_os(JARS)
-            .map(PathBuf::from)
-            .or_else(cache)
-            .ok_or("no home folder")?;
-        if jars.join(format!("cassandra-all-{VERSION}.jar")).exists() {
-            return Ok(Self { jars });
+
+        let jars = if let Some(folder) = env::var_os(JARS) {
+            PathBuf::from(folder)
+        } else {
+            let home = env::home_dir().ok_or(InstallError::NoHomeFolder)?;
+            home.join(format!(".cache/laggard-real/cassandra-{VERSION}"))
+        };
+        if !jars.join(format!("cassandra-all-{VERSION}.jar")).exists() {
+            download(&jars)?;
         }
-        download(&jars)?;
         Ok(Self { jars })
     }
 
-    /// A node with its settings in `folder`. It takes orders from this machine at `port`.
+    /// Returns the command that runs a node with its settings in `folder` and JMX on `port`.
     pub(super) fn node(&self, folder: &Path, port: u16) -> Command {
         let mut program = self.java_command(folder);
         program.args(OPTIONS.split_whitespace());
@@ -94,7 +93,7 @@ impl JavaLauncher {
         program
     }
 
-    /// `nodetool` for the node that takes orders at `port`.
+    /// Returns the `nodetool` command for the node that has JMX on `port`.
     pub(super) fn nodetool(&self, folder: &Path, port: u16) -> Command {
         let mut program = self.java_command(folder);
         program.args([
@@ -115,7 +114,7 @@ impl JavaLauncher {
             .env("MALLOC_ARENA_MAX", "1")
             .arg("-cp")
             .arg(self.jars.join("*"));
-        // Else Cassandra leaves files in the user's home folder.
+        // Otherwise Cassandra would leave files in the user's home folder.
         program.arg(format!("-Duser.home={}", folder.display()));
         program.arg(format!(
             "-Dlogback.configurationFile=file://{}",
@@ -123,15 +122,15 @@ impl JavaLauncher {
         ));
         for (word, modules) in [("exports", EXPORTS), ("opens", OPENS)] {
             for (module, names) in modules {
-                let door = |name| format!("--add-{word}={module}/{name}=ALL-UNNAMED");
-                program.args(names.split_whitespace().map(door));
+                let option = |name| format!("--add-{word}={module}/{name}=ALL-UNNAMED");
+                program.args(names.split_whitespace().map(option));
             }
         }
         program
     }
 }
 
-fn download(jars: &Path) -> Result<(), String> {
+fn download(jars: &Path) -> Result<(), InstallError> {
     drop(writeln!(
         io::stderr(),
         "Maven fetches Cassandra {VERSION} to {}",
@@ -144,10 +143,16 @@ fn download(jars: &Path) -> Result<(), String> {
         "<project><modelVersion>4.0.0</modelVersion><groupId>lab</groupId><artifactId>lab</artifactId>\
          <version>1</version><dependencies><dependency>{dependency}</dependency></dependencies></project>"
     );
-    // A rename, so that an interruption leaves no half of it.
+
+    // Download to another folder first, so that an interruption leaves no incomplete cache.
     let part = jars.with_extension("part");
-    let wrote = fs::create_dir_all(&part).and_then(|()| fs::write(part.join("pom.xml"), pom));
-    wrote.map_err(|error| format!("{}: {error}", part.display()))?;
+    fs::create_dir_all(&part)
+        .and_then(|()| fs::write(part.join("pom.xml"), pom))
+        .map_err(|error| InstallError::Cache {
+            path: part.clone(),
+            error,
+        })?;
+
     let mut maven = Command::new("mvn");
     maven
         .args([
@@ -157,14 +162,15 @@ fn download(jars: &Path) -> Result<(), String> {
             "-DoutputDirectory=.",
         ])
         .current_dir(&part);
-    let output = maven.output().map_err(|_| {
-        format!("no Maven here to fetch Cassandra with: apt-get install maven, or name a folder that has it in {JARS}")
-    })?;
+    let output = maven
+        .output()
+        .map_err(|_| InstallError::NoMaven { variable: JARS })?;
     if !output.status.success() {
-        return Err(format!(
-            "Maven failed:\n{}",
-            String::from_utf8_lossy(&output.stdout)
-        ));
+        let log = String::from_utf8_lossy(&output.stdout).into_owned();
+        return Err(InstallError::MavenFailed { log });
     }
-    fs::rename(&part, jars).map_err(|error| format!("{}: {error}", jars.display()))
+    fs::rename(&part, jars).map_err(|error| InstallError::Cache {
+        path: jars.to_owned(),
+        error,
+    })
 }

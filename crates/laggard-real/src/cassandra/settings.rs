@@ -11,7 +11,7 @@ use laggard_sim::{
 use super::{PORT, STORAGE_PORT};
 use crate::{model::to_duration, run_environment::RunEnvironment};
 
-/// Nodes that compact less often than this do not compact during a preset.
+/// The interval from which compaction is not set up, because it would never run during a preset.
 const MAX_COMPACTION_INTERVAL: Duration = Duration::from_secs(600);
 
 pub(super) fn write(
@@ -24,8 +24,9 @@ pub(super) fn write(
     let zone = format!("dc={}\nrack=rack\n", zone(scenario, node));
     fs::write(folder.join("cassandra-rackdc.properties"), zone)?;
     let policy = scenario.settings.leaderless().cloned().unwrap_or_default();
-    let own = environment.server_address(node, 0).ip();
-    let told = environment.proxy_address(node, 0).ip();
+
+    let listen_ip = environment.server_address(node, 0).ip();
+    let announced_ip = environment.proxy_address(node, 0).ip();
     let nodes = scenario.replicas.len();
     let seeds: Vec<_> = (0..nodes)
         .map(|node| {
@@ -35,13 +36,15 @@ pub(super) fn write(
                 .to_string()
         })
         .collect();
+
+    // The nodes divide the token ring evenly.
     let part = (1_i128 << 64) / i128::try_from(nodes).unwrap_or(1);
     let token = i128::from(i64::MIN) + part * i128::from(node.0);
-    // Heartbeats come once a second. A silence of phi ln 10 seconds marks a node as down; Cassandra takes 5
-    // to 16.
+    // With one heartbeat a second, a node is marked down after phi × ln 10 seconds of silence.
+    // Cassandra accepts a phi from 5 to 16.
     let silence = policy
         .failure_detector
-        .map_or(18.0, |it| to_duration(it.timeout).as_secs_f64());
+        .map_or(18.0, |detector| to_duration(detector.timeout).as_secs_f64());
     let phi = (silence / std::f64::consts::LN_10).round().clamp(5.0, 16.0);
     let hints = policy
         .hints
@@ -52,10 +55,11 @@ pub(super) fn write(
             )
         });
     let timeout = to_duration(scenario.settings.timeout).as_millis();
+
     let yaml = format!(
         "cluster_name: lab\nnum_tokens: 1\ninitial_token: {token}\nauto_bootstrap: false\n\
          partitioner: org.apache.cassandra.dht.Murmur3Partitioner\n\
-         listen_address: {own}\nrpc_address: {own}\nbroadcast_address: {told}\n\
+         listen_address: {listen_ip}\nrpc_address: {listen_ip}\nbroadcast_address: {announced_ip}\n\
          storage_port: {STORAGE_PORT}\nnative_transport_port: {PORT}\n\
          endpoint_snitch: GossipingPropertyFileSnitch\ndynamic_snitch: false\n\
          phi_convict_threshold: {phi}\n{hints}\n\
@@ -69,7 +73,7 @@ pub(super) fn write(
     fs::write(folder.join("cassandra.yaml"), yaml)
 }
 
-/// The data centre of a node.
+/// Returns the name of the node's data centre.
 fn zone(scenario: &Scenario, node: NodeId) -> &str {
     scenario.replicas[node.index()]
         .zone
@@ -77,11 +81,12 @@ fn zone(scenario: &Scenario, node: NodeId) -> &str {
         .unwrap_or("here")
 }
 
-/// Every node has every key.
+/// Returns the statement that creates a keyspace in which every node stores every key.
 pub(super) fn create_keyspace(scenario: &Scenario) -> String {
     let mut copies = BTreeMap::new();
-    let nodes = (0..scenario.replicas.len()).map(NodeId::at);
-    nodes.for_each(|node| *copies.entry(zone(scenario, node)).or_insert(0) += 1);
+    for node in (0..scenario.replicas.len()).map(NodeId::at) {
+        *copies.entry(zone(scenario, node)).or_insert(0) += 1;
+    }
     let copies: Vec<String> = copies
         .iter()
         .map(|(zone, copies)| format!(", '{zone}': {copies}"))
@@ -92,11 +97,11 @@ pub(super) fn create_keyspace(scenario: &Scenario) -> String {
     )
 }
 
-/// The interval at which nodes compact, if the preset shows it.
+/// Returns the interval of compactions, if it is short enough to matter during a preset.
 pub(super) fn compaction_interval(policy: &LeaderlessPolicy) -> Option<Duration> {
     policy
         .tombstones
-        .map(|it| to_duration(it.compact_every))
+        .map(|rules| to_duration(rules.compact_every))
         .filter(|every| *every < MAX_COMPACTION_INTERVAL)
 }
 
@@ -114,13 +119,13 @@ pub(super) fn create_table(policy: &LeaderlessPolicy) -> String {
     let seconds = |span: SimDuration| to_duration(span).as_secs().min(i32::MAX as u64);
     let grace = policy
         .tombstones
-        .map_or(i32::MAX as u64, |it| seconds(it.gc_grace));
+        .map_or(i32::MAX as u64, |rules| seconds(rules.gc_grace));
     let mut table = format!(
         "CREATE TABLE IF NOT EXISTS lab.data (key text PRIMARY KEY, number bigint, word text) \
          WITH speculative_retry = '{speculates}' AND read_repair = '{repairs}' AND gc_grace_seconds = {grace}"
     );
     if let Some(every) = compaction_interval(policy) {
-        // Compaction merges two files, and one from before always exists.
+        // With a threshold of 2, every flush triggers a compaction with the previous SSTable.
         let _ = write!(
             table,
             " AND memtable_flush_period_in_ms = {} \

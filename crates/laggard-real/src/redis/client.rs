@@ -1,9 +1,9 @@
-//! A preset client's operations in Redis commands, and their answers.
+//! Translates the operations of clients to Redis commands, and the replies back to the model's terms.
 
 use std::{io::ErrorKind, net::SocketAddr, time::Duration};
 
 use laggard_sim::{
-    action::{CausalContext, ClientOperation, KeyOperation, WritePrecondition},
+    action::{CausalContext, ClientOperation, KeyOperation, ReplicaWait, WritePrecondition},
     data::CrdtUpdate,
     scenario::{PredictionChoice, Scenario},
 };
@@ -20,8 +20,8 @@ pub(super) struct RedisRequest {
     action: KeyOperation,
     command: Vec<String>,
     timeout: Duration,
-    /// The number of replicas, and the timeout.
-    wait: Option<(u16, Duration)>,
+    /// The arguments of a `WAIT` that follows the write.
+    wait: Option<ReplicaWait>,
 }
 
 impl RedisRequest {
@@ -63,64 +63,69 @@ impl RedisRequest {
             .client(operation.client)
             .and_then(|client| client.timeout);
         let timeout = to_duration(timeout.unwrap_or(scenario.settings.timeout));
-        let wait = operation
-            .wait
-            .map(|wait| (wait.replicas, to_duration(wait.timeout)));
+
         Ok(Self {
             action: operation.action.clone(),
             command,
             timeout,
-            wait,
+            wait: operation.wait,
         })
     }
 
-    /// Asks the first of `places`, then each of the others if the previous one is no primary.
+    /// Sends the request to each of the `addresses` in turn, until one does not refuse it as
+    /// read-only.
     pub(super) fn send(&self, addresses: &[SocketAddr]) -> ServerReply {
-        let is_answer = |reply: &ServerReply| !matches!(&reply.outcome, RecordedOutcome::Refused(why) if why == "READONLY");
+        let is_read_only = |outcome: &RecordedOutcome| match outcome {
+            RecordedOutcome::Refused(why) => why == "READONLY",
+            _ => false,
+        };
         let mut reply = self.ask(addresses[0]);
-        for place in &addresses[1..] {
-            if is_answer(&reply) {
+        for address in &addresses[1..] {
+            if !is_read_only(&reply.outcome) {
                 break;
             }
-            reply = self.ask(*place);
+            reply = self.ask(*address);
         }
         reply
     }
 
     fn ask(&self, address: SocketAddr) -> ServerReply {
-        let told = |answer| ServerReply {
-            outcome: answer,
+        let without_values = |outcome| ServerReply {
+            outcome,
             value: None,
             previous: None,
         };
-        // WAIT without a timeout waits for ever; an hour is as long here.
-        let waits = |time: Duration| {
-            if time.is_zero() {
-                Duration::from_secs(3_600)
-            } else {
-                time
-            }
+
+        let wait_time = match self.wait {
+            None => Duration::ZERO,
+            // `WAIT` with a timeout of 0 blocks for ever. An hour outlasts every preset.
+            Some(wait) if wait.timeout.0 == 0 => Duration::from_secs(3_600),
+            Some(wait) => to_duration(wait.timeout),
         };
-        let longest = self.timeout + self.wait.map_or(Duration::ZERO, |(_, time)| waits(time));
+        let longest = self.timeout + wait_time;
         let mut connection = match RedisConnection::open(address, longest) {
             Ok(connection) => connection,
             Err(error) if error.kind() == ErrorKind::ConnectionRefused => {
-                return told(RecordedOutcome::Refused(NO_SERVER.into()));
+                return without_values(RecordedOutcome::Refused(NO_SERVER.into()));
             }
-            Err(_) => return told(RecordedOutcome::Unknown),
+            Err(_) => return without_values(RecordedOutcome::Unknown),
         };
+
         let request: Vec<&str> = self.command.iter().map(String::as_str).collect();
         let reply = match connection.call(&request) {
             Ok(RedisReply::Error(error)) => {
-                return told(RecordedOutcome::Refused(
+                return without_values(RecordedOutcome::Refused(
                     error.split(' ').next().unwrap_or_default().to_owned(),
                 ));
             }
             Ok(reply) => reply,
-            Err(_) => return told(RecordedOutcome::Unknown),
+            Err(_) => return without_values(RecordedOutcome::Unknown),
         };
+
         let (value, previous) = match (&self.action, &reply) {
-            (KeyOperation::Read, reply) => return told(RecordedOutcome::Found(model_value(reply))),
+            (KeyOperation::Read, reply) => {
+                return without_values(RecordedOutcome::Found(model_value(reply)));
+            }
             (KeyOperation::Update(_), reply) => (Some(reply.text()), None),
             (
                 KeyOperation::Write {
@@ -129,21 +134,14 @@ impl RedisRequest {
                 },
                 RedisReply::Text(_),
             ) => {
-                return told(RecordedOutcome::Refused("there was one".into()));
+                return without_values(RecordedOutcome::Refused("there was one".into()));
             }
             (KeyOperation::Write { .. }, reply) => (None, Some(model_value(reply))),
         };
-        let outcome = self.wait.map_or(
-            RecordedOutcome::Written,
-            |(replicas, time)| match connection.call(&[
-                "WAIT",
-                &replicas.to_string(),
-                &time.as_millis().to_string(),
-            ]) {
-                Ok(RedisReply::Number(replicas)) => RecordedOutcome::Waited(replicas),
-                _ => RecordedOutcome::Unknown,
-            },
-        );
+        let outcome = match self.wait {
+            Some(wait) => wait_for_replicas(&mut connection, wait),
+            None => RecordedOutcome::Written,
+        };
         ServerReply {
             outcome,
             value,
@@ -152,7 +150,16 @@ impl RedisRequest {
     }
 }
 
-/// A value as the model writes it.
+fn wait_for_replicas(connection: &mut RedisConnection, wait: ReplicaWait) -> RecordedOutcome {
+    let replicas = wait.replicas.to_string();
+    let millis = to_duration(wait.timeout).as_millis().to_string();
+    match connection.call(&["WAIT", &replicas, &millis]) {
+        Ok(RedisReply::Number(replicas)) => RecordedOutcome::Waited(replicas),
+        _ => RecordedOutcome::Unknown,
+    }
+}
+
+/// Formats a reply in the way that the model formats a value.
 pub(super) fn model_value(reply: &RedisReply) -> String {
     if *reply == RedisReply::Nil {
         PredictionChoice::describe(&[])

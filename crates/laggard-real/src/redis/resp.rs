@@ -1,4 +1,4 @@
-//! The necessary part of Redis' protocol: a command and its reply.
+//! A minimal client for RESP, the protocol of Redis.
 
 use std::{
     fmt::Write as _,
@@ -20,7 +20,7 @@ pub(super) enum RedisReply {
 pub(super) struct RedisConnection(BufReader<TcpStream>);
 
 impl RedisConnection {
-    /// `patience`: the timeout for connecting, and for each reply.
+    /// Connects to a server. `timeout` applies to the connection and to each reply.
     pub(super) fn open(address: SocketAddr, timeout: Duration) -> io::Result<Self> {
         let stream = TcpStream::connect_timeout(&address, timeout)?;
         stream.set_read_timeout(Some(timeout))?;
@@ -64,7 +64,7 @@ impl RedisConnection {
     }
 }
 
-/// Sends one command on its own connection; `None` without a reply within a second.
+/// Sends one command on a new connection. Returns `None` if there is no reply within a second.
 pub(super) fn send_command(address: SocketAddr, words: &[&str]) -> Option<RedisReply> {
     RedisConnection::open(address, Duration::from_secs(1))
         .ok()?
@@ -73,7 +73,7 @@ pub(super) fn send_command(address: SocketAddr, words: &[&str]) -> Option<RedisR
 }
 
 impl RedisReply {
-    /// The text, or the texts of a list on lines of their own.
+    /// Returns the reply as text. Each item of a list gets its own line.
     pub(super) fn text(&self) -> String {
         match self {
             Self::Text(text) | Self::Error(text) => text.clone(),

@@ -1,4 +1,4 @@
-//! A preset client's operations in SQL, and their answers.
+//! Translates the operations of clients to SQL, and the results back to the model's terms.
 
 use std::{
     fmt::Write as _,
@@ -28,10 +28,11 @@ use crate::{
 #[derive(Debug)]
 pub(super) struct SqlRequest {
     key: KeyId,
-    /// `None` for a read.
+    /// The value to write, or `None` for a read.
     written: Option<Value>,
     timeout: Duration,
-    /// Set if a write notes its log position, and if a read waits for it (`wait_for_own_write`).
+    /// The client's token under `wait_for_own_write`. A write stores its log position there, and a
+    /// read waits for that position.
     pub(super) token: Option<Arc<SessionToken>>,
 }
 
@@ -90,7 +91,7 @@ impl SqlRequest {
         let token = self
             .token
             .as_ref()
-            .and_then(|it| it.lock().unwrap_or_else(PoisonError::into_inner).clone());
+            .and_then(|token| token.lock().unwrap_or_else(PoisonError::into_inner).clone());
         if let Some(token) = token {
             while query(&database.applied_query(&token))?.is_empty() {
                 thread::sleep(Duration::from_millis(5));
@@ -101,18 +102,19 @@ impl SqlRequest {
         ))
     }
 
-    /// Returns the replaced value.
+    /// Performs the write and returns the value that it replaced.
     fn write(
         &self,
         database: &dyn SqlDatabase,
         query: ClientQuery,
         value: &Value,
     ) -> Result<String, SessionError> {
-        let row = database.write(
-            query,
-            self.key,
-            (!value.is_tombstone()).then(|| encode(value)).as_deref(),
-        )?;
+        let encoded = if value.is_tombstone() {
+            None
+        } else {
+            Some(encode(value))
+        };
+        let row = database.write(query, self.key, encoded.as_deref())?;
         if let Some(token) = &self.token {
             let position = query(database.token_query())?.remove("token");
             *token.lock().unwrap_or_else(PoisonError::into_inner) = position;
@@ -133,28 +135,22 @@ pub(super) fn insert_statement(key: KeyId, value: &Value) -> String {
     )
 }
 
-/// `x` and hexadecimal digits. No value of a preset can then be a command of a command-line client.
+/// Encodes a value as `x` followed by hexadecimal digits, so that the command-line client cannot
+/// mistake any part of it for SQL or for a command.
 fn encode(value: &Value) -> String {
-    value
-        .to_string()
-        .bytes()
-        .fold("x".to_owned(), |mut text, byte| {
-            let _ = write!(text, "{byte:02x}");
-            text
-        })
+    let mut text = "x".to_owned();
+    for byte in value.to_string().bytes() {
+        let _ = write!(text, "{byte:02x}");
+    }
+    text
 }
 
-/// A column's value as the model writes it.
+/// Decodes a column, and formats it in the way that the model formats a value.
 pub(super) fn model_value(column: Option<&String>) -> String {
     let Some(digits) = column.and_then(|text| text.strip_prefix('x')) else {
         return PredictionChoice::describe(&[]);
     };
     let byte = |at: usize| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-    String::from_utf8_lossy(
-        &(0..digits.len())
-            .step_by(2)
-            .filter_map(byte)
-            .collect::<Vec<_>>(),
-    )
-    .into_owned()
+    let bytes: Vec<u8> = (0..digits.len()).step_by(2).filter_map(byte).collect();
+    String::from_utf8_lossy(&bytes).into_owned()
 }

@@ -1,4 +1,4 @@
-//! The interface behind which PostgreSQL and MariaDB differ.
+//! The interface that hides the differences between PostgreSQL and MariaDB.
 
 use std::{
     env,
@@ -28,7 +28,8 @@ pub(super) type ClientQuery<'a> = &'a dyn Fn(&str) -> Result<SqlRow, SessionErro
 /// A server's own report of its replication.
 #[derive(Debug)]
 pub(super) struct ReplicationStatus {
-    /// The timeline or the file of the log; `None` on a standby that is not connected.
+    /// The current timeline (PostgreSQL) or log file (MariaDB). It is `None` on a standby that is
+    /// not connected.
     pub(super) log: Option<String>,
     /// How far the server has written or applied that log.
     pub(super) position: u64,
@@ -37,34 +38,39 @@ pub(super) struct ReplicationStatus {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReplicationActivity {
-    /// It is a primary.
+    /// The server is a primary.
     Writing,
-    /// It has applied all that it has received.
+    /// The standby has applied everything that it has received.
     Waiting,
+    /// The standby has received writes that it has not applied yet.
     Applying,
-    /// An administrator has stopped it.
+    /// An administrator has paused replication.
     Paused,
-    /// An error keeps it from following its primary.
+    /// The standby cannot follow its primary because of an error.
     Stranded,
 }
 
-/// The table `data` has a row for each key: `id` is the key's number, `value` is text.
+/// The commands and statements of one database.
+///
+/// Both databases use a table `lab.data` with one row for each key. Its column `id` is the index of
+/// the key, and `value` is text.
 pub(super) trait SqlDatabase: Debug + Send + Sync {
     fn version(&self) -> String;
 
-    /// The command-line client for the socket in a host's folder.
+    /// Returns the command-line client that connects to the socket in a host's `folder`.
     fn client(&self, folder: &Path, user: SqlUser) -> Command;
 
-    /// The signal for a clean stop that does not wait for clients.
+    /// Returns the signal for a clean shutdown that does not wait for clients.
     fn stop_signal(&self) -> Signal;
 
     /// Starts a new server with an empty table.
     fn create(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()>;
 
-    /// Starts a server that has data. It stays down if it refuses to start.
+    /// Starts a server that has data. If the server refuses to start, the host stays down and no
+    /// error is returned.
     fn start(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()>;
 
-    /// Gives a running server the settings of `policy`, and its primary.
+    /// Applies the settings of `policy` to a running server, and tells it which primary to follow.
     fn configure(&self, host: &SqlHost, policy: &SqlPolicy) -> io::Result<()>;
 
     /// Makes a running standby a primary.
@@ -79,15 +85,16 @@ pub(super) trait SqlDatabase: Debug + Send + Sync {
     /// Removes the writes that `source` lacks from a stopped server.
     fn rewind(&self, host: &SqlHost, source: &SqlHost) -> io::Result<()>;
 
-    /// The statements of a task; `None` if SQL alone cannot do it.
+    /// Returns the statements that perform `task`, or `None` if SQL alone cannot do it.
     fn task_statements(&self, task: AdminTask) -> Option<&'static str>;
 
     fn status(&self, host: &SqlHost) -> io::Result<ReplicationStatus>;
 
-    /// A standby's lag as its operators see it; `None` if they see none.
+    /// Returns the lag of a standby as monitoring would report it, or `None` if it reports none.
     fn monitored_lag(&self, standby: &SqlHost, primary: Option<&SqlHost>) -> Option<Duration>;
 
-    /// Writes a row, or deletes it. The column `previous` has the replaced value.
+    /// Writes the row of `key`, or deletes it if `value` is `None`. The result has the replaced
+    /// value in the column `previous`.
     fn write(
         &self,
         query: ClientQuery,
@@ -95,33 +102,33 @@ pub(super) trait SqlDatabase: Debug + Send + Sync {
         value: Option<&str>,
     ) -> Result<SqlRow, SessionError>;
 
-    /// The query for the end of a primary's log, in the column `token`.
+    /// Returns a query for the end of the primary's log, which it puts in the column `token`.
     fn token_query(&self) -> &'static str;
 
-    /// A query that has a row once the server has applied its log up to `token`.
+    /// Returns a query that yields a row once the server has applied its log up to `token`.
     fn applied_query(&self, token: &str) -> String;
 
-    /// The outcome for a client that ended with this text.
+    /// Interprets `text`, which is the output of a client that exited with an error.
     fn failure(&self, text: &str) -> RecordedOutcome;
 }
 
-/// The first folder that has all these programs: one of `PATH`, or else one of `usual`.
+/// Returns the first folder that has all these programs. It searches `PATH` and then `fallbacks`.
 pub(super) fn find_programs(
     names: &[&str],
-    usual: impl IntoIterator<Item = PathBuf>,
+    fallbacks: impl IntoIterator<Item = PathBuf>,
 ) -> Option<PathBuf> {
     let path = env::var_os("PATH").unwrap_or_default();
     env::split_paths(&path)
-        .chain(usual)
+        .chain(fallbacks)
         .find(|folder| names.iter().all(|name| folder.join(name).is_file()))
 }
 
-/// The first word that begins with a digit in a program's answer to `--version`.
+/// Runs `program --version` and returns the first word that begins with a digit.
 pub(super) fn version_number(program: &Path) -> String {
     let output = Command::new(program)
         .arg("--version")
         .output()
-        .map(|it| it.stdout)
+        .map(|output| output.stdout)
         .unwrap_or_default();
     let text = String::from_utf8_lossy(&output);
     let number = text
@@ -130,16 +137,20 @@ pub(super) fn version_number(program: &Path) -> String {
     number.unwrap_or("of unknown version").to_owned()
 }
 
-/// `None` for a distribution, which no setting of a real server gives. One of about a millisecond needs no setting: a
-/// real standby takes that long by itself.
+/// Returns the apply delay to configure on a real standby, or `None` if no setting can reproduce
+/// `delay`.
+///
+/// Real servers only have fixed delays. A distribution of typically a millisecond or less maps to
+/// zero, because a real standby takes that long anyway.
 pub(super) fn fixed_delay(delay: &LatencyDistribution) -> Option<Duration> {
     match delay {
         LatencyDistribution::Fixed(span) => Some(to_duration(*span)),
-        _ => (delay.typical() <= SimDuration::millis(1)).then_some(Duration::ZERO),
+        _ if delay.typical() <= SimDuration::millis(1) => Some(Duration::ZERO),
+        _ => None,
     }
 }
 
-/// The time for which a standby holds each commit back.
+/// Returns how long the standby on `host` must hold back each commit.
 pub(super) fn apply_delay(host: &SqlHost, policy: &SqlPolicy) -> Duration {
     fixed_delay(&policy.apply[host.node.index()]).unwrap_or_default()
 }

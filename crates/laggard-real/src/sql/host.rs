@@ -25,7 +25,7 @@ use crate::{
 
 /// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
 pub(super) const PORT: u16 = 7_432;
-/// The limit for all that an administrator waits for. On an idle machine most of it takes a second.
+/// The timeout of every administrative action. On an idle machine, most take about a second.
 const ADMIN_TIMEOUT: Duration = Duration::from_secs(150);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,16 +40,16 @@ pub(super) enum SqlUser {
 pub(super) struct SqlHost<'a> {
     pub(super) node: NodeId,
     pub(super) folder: PathBuf,
-    /// The server that it is configured to follow; `None` on a primary.
+    /// The server that this one is configured to follow, or `None` on a primary.
     pub(super) follows: Option<NodeId>,
     pub(super) application: Arc<SessionPool>,
     administrator: SessionPool,
     environment: &'a RunEnvironment,
-    /// `None` while it is down.
+    /// The server's process, or `None` while it is down.
     process: Option<Process>,
 }
 
-/// Repeats a test until it is true.
+/// Polls `is_done` until it returns true, or fails after [`ADMIN_TIMEOUT`].
 pub(super) fn wait_until(mut is_done: impl FnMut() -> bool) -> io::Result<()> {
     let since = now();
     while !is_done() {
@@ -62,7 +62,8 @@ pub(super) fn wait_until(mut is_done: impl FnMut() -> bool) -> io::Result<()> {
 }
 
 impl<'a> SqlHost<'a> {
-    /// `client` gives the command-line client for the socket in a folder.
+    /// Creates the host's folder. `client` returns the command-line client for the socket in a
+    /// folder.
     pub(super) fn new(
         node: NodeId,
         environment: &'a RunEnvironment,
@@ -93,7 +94,7 @@ impl<'a> SqlHost<'a> {
         self.environment.server_address(self.node, PORT)
     }
 
-    /// The address at which it finds the server that it follows.
+    /// Returns the proxy's address through which this server reaches the one that it follows.
     pub(super) fn upstream_address(&self) -> Option<SocketAddr> {
         self.follows
             .map(|primary| self.environment.link_address(self.node, primary, PORT))
@@ -105,7 +106,7 @@ impl<'a> SqlHost<'a> {
         give_to_unprivileged_user(&path)
     }
 
-    /// The server's output since its start, or since [`Self::clear_log`].
+    /// Returns the server's output since its start or since the last [`Self::clear_log`].
     pub(super) fn log(&self) -> String {
         String::from_utf8_lossy(&fs::read(self.folder.join("log")).unwrap_or_default()).into_owned()
     }
@@ -118,7 +119,7 @@ impl<'a> SqlHost<'a> {
         self.process.is_some()
     }
 
-    /// The error has the server's output.
+    /// Fails with the server's log if the server is not running.
     pub(super) fn check_running(&self) -> io::Result<()> {
         if self.is_running() {
             Ok(())
@@ -132,7 +133,7 @@ impl<'a> SqlHost<'a> {
         Ok(self.administrator.query(sql, ADMIN_TIMEOUT)?)
     }
 
-    /// Returns when the server answers, or when it has refused to start.
+    /// Starts the server, and returns once it answers queries or has exited.
     pub(super) fn start(&mut self, server: &Command) -> io::Result<()> {
         self.clear_log()?;
         let log = File::options().append(true).open(self.folder.join("log"))?;
@@ -140,13 +141,13 @@ impl<'a> SqlHost<'a> {
         wait_until(|| process.has_ended() || self.query("SELECT 1").is_ok())?;
         if !process.has_ended() {
             self.process = Some(process);
-            // The first request must not wait for its connection.
+            // Open a session now, so that the first request does not include the time to connect.
             drop(self.application.query("SELECT 1", ADMIN_TIMEOUT));
         }
         Ok(())
     }
 
-    /// Returns when the server has ended.
+    /// Sends `signal` and waits until the server has exited.
     pub(super) fn stop(&mut self, signal: Signal) -> io::Result<()> {
         if let Some(process) = &mut self.process {
             process.signal(signal)?;

@@ -22,22 +22,25 @@ use super::{
     host::{PORT, SqlHost, SqlUser, wait_until},
     session::{SessionError, SqlRow},
 };
-use crate::{model::to_duration, process::run_unprivileged, record::RecordedOutcome};
+use crate::{
+    error::InstallError, model::to_duration, process::run_unprivileged, record::RecordedOutcome,
+};
 
-const SMALL: [&str; 3] = [
+const SMALL_SERVER_OPTIONS: [&str; 3] = [
     "--skip-name-resolve",
     "--innodb-log-file-size=8M",
     "--innodb-buffer-pool-size=16M",
 ];
-/// Over TCP a server offers its log and nothing else.
+/// Creates the table and the users. The only user who can connect over TCP is the one for
+/// replication.
 const SCHEMA: &str = "DELETE FROM mysql.global_priv WHERE host <> 'localhost'; FLUSH PRIVILEGES; \
     CREATE DATABASE lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, written_at datetime(6)); \
     CREATE USER app@localhost; GRANT SELECT, INSERT, UPDATE, DELETE ON lab.* TO app@localhost; \
     CREATE USER replica@'127.%'; GRANT REPLICATION SLAVE ON *.* TO replica@'127.%'";
-/// The errors that end a session without saying what has become of its statement.
+/// The error codes for a lost connection, after which the outcome of a statement is unknown.
 const CONNECTION_LOST: [&str; 2] = ["2006", "2013"];
 
-/// Applies a form of `KILL` to the commits that wait for a replica.
+/// Expands to SQL that applies the given `KILL` statement to each commit that waits for a replica.
 macro_rules! kill_waiting_commits {
     ($kill:literal) => {
         concat!(
@@ -56,24 +59,23 @@ pub(super) struct Mariadb {
 }
 
 impl Mariadb {
-    pub(super) fn find() -> Result<Self, String> {
-        let advice = "no MariaDB here: on Debian and Ubuntu, apt-get install mariadb-server";
+    pub(super) fn find() -> Result<Self, InstallError> {
         let server = find_programs(&["mariadbd"], ["/usr/sbin".into()])
-            .ok_or(advice)?
+            .ok_or(InstallError::NoMariadb)?
             .join("mariadbd");
-        let tools =
-            find_programs(&["mariadb", "mariadb-install-db", "mariadb-dump"], []).ok_or(advice)?;
+        let tools = find_programs(&["mariadb", "mariadb-install-db", "mariadb-dump"], [])
+            .ok_or(InstallError::NoMariadb)?;
         Ok(Self { server, tools })
     }
 
-    /// A program that ignores this machine's own configuration.
+    /// Returns a command for one of MariaDB's programs, which ignores this machine's option files.
     fn tool(&self, name: &str) -> Command {
         let mut tool = Command::new(self.tools.join(name));
         tool.arg("--no-defaults");
         tool
     }
 
-    /// Starts a server. It connects to no new primary yet.
+    /// Starts the server process, without changing which primary it follows.
     fn start_process(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         let format = if policy.mariadb.binlog_format == BinlogFormat::Row {
             "ROW"
@@ -83,7 +85,7 @@ impl Mariadb {
         let mut server = Command::new(&self.server);
         server
             .arg("--no-defaults")
-            .args(SMALL)
+            .args(SMALL_SERVER_OPTIONS)
             .args(folder_options(host))
             .arg(socket_option(&host.folder));
         server.args([
@@ -117,7 +119,11 @@ impl Mariadb {
     fn install(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         let mut install = self.tool("mariadb-install-db");
         install.args(["--auth-root-authentication-method=normal", "--skip-test-db"]);
-        run_unprivileged(install.args(SMALL).args(folder_options(host)))?;
+        run_unprivileged(
+            install
+                .args(SMALL_SERVER_OPTIONS)
+                .args(folder_options(host)),
+        )?;
         self.start_process(host, policy)?;
         host.query(SCHEMA).map(drop)
     }
@@ -131,7 +137,8 @@ fn socket_option(folder: &Path) -> OsString {
     path_option("--socket=", &folder.join("socket"))
 }
 
-/// A server that starts removes temporary tables from its `tmpdir`, so no two may share one.
+/// Returns the options for the server's folders. Each server needs its own `tmpdir`, because a
+/// starting server deletes the temporary tables in it.
 fn folder_options(host: &SqlHost) -> [OsString; 2] {
     [
         path_option("--datadir=", &host.data_folder()),
@@ -139,7 +146,8 @@ fn folder_options(host: &SqlHost) -> [OsString; 2] {
     ]
 }
 
-/// A replica acknowledges writes from its next connection on.
+/// Enables semi-synchronous acknowledgements on a replica. The setting takes effect at the next
+/// connection, so a running IO thread is restarted.
 fn begin_acknowledging(host: &SqlHost) -> io::Result<()> {
     if !host
         .query("SELECT 1 FROM dual WHERE @@rpl_semi_sync_slave_enabled")?
@@ -157,7 +165,8 @@ fn begin_acknowledging(host: &SqlHost) -> io::Result<()> {
     Ok(())
 }
 
-/// Triggers make the SQL thread sleep until a write is as old as `delay`. `MASTER_DELAY` has whole seconds only.
+/// Returns statements for triggers that make the SQL thread sleep until a write is `delay` old.
+/// MariaDB's own `MASTER_DELAY` only takes whole seconds.
 fn delay_statements(delay: Duration) -> String {
     let age = "timestampdiff(MICROSECOND, NEW.written_at, sysdate(6))";
     let statements = [("INSERT", age), ("UPDATE", age), ("DELETE", "0")].map(|(change, age)| {
@@ -213,26 +222,29 @@ impl SqlDatabase for Mariadb {
     fn configure(&self, host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         let rules = &policy.mariadb;
         let is_replica = host.follows.is_some();
+        let delay = if is_replica {
+            apply_delay(host, policy)
+        } else {
+            Duration::ZERO
+        };
+        let wait_point = if policy.semi_sync == SemiSyncMode::AfterSync {
+            "AFTER_SYNC"
+        } else {
+            "AFTER_COMMIT"
+        };
         host.query(&format!(
             "USE lab; {}; SET GLOBAL read_only = {}, GLOBAL rpl_semi_sync_master_timeout = {}, \
              GLOBAL rpl_semi_sync_master_wait_point = {}, GLOBAL rpl_semi_sync_master_enabled = {}",
-            delay_statements(if is_replica {
-                apply_delay(host, policy)
-            } else {
-                Duration::ZERO
-            }),
+            delay_statements(delay),
             is_replica && rules.read_only,
             to_duration(rules.semi_sync_timeout).as_millis(),
-            if policy.semi_sync == SemiSyncMode::AfterSync {
-                "AFTER_SYNC"
-            } else {
-                "AFTER_COMMIT"
-            },
+            wait_point,
             !is_replica && policy.semi_sync != SemiSyncMode::Off,
         ))?;
         if policy.semi_sync != SemiSyncMode::Off {
             begin_acknowledging(host)?;
         }
+
         let Some(primary) = host
             .upstream_address()
             .map(|address| address.ip().to_string())
@@ -251,7 +263,8 @@ impl SqlDatabase for Mariadb {
     }
 
     fn promote(&self, host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
-        // The SQL thread comes first: with both threads stopped, a start discards the relay log.
+        // Start the SQL thread before stopping the IO thread. If both were stopped, starting
+        // one would discard the relay log.
         host.query("START SLAVE SQL_THREAD; STOP SLAVE IO_THREAD")?;
         wait_until(|| {
             !self
@@ -318,7 +331,7 @@ impl SqlDatabase for Mariadb {
             column("Relay_Master_Log_File"),
             column("Exec_Master_Log_Pos"),
         );
-        // An IO thread that tries again has an error, too.
+        // An IO thread that is only reconnecting also reports an error, but is not stopped.
         let has_failed = |thread: &str| {
             column(&format!("Slave_{thread}_Running")) == "No"
                 && column(&format!("Last_{thread}_Errno")) != "0"
@@ -352,7 +365,8 @@ impl SqlDatabase for Mariadb {
         ))
     }
 
-    /// Looks for the row first, as an application does. Only a plain `INSERT` collides on a replica.
+    /// Looks up the row before it writes, as an application would. An upsert would hide the
+    /// duplicate key errors that a plain `INSERT` causes on a replica.
     fn write(
         &self,
         query: ClientQuery,

@@ -1,5 +1,7 @@
-//! Patroni beside each PostgreSQL server, and one etcd. Only the connections to etcd go through the proxy:
-//! Patroni gives all standbys the same address of the primary.
+//! Runs Patroni beside each PostgreSQL server, and a single etcd.
+//!
+//! Only the connections to etcd go through the proxy, because Patroni gives all standbys the same
+//! address for the primary.
 
 use std::{
     fs::{self, File},
@@ -22,6 +24,7 @@ use super::{
     postgres::{self, Postgres},
 };
 use crate::{
+    error::{InstallError, StartError},
     model::to_duration,
     network_proxy::NetworkProxy,
     process::{Process, give_to_unprivileged_user},
@@ -43,19 +46,20 @@ pub(super) struct Patroni<'a> {
     _etcd: Process,
 }
 
-fn find_program(name: &str) -> Result<PathBuf, String> {
-    let advice = "`failover: patroni` needs `patroni` (pip install 'patroni[etcd3,psycopg3]') and `etcd` on the PATH";
-    Ok(find_programs(&[name], []).ok_or(advice)?.join(name))
+fn find_program(name: &str) -> Result<PathBuf, InstallError> {
+    let folder = find_programs(&[name], []).ok_or(InstallError::NoPatroni)?;
+    Ok(folder.join(name))
 }
 
-pub(super) fn version() -> Result<String, String> {
+pub(super) fn version() -> Result<String, InstallError> {
     Ok(format!(
         "Patroni {}",
         version_number(&find_program("patroni")?)
     ))
 }
 
-/// It listens at the address of each server, so that a server's link to itself is its link to etcd.
+/// Starts etcd so that it listens at the address of every server. The proxy can then treat a
+/// server's link to itself as its link to etcd.
 fn start_etcd(
     mut etcd: Command,
     environment: &RunEnvironment,
@@ -90,16 +94,21 @@ impl<'a> Patroni<'a> {
     /// Starts etcd.
     pub(super) fn new(
         rules: PatroniRules,
-        (environment, proxy): (&'a RunEnvironment, &Arc<NetworkProxy>),
+        environment: &'a RunEnvironment,
+        proxy: &Arc<NetworkProxy>,
         nodes: usize,
         favourites: Vec<NodeId>,
-    ) -> Result<Self, String> {
-        let (program, postgres) = (find_program("patroni")?, Postgres::find()?);
+    ) -> Result<Self, StartError> {
+        let program = find_program("patroni")?;
+        let postgres = Postgres::find()?;
         let etcd = Command::new(find_program("etcd")?);
         let started = proxy
             .listen_by_link(environment, nodes, ETCD_PORT)
             .and_then(|()| start_etcd(etcd, environment, nodes));
-        let etcd = started.map_err(|error| format!("etcd did not start: {error}"))?;
+        let etcd = started.map_err(|error| StartError::Failed {
+            servers: "etcd",
+            error,
+        })?;
         Ok(Self {
             program,
             postgres,
@@ -110,7 +119,8 @@ impl<'a> Patroni<'a> {
         })
     }
 
-    /// Returns when the host's database answers. The first one becomes the primary.
+    /// Starts Patroni on `host`, and returns once its database answers. The first host to start
+    /// becomes the primary.
     pub(super) fn start(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         let files = [
             ("base.conf", postgres::all_settings(host, policy)),
@@ -126,6 +136,11 @@ impl<'a> Patroni<'a> {
     fn settings(&self, host: &SqlHost, policy: &SqlPolicy) -> String {
         let rules = self.rules;
         let seconds = |span: SimDuration| to_duration(span).as_secs();
+        let priority = if self.favourites.contains(&host.node) {
+            2
+        } else {
+            1
+        };
         let (mode, is_strict) = match rules.synchronous_mode {
             PatroniSyncMode::Off => ("false", false),
             PatroniSyncMode::On => ("true", false),
@@ -157,7 +172,6 @@ postgresql:
   recovery_conf: {{recovery_min_apply_delay: {delay}}}
 ",
             name = postgres::standby_name(host.node),
-            priority = 1 + u8::from(self.favourites.contains(&host.node)),
             rest = self.environment.server_address(host.node, REST_PORT),
             etcd = self.environment.link_address(host.node, host.node, ETCD_PORT),
             ttl = seconds(rules.ttl),
@@ -174,7 +188,7 @@ postgresql:
         )
     }
 
-    /// True if the balancer's check `/replica` gets 200.
+    /// Returns true if Patroni answers the load balancer's health check `/replica` with status 200.
     pub(super) fn is_healthy_replica(&self, node: NodeId) -> bool {
         let lag = self
             .rules

@@ -23,30 +23,33 @@ use super::{
     session::{SessionError, SqlRow},
 };
 use crate::{
+    error::InstallError,
     model::to_duration,
     process::run_unprivileged,
     record::{NO_SERVER, RecordedOutcome},
 };
 
-/// Small, and all in the data folder. A killed server loses nothing without `fsync`, as its kernel lives on.
-/// The kept log lets `pg_rewind` reach back to the base backup.
+/// Settings that keep a server small and all its files in the data folder. `fsync` is not needed,
+/// because the kernel survives when a server is killed. `wal_keep_size` lets `pg_rewind` reach back
+/// to the base backup.
 const COMMON_SETTINGS: &str = "shared_buffers = 16MB\nmax_connections = 40\nfsync = off\nwal_init_zero = off\n\
     dynamic_shared_memory_type = mmap\nwal_keep_size = 256MB\n";
-/// Over TCP a server offers its log and nothing else.
+/// The content of `pg_hba.conf`. Over TCP it allows only replication.
 const ACCESS_RULES: &str =
     "local all all trust\nlocal replication all trust\nhost replication all 127.0.0.0/8 trust\n";
 pub(super) const SCHEMA: &str =
     "CREATE SCHEMA lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, previous text)";
-/// All server processes have read a changed configuration after this time.
+/// The time that all processes of a server need to read a changed configuration.
 const RELOAD_TIME: Duration = Duration::from_millis(50);
-/// Only its log tells that a standby cannot follow.
+/// Log messages of a standby that cannot follow its primary. No query reveals this state.
 const STRANDED_SIGNS: [&str; 3] = [
     "forked off current database system timeline",
     "is behind recovery timeline",
     "has already been removed",
 ];
 
-/// The position is the next transaction id that readers do not see.
+/// The query for a [`ReplicationStatus`]. The position is the first transaction id that readers
+/// cannot see yet.
 const STATUS_QUERY: &str = "SELECT pg_snapshot_xmax(pg_current_snapshot()) AS position, \
     CASE WHEN pg_is_in_recovery() THEN (SELECT lpad(upper(to_hex(received_tli)), 8, '0') FROM pg_stat_wal_receiver) \
         ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline, \
@@ -59,19 +62,20 @@ pub(super) struct Postgres {
 }
 
 impl Postgres {
-    pub(super) fn find() -> Result<Self, String> {
+    pub(super) fn find() -> Result<Self, InstallError> {
         // Debian has a folder for each version. The newest comes first.
         let versions = fs::read_dir("/usr/lib/postgresql")
             .into_iter()
             .flatten()
             .flatten();
-        let mut usual: Vec<PathBuf> = versions.map(|version| version.path().join("bin")).collect();
-        usual.sort();
+        let mut folders: Vec<PathBuf> =
+            versions.map(|version| version.path().join("bin")).collect();
+        folders.sort();
         let names = ["postgres", "initdb", "psql", "pg_basebackup", "pg_rewind"];
-        let programs = find_programs(&names, usual.into_iter().rev());
-        let advice = "no PostgreSQL here: on Debian and Ubuntu, apt-get install postgresql";
+        let programs = find_programs(&names, folders.into_iter().rev());
+
         Ok(Self {
-            programs: programs.ok_or(advice)?,
+            programs: programs.ok_or(InstallError::NoPostgres)?,
         })
     }
 
@@ -80,7 +84,7 @@ impl Postgres {
     }
 }
 
-/// The connection string for the socket in a host's folder.
+/// Returns the connection string for the socket in a host's folder.
 fn socket_connection(folder: &Path) -> String {
     format!(
         "host='{}' port={PORT} user=lab dbname=postgres",
@@ -88,7 +92,8 @@ fn socket_connection(folder: &Path) -> String {
     )
 }
 
-/// The name of a standby in `synchronous_standby_names`. A preset's own names may need quotes.
+/// Returns the name of a standby for `synchronous_standby_names`. The preset's own names are not
+/// used, because they might need quoting.
 pub(super) fn standby_name(node: NodeId) -> String {
     format!("standby{}", node.index())
 }
@@ -253,7 +258,7 @@ impl SqlDatabase for Postgres {
     }
 
     fn rewind(&self, host: &SqlHost, source: &SqlHost) -> io::Result<()> {
-        // Version 15 sees the new timeline only after the first checkpoint on it.
+        // In version 15, `pg_rewind` sees the source's new timeline only after a checkpoint.
         source.query("CHECKPOINT")?;
         let mut rewind = self.program("pg_rewind");
         rewind
@@ -295,10 +300,12 @@ impl SqlDatabase for Postgres {
         };
         let position = row
             .get("position")
-            .and_then(|it| it.parse().ok())
+            .and_then(|text| text.parse().ok())
             .unwrap_or(0);
         Ok(ReplicationStatus {
-            log: row.remove("timeline").filter(|it| !it.is_empty()),
+            log: row
+                .remove("timeline")
+                .filter(|timeline| !timeline.is_empty()),
             position,
             activity,
         })
@@ -344,7 +351,7 @@ impl SqlDatabase for Postgres {
         match code {
             Some(code) => RecordedOutcome::Refused(code.to_owned()),
             None if text.contains("57P01") => RecordedOutcome::Disconnected("57P01".into()),
-            // Before the session has begun, the client prints no code.
+            // For an error while connecting, `psql` prints a message without its code.
             None if text.contains("the database system is") => {
                 RecordedOutcome::Refused("57P03".into())
             }

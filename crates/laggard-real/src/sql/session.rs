@@ -14,16 +14,18 @@ use std::{
 
 use crate::clock::now;
 
-/// The column after the last one of a query.
+/// The name of an extra column that marks the end of a query's output.
 const END_MARK: &str = "end_of_answer";
 
-/// By name: the columns of all statements of a query. Each statement has at most one row.
+/// The columns that the statements of a query returned, by name. Each statement may return at most
+/// one row.
 pub(super) type SqlRow = BTreeMap<String, String>;
 
-/// The connections of one user to one server. A new one takes too long for a read right after a write.
+/// The connections of one user to one server. They are reused, because connecting takes too long
+/// for a read that must follow a write immediately.
 #[derive(Debug)]
 pub(super) struct SessionPool {
-    /// It prints each column as `name: value`, and ends at the first error.
+    /// The client program. It must print each column as `name: value` and exit at the first error.
     client: Command,
     idle: Mutex<Vec<SqlSession>>,
 }
@@ -31,14 +33,14 @@ pub(super) struct SessionPool {
 #[derive(Debug)]
 struct SqlSession {
     client: Child,
-    /// Columns, warnings and errors, in their order.
+    /// The lines of the client's standard output and standard error, in their order.
     lines: Receiver<String>,
 }
 
-/// The end of a session.
+/// The reason why a query failed. The session cannot be used afterwards.
 #[derive(Debug)]
 pub(super) enum SessionError {
-    /// The client's last words.
+    /// The client exited after printing this text.
     Failed(String),
     TimedOut,
 }

@@ -1,4 +1,5 @@
-//! Real servers, where PostgreSQL is installed and there is time (`RUNS=all`). Else these tests say that they were skipped.
+//! Tests against real PostgreSQL servers. They are skipped unless those are installed and
+//! `RUNS=all` is set.
 
 use std::{
     env, fs,
@@ -6,15 +7,13 @@ use std::{
     process::{self, Command, Stdio},
 };
 
-use laggard_sim::protocol::sql::policy::SqlDialect;
+use laggard_real::RealSystem;
 
-use crate::tool::{hear, wait};
+use crate::tool::{wait, wait_for_log};
 
 fn play(preset: &str) -> Option<Command> {
     let file = format!("{}/tests/{preset}.yaml", env!("CARGO_MANIFEST_DIR"));
-    crate::tool::play("postgres", &file, || {
-        laggard_real::sql::version(SqlDialect::Postgres)
-    })
+    crate::tool::play(RealSystem::Postgres, &file)
 }
 
 #[test]
@@ -31,7 +30,7 @@ fn postgres_and_the_model_strand_the_same_server() {
     }
 }
 
-/// The letter of a process's state; `None` if it is gone.
+/// Returns the letter for a process's state in `/proc`, or `None` if the process is gone.
 fn process_state(id: &str) -> Option<char> {
     fs::read_to_string(format!("/proc/{id}/stat"))
         .ok()?
@@ -46,7 +45,7 @@ fn killed_with_a_frozen_server_it_leaves_nothing_behind() {
     let Some(mut command) = play("frozen") else {
         return;
     };
-    // Another run must not be the one that removes the folder.
+    // A private temporary folder keeps other runs from cleaning up after this one.
     let own = env::temp_dir().join(format!("laggard-test-{}", process::id()));
     fs::create_dir_all(&own).expect("a folder");
     fs::set_permissions(&own, fs::Permissions::from_mode(0o755)).expect("it is ours");
@@ -55,7 +54,8 @@ fn killed_with_a_frozen_server_it_leaves_nothing_behind() {
         .stderr(Stdio::piped())
         .spawn()
         .expect("it runs");
-    hear(&mut child, "they are ready");
+    wait_for_log(&mut child, "they are ready");
+
     let folder = fs::read_dir(&own)
         .expect("a folder")
         .flatten()
@@ -74,6 +74,7 @@ fn killed_with_a_frozen_server_it_leaves_nothing_behind() {
             .any(|id| process_state(id) == Some('T'))
     });
     let processes = children() + server;
+
     child.kill().expect("it runs still");
     child.wait().expect("it is dead");
     let has_ended = |id: &str| matches!(process_state(id), None | Some('Z'));

@@ -1,5 +1,5 @@
-//! The real thing, where `redis-server` is installed and there is time (`RUNS=all`): else these tests say that they were
-//! skipped.
+//! Tests against real Redis servers. They are skipped unless `redis-server` is installed and
+//! `RUNS=all` is set.
 
 use std::{
     env, fs,
@@ -10,25 +10,27 @@ use std::{
     time::Duration,
 };
 
+use laggard_real::{REDIS_PORT, RealSystem};
 use laggard_testkit::runs;
 
-use crate::tool::{hear, wait};
+use crate::tool::{wait, wait_for_log};
 
 const PRESET: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/failover.yaml");
 
 fn play() -> Option<Command> {
-    crate::tool::play("redis", PRESET, laggard_real::redis::version)
+    crate::tool::play(RealSystem::Redis, PRESET)
 }
 
 #[test]
 fn redis_and_the_model_lose_the_same_write() {
     let Some(mut command) = play() else { return };
     let output = command.output().expect("it runs");
-    let told = String::from_utf8_lossy(&output.stdout);
-    let warned = String::from_utf8_lossy(&output.stderr);
-    // Which way a replica is brought up to date may be luck; what clients are told is not.
+    let table = String::from_utf8_lossy(&output.stdout);
+    let log = String::from_utf8_lossy(&output.stderr);
+
+    // Only the rows about clients are checked, because the kind of resync depends on timing.
     let about_clients = ["write: ", "read: ", "lost in the end"];
-    let all = told
+    let all = table
         .lines()
         .filter(|line| about_clients.iter().any(|about| line.contains(about)));
     let wrong: Vec<&str> = all
@@ -37,16 +39,16 @@ fn redis_and_the_model_lose_the_same_write() {
         .collect();
     assert!(
         all.count() == 6 && wrong.is_empty(),
-        "{wrong:?}\n{told}{warned}"
+        "{wrong:?}\n{table}{log}"
     );
-    assert!(told.contains("k = alice"), "{told}{warned}");
+    assert!(table.contains("k = alice"), "{table}{log}");
 }
 
 #[test]
 fn killed_at_any_moment_it_leaves_nothing_behind() {
     for moment in 0..u64::from(runs(1, 5)) {
         let Some(mut command) = play() else { return };
-        // As a run leaves it whose cleaner was killed, too.
+        // Simulate the folder of an earlier run whose cleanup process was also killed.
         let left = env::temp_dir().join(format!("laggard-real-99-{moment}"));
         fs::create_dir_all(&left).expect("a folder");
         let mut child = command
@@ -54,16 +56,17 @@ fn killed_at_any_moment_it_leaves_nothing_behind() {
             .stderr(Stdio::piped())
             .spawn()
             .expect("it runs");
-        let line = hear(&mut child, "servers start at ");
-        assert!(!left.exists(), "the next start clears the rest");
+        let line = wait_for_log(&mut child, "servers start at ");
+        assert!(!left.exists(), "a new run removes abandoned folders");
         let (_, place) = line.split_once("servers start at ").expect("a place");
         let (address, folder) = place.split_once(", in ").expect("an address and a folder");
         let address: Ipv4Addr = address.parse().expect("an address");
-        let answers = || TcpStream::connect((address, laggard_real::redis::PORT)).is_ok();
+        let answers = || TcpStream::connect((address, REDIS_PORT)).is_ok();
+
         match moment {
             0 => {}
             1 => wait("the first server answers", answers),
-            _ => drop(hear(&mut child, "they are ready")),
+            _ => drop(wait_for_log(&mut child, "they are ready")),
         }
         thread::sleep(Duration::from_millis(700 * moment));
         child.kill().expect("it runs still");

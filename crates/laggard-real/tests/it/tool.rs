@@ -7,44 +7,45 @@ use std::{
     time::Duration,
 };
 
-/// The command that plays a preset; `None`, with a message, without the servers or without `RUNS=all`.
-pub(crate) fn play(
-    system: &str,
-    preset: &str,
-    version: fn() -> Result<String, String>,
-) -> Option<Command> {
-    let is_there = if laggard_testkit::runs(0, 1) > 0 {
-        version()
-    } else {
-        Err("it takes half a minute; RUNS=all does it".to_owned())
-    };
-    if let Err(why) = is_there {
-        #[expect(clippy::print_stderr, reason = "whoever runs the tests should know")]
-        {
-            eprintln!("skipped: {why}");
-        }
+use laggard_real::RealSystem;
+
+/// Returns the command that plays `preset`. Returns `None` if the test must be skipped, because the
+/// servers are not installed or `RUNS=all` is not set.
+#[expect(
+    clippy::print_stderr,
+    reason = "the user must learn that a test was skipped"
+)]
+pub(crate) fn play(system: RealSystem, preset: &str) -> Option<Command> {
+    if laggard_testkit::runs(0, 1) == 0 {
+        eprintln!("skipped: it takes half a minute; RUNS=all does it");
         return None;
     }
+    if let Err(error) = system.version() {
+        eprintln!("skipped: {error}");
+        return None;
+    }
+
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard-real"));
-    command.args([system, "--untimed", preset]);
+    command.args([system.name(), "--untimed", preset]);
     Some(command)
 }
 
-/// Waits until it says something with `sign`; gives the line.
-pub(crate) fn hear(child: &mut Child, sign: &str) -> String {
-    let told = BufReader::new(child.stderr.as_mut().expect("a pipe"))
+/// Reads the tool's standard error until a line contains `text`, and returns that line.
+pub(crate) fn wait_for_log(child: &mut Child, text: &str) -> String {
+    BufReader::new(child.stderr.as_mut().expect("a pipe"))
         .lines()
-        .map_while(Result::ok);
-    told.into_iter()
-        .find(|line| line.contains(sign))
-        .expect("it says so")
+        .map_while(Result::ok)
+        .find(|line| line.contains(text))
+        .expect("the tool logs this line")
 }
 
-/// Waits for what must come; far longer than it may take, since the machine may have other things to do.
-pub(crate) fn wait(what: &str, come: impl Fn() -> bool) {
-    let is_so = (0..1_200).any(|_| {
+/// Polls `condition` for up to a minute, which leaves ample time on a busy machine.
+pub(crate) fn wait(description: &str, condition: impl Fn() -> bool) {
+    for _ in 0..1_200 {
         thread::sleep(Duration::from_millis(50));
-        come()
-    });
-    assert!(is_so, "{what}");
+        if condition() {
+            return;
+        }
+    }
+    panic!("timed out waiting until {description}");
 }
