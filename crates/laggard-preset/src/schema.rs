@@ -1,6 +1,7 @@
-//! The JSON Schema of presets, with which editors can complete and check YAML.
+//! The JSON Schema of presets, for editors that complete and check YAML. A test makes it from the file mirror: the program need not
+//! be able to.
 //!
-//! This crate validates presets against the same schema, so it accepts exactly what editors accept.
+//! The shape check reads the same schema, so what an editor accepts and what the program accepts cannot drift apart.
 
 use std::sync::LazyLock;
 

@@ -1,4 +1,4 @@
-//! Tries each correction on a copy of the file, so that no help leads from one problem to the next.
+//! Tries each correction on a copy of the file, so that following a help text causes no new error.
 
 use serde_yaml::{Mapping, Value};
 
@@ -8,46 +8,52 @@ use crate::{
     read::read_text,
 };
 
-/// The limit for the bytes of all corrected copies. Each trial counts at least [`MIN_TRIAL_BYTES`]. Later corrections pass
-/// untried.
+/// The total size of all copies that are parsed. Once it is used up, corrections pass untried.
 const MAX_TRIED_BYTES: usize = 1 << 18;
+/// The size that a trial counts as even if the file is smaller.
 const MIN_TRIAL_BYTES: usize = 1 << 10;
 
-/// Gives each problem the help whose corrections pass. `check` returns the problems of a preset's text.
+/// Rewrites the help of each error so that it offers only corrections that pass a trial. `check`
+/// returns the errors of a preset's text.
 pub(crate) fn try_corrections(
     mut errors: DocumentErrors,
     check: impl Fn(&[u8]) -> Option<DocumentErrors>,
 ) -> DocumentErrors {
     let trial_bytes = errors.source().text.len().max(MIN_TRIAL_BYTES);
-    let mut trials = MAX_TRIED_BYTES / trial_bytes;
-    if trials == 0
-        || errors
-            .list()
-            .iter()
-            .all(|problem| problem.corrections.is_none())
-    {
+    let mut trials_left = MAX_TRIED_BYTES / trial_bytes;
+    let has_corrections = errors
+        .list()
+        .iter()
+        .any(|problem| problem.corrections.is_some());
+    if trials_left == 0 || !has_corrections {
         return errors;
     }
     let Ok(document) = serde_yaml::from_str::<Value>(&errors.source().text) else {
         return errors;
     };
+
     let before = errors.list().to_vec();
     for problem in &mut errors.list {
         let Some(corrections) = problem.corrections.take() else {
             continue;
         };
         problem.help = corrections.help(|correction| {
-            trials = trials.checked_sub(1)?;
-            new_problem(&document, (&problem.path, correction), &before, &check)
+            if trials_left == 0 {
+                return None;
+            }
+            trials_left -= 1;
+            new_problem(&document, &problem.path, correction, &before, &check)
         });
     }
     errors
 }
 
-/// The first problem that the correction of the setting `wrong` brings, beside those that the file had `before`.
+/// Applies `correction` for the setting at `wrong`, and returns the message of the first error that
+/// this causes. Errors that the file had `before` do not count.
 fn new_problem(
     document: &Value,
-    (wrong, correction): (&DocumentPath, &Correction),
+    wrong: &DocumentPath,
+    correction: &Correction,
     before: &[DocumentError],
     check: impl Fn(&[u8]) -> Option<DocumentErrors>,
 ) -> Option<String> {
@@ -58,33 +64,36 @@ fn new_problem(
             let (PathSegment::Key(key), map) = wrong.0.split_last()? else {
                 return None;
             };
-            let value = place(&mut document, map)?
-                .0
-                .as_mapping_mut()?
-                .shift_remove(key)?;
-            // An unknown setting hides other problems of its map.
-            let hidden = read_text("", to_text(&document).as_bytes()).err();
-            known.extend(hidden.iter().flat_map(DocumentErrors::list).cloned());
+            let (map, _) = entry_mut(&mut document, map)?;
+            let value = map.as_mapping_mut()?.shift_remove(key)?;
+            // An unknown setting hides the other errors of its map, so those are not new either.
+            if let Err(hidden) = read_text("", to_text(&document).as_bytes()) {
+                known.extend_from_slice(hidden.list());
+            }
             value
         }
         CorrectedValue::Exact(yaml) | CorrectedValue::Example(yaml) => {
             serde_yaml::from_str(yaml).ok()?
         }
     };
+
     let is_free = |slot: &Value| correction.value != CorrectedValue::Moved || slot.is_null();
     let Some((slot, target)) =
-        place(&mut document, &correction.target.0).filter(|(slot, _)| is_free(slot))
+        entry_mut(&mut document, &correction.target.0).filter(|(slot, _)| is_free(slot))
     else {
         return Some("the file has another value there".to_owned());
     };
     *slot = value;
+
     let text = to_text(&document);
-    // A rule between two settings may blame the other one, so the shape of the whole map counts.
+    // A rule between two settings may blame the other one, so schema errors count in the whole map.
+    // An example uses made-up names, so it only has to fit the schema.
     let (after, area) = match read_text("", text.as_bytes()).err() {
         Some(after) => (after, target.parent().unwrap_or_default()),
         None if matches!(correction.value, CorrectedValue::Example(_)) => return None,
         None => (check(text.as_bytes())?, target.clone()),
     };
+
     let is_caused = |new: &&DocumentError| {
         is_near(&new.path, &area, &target)
             && !known
@@ -102,31 +111,29 @@ fn to_text(document: &Value) -> String {
     serde_yaml::to_string(document).unwrap_or_default()
 }
 
-/// True if `path` leads to `target` or into it, or is a setting of `area` or of a map above it.
+/// Returns true if `path` lies above or below `target`. If `area` differs from `target`, the
+/// settings of `area` and of the maps above it count too.
 fn is_near(path: &DocumentPath, area: &DocumentPath, target: &DocumentPath) -> bool {
     let is_beside = area != target && path.parent().is_some_and(|map| area.0.starts_with(&map.0));
     path.0.starts_with(&target.0) || target.0.starts_with(&path.0) || is_beside
 }
 
-/// The value at `path`, and its real path. Creates the maps, lists and items that are missing.
-fn place<'a>(
+/// Returns the value at `path`, and creates any maps, lists and items that are missing. Also
+/// returns its actual path, in which an index past the end has become that of the new item.
+fn entry_mut<'a>(
     mut value: &'a mut Value,
     path: &[PathSegment],
 ) -> Option<(&'a mut Value, DocumentPath)> {
     let mut reached = DocumentPath::root();
     for segment in path {
-        (value, reached) = match segment {
+        match segment {
             PathSegment::Key(key) => {
                 if value.is_null() {
                     *value = Value::Mapping(Mapping::new());
                 }
-                (
-                    value
-                        .as_mapping_mut()?
-                        .entry(Value::from(&**key))
-                        .or_insert(Value::Null),
-                    reached.key(key),
-                )
+                let map = value.as_mapping_mut()?;
+                value = map.entry(Value::from(&**key)).or_insert(Value::Null);
+                reached = reached.key(key);
             }
             PathSegment::Index(index) => {
                 if value.is_null() {
@@ -137,9 +144,10 @@ fn place<'a>(
                 if index == items.len() {
                     items.push(Value::Null);
                 }
-                (&mut items[index], reached.index(index))
+                value = &mut items[index];
+                reached = reached.index(index);
             }
-        };
+        }
     }
     Some((value, reached))
 }

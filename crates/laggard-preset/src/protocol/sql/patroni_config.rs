@@ -27,7 +27,7 @@ pub enum FailoverManager {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PatroniConfig {
-    /// The life of the leader lock: at min_ttl `loop_wait` and twice `retry_timeout`. Default: 30s.
+    /// The life of the leader lock: at least `loop_wait` and twice `retry_timeout`. Default: 30s.
     pub ttl: Option<SimDuration>,
     /// The time between two rounds: 1s to 1h. Default: 10s.
     pub loop_wait: Option<SimDuration>,
