@@ -64,13 +64,14 @@ pub struct Preset {
     pub title: String,
     /// What this preset shows, in a sentence or two. Default: nothing.
     pub about: Option<String>,
-    /// What makes it a lesson of the course. Default: it is none.
+    /// The settings that make this preset a lesson of the course. Default: it is not a lesson.
     pub lesson: Option<Lesson>,
-    /// What makes it a level of `laggard play`, or a challenge for `laggard grade`. Default: it is neither.
+    /// The settings that make this preset a level of `laggard play` or a challenge for `laggard
+    /// grade`. Default: it is neither.
     pub play: Option<PlayConfig>,
-    /// What the phones of a class may change while the screen tells the script. Default: `own_key`.
+    /// What the phones of a class may change while the script is playing. Default: `own_key`.
     pub phones: Option<PhoneAccess>,
-    /// The number that all chance in the simulation follows from: same seed, same run. Default: 0.
+    /// The seed of all random choices. The same seed gives the same run. Default: 0.
     pub seed: Option<u64>,
     /// The key that the screen shows first. Default: the first key that the data, the script or the workload names; `x`
     /// if there is none.
@@ -94,9 +95,9 @@ pub struct Preset {
     /// What every replica holds at the start, by key: a value, or a counter, a set or a register. Default: nothing.
     #[serde(default)]
     pub data: BTreeMap<String, InitialValue>,
-    /// Operations that go on by themselves, from the start. Default: none.
+    /// Operations that are generated at random, from the start of the run. Default: none.
     pub workload: Option<WorkloadConfig>,
-    /// What happens, step after step. Default: nothing, the keyboard decides.
+    /// The steps that happen, in order. Default: none, so only the user acts.
     #[serde(default)]
     pub script: Vec<StepConfig>,
     /// What must be true when the script has ended and everything has settled. Default: nothing.

@@ -13,7 +13,7 @@ use super::{either::either, settings::ConsistencyLevelConfig};
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClientConfig {
-    /// The client's name, unlike every other client's and replica's.
+    /// The name of the client. No other client or replica may have it.
     pub name: String,
     /// The replica it talks to. Default: the first.
     pub at: Option<String>,
@@ -21,32 +21,32 @@ pub struct ClientConfig {
     pub level: Option<ConsistencyLevelConfig>,
     /// How long it waits for an answer. Default: as in the replication.
     pub timeout: Option<SimDuration>,
-    /// What its session promises it. Default: nothing.
+    /// The session guarantees of the client. Default: nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub guarantees: Vec<SessionGuarantee>,
     /// By what it gets its guarantees. Default: `token`.
     pub by: Option<SessionMechanism>,
     /// What becomes of its operation at a replica that would break a guarantee. Default: `fail`.
     pub when_unable: Option<GuaranteeFallback>,
-    /// Which replica its operations go to, where they name none. Default: `fixed`, or `sticky` where its guarantees are by
-    /// that.
+    /// Which replica receives the operations that do not name one. Default: `fixed`, or `sticky`
+    /// with `by: sticky`.
     pub route: Option<RoutingPolicy>,
 }
 
-/// Operations that go on by themselves, at random moments.
+/// Operations that are generated automatically, at random times.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WorkloadConfig {
-    /// How many operations start per time, on average. Default: 10/s.
+    /// The average rate at which operations start. Default: 10/s.
     pub rate: Option<Rate>,
-    /// The share of them that reads. Default: 50%.
+    /// The share of operations that are reads. Default: 50%.
     pub reads: Option<Probability>,
     /// How many keys they touch (`k1`, `k2`, …), or which. Default: every key that the preset names.
     pub keys: Option<WorkloadKeys>,
     /// How unevenly keys are picked: the exponent of a Zipf distribution, 0 for evenly; no unit. Default: 0.
     pub skew: Option<f64>,
-    /// When it ends for good: this long after the start, or after this number of operations. Default: when the script stops it, or
-    /// 10s after the script has ended.
+    /// When the workload ends: a time after the start, or a number of operations. Default: when the
+    /// script stops it, or 10s after the script has ended.
     pub stop: Option<WorkloadEnd>,
 }
 

@@ -20,9 +20,10 @@ pub struct ClusterConfig {
     pub replicas: Option<ReplicasConfig>,
     /// The protocol between the replicas. Default: leaderless.
     pub replication: Option<ReplicationConfig>,
-    /// What becomes of values written at the same time. Default: `last_write_wins`.
+    /// How concurrent writes to a key are resolved. Default: `last_write_wins`.
     pub conflicts: Option<ConflictResolution>,
-    /// What stamps writes: `physical`, `hlc`, `lamport`, or `hlc` with a bound. Default: `physical`.
+    /// The clock that timestamps writes: `physical`, `hlc`, `lamport`, or `hlc` with a bound.
+    /// Default: `physical`.
     pub clocks: Option<ClockKindConfig>,
     /// How the replicas distinguish the versions of a key. Default: each has a dot of its own, and nothing is truncated.
     pub versions: Option<VersionVectorConfig>,
@@ -54,11 +55,11 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicaConfig {
-    /// Its name, unlike every other replica's and client's.
+    /// The name of the replica. No other replica or client may have it.
     pub name: String,
     /// Its location; replicas with the same zone share a data centre. Default: none.
     pub zone: Option<String>,
-    /// How its clock errs. Default: it does not.
+    /// The skew and drift of the replica's clock. Default: the clock is exact.
     pub clock: Option<ClockSkew>,
 }
 
@@ -68,12 +69,13 @@ pub struct ReplicaConfig {
 pub struct ClockSkew {
     /// How far ahead it is at the start; negative if behind. Default: 0.
     pub skew: Option<SignedDuration>,
-    /// How much too fast it runs, in ppm; negative if too slow. Default: 0.
+    /// How much faster than true time the clock runs, in ppm; negative if it is slower. Default: 0.
     pub drift: Option<ClockDrift>,
 }
 
 either! {
-    /// What stamps writes: physical, hlc, lamport, or a map such as {hlc: {max_drift: 5min}}.
+    /// The clock that timestamps writes: physical, hlc, lamport, or a map such as {hlc: {max_drift:
+    /// 5min}}.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ClockKindConfig {
         /// A kind of clock, given by its name.
@@ -83,7 +85,7 @@ either! {
     }
 }
 
-/// Clocks that do not believe every stamp.
+/// Clocks that reject timestamps from too far in the future.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BoundedClockConfig {
@@ -95,9 +97,10 @@ pub struct BoundedClockConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct HybridClockConfig {
-    /// A replica drops a value that arrives with a stamp further ahead of its own clock than this, silently. A
-    /// replica whose clock was once further ahead stays isolated when the clock is corrected: its stamps never go back, so
-    /// the others drop what it writes until their clocks have caught up. Counters and sets go by no stamps. Without it,
-    /// write `clocks: hlc`.
+    /// A replica drops a value that arrives with a stamp further ahead of its own clock than this,
+    /// silently. A replica whose clock was once further ahead stays isolated when the clock is
+    /// corrected: its stamps never go back, so the others drop what it writes until their clocks
+    /// have caught up. Counters and sets do not use stamps. For clocks without this bound, write
+    /// `clocks: hlc`.
     pub max_drift: SimDuration,
 }

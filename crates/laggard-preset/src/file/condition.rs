@@ -36,7 +36,7 @@ pub enum ConvergenceState {
     Diverged,
 }
 
-/// One test, with its companions.
+/// One test and the settings that belong to it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConditionFields {
@@ -45,7 +45,7 @@ pub struct ConditionFields {
 
     /// What one replica holds; with `key` and one of `holds`, `lacks`, `siblings`.
     pub replica: Option<String>,
-    /// The key looked at. Stands beside `replica`.
+    /// The key to check. Stands beside `replica`.
     pub key: Option<String>,
     /// The replica holds exactly this (a list: these siblings); `null` for no value.
     #[serde(default, deserialize_with = "present")]
@@ -71,32 +71,32 @@ pub struct ConditionFields {
     pub write: Option<LastKeyword>,
     /// How the read or write ended for its client.
     pub outcome: Option<ExpectedOutcome>,
-    /// How long the client waited for the answer. A bare duration is the least that will do.
+    /// How long the client waited for the answer. A single duration is a minimum.
     pub took: Option<ExactOrBounds<SimDuration>>,
 
     /// The history of all clients so far satisfies this consistency model.
     pub history: Option<HistoryModel>,
 
-    /// How many messages are on their way.
+    /// How many messages are in flight.
     pub in_flight: Option<ExactOrBounds<u64>>,
     /// How many reads so far missed an acknowledged write.
     pub stale_reads: Option<ExactOrBounds<u64>>,
-    /// How many acknowledged writes were overwritten by a concurrent one without a word.
+    /// How many acknowledged writes were silently overwritten by a concurrent write.
     pub lost_writes: Option<ExactOrBounds<u64>>,
     /// How many operations were refused: an error came, and nothing was done.
     pub refused: Option<ExactOrBounds<u64>>,
     /// How many operations timed out: nobody knows whether they were done.
     pub timed_out: Option<ExactOrBounds<u64>>,
-    /// The share of operations answered without an error. A bare share is the least that will do.
+    /// The share of operations answered without an error. A single share is a minimum.
     pub available: Option<ExactOrBounds<Probability>>,
     /// How long writes take until every replica of their key reflects them.
     pub time_to_consistency: Option<TimeToConsistency>,
-    /// How long the run has lasted. A bare duration is the least that will do.
+    /// How long the run has lasted. A single duration is a minimum.
     pub elapsed: Option<ExactOrBounds<SimDuration>>,
 
-    /// No session lost this guarantee, though it may not have been promised.
+    /// No session violated this guarantee, whether or not it asked for it.
     pub upholds: Option<SessionGuarantee>,
-    /// A session lost this guarantee.
+    /// A session violated this guarantee.
     pub violated: Option<SessionGuarantee>,
     /// The client of the session or of the operation. Stands beside `upholds`, `violated`, `outcome` or `took`. Default: any.
     pub by: Option<String>,
@@ -109,7 +109,7 @@ pub struct ConditionFields {
     pub not: Option<ConditionConfig>,
 }
 
-/// All replicas hold the same, soon enough.
+/// All replicas hold the same values, optionally within a deadline.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConvergenceDeadline {
@@ -158,8 +158,8 @@ pub struct VersionLag {
     pub versions: ExactOrBounds<u64>,
 }
 
-/// How long writes take until every replica of their key reflects them; at least one of these. A bare duration is the
-/// most that will do.
+/// How long writes take until every replica of their key reflects them; at least one of these. A
+/// single duration is a maximum.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(extend("minProperties" = 1)))]
@@ -186,7 +186,7 @@ pub enum ExactOrBounds<T> {
     Within(Bounds<T>),
 }
 
-/// A number within bounds, themselves included: at least one of the two.
+/// Inclusive bounds on a number. At least one of the two is required.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "BoundsOf{T}", extend("minProperties" = 1)))]

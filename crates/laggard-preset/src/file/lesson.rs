@@ -4,41 +4,43 @@ use serde::Deserialize;
 
 use super::{condition::ConditionConfig, step::StepConfig};
 
-/// What makes a preset a lesson of the course.
+/// The settings that make a preset a lesson of the course.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lesson {
     /// How many minutes it takes in a class.
     pub minutes: u32,
-    /// What one can predict after it; goes on the words "you can predict".
+    /// What students can predict after the lesson. The text completes "you can predict".
     pub predict: String,
-    /// What to remember of it, in a line or two that can be quoted. The last page of a course lists its first sentence.
+    /// The rule to remember, in one or two quotable lines. The last page of a course lists its
+    /// first sentence.
     pub rule: String,
-    /// Words of the field that it introduces, as help has them (`?`): no lesson before it in a course uses them.
+    /// The glossary terms that the lesson introduces, spelled as in the help (`?`). Earlier lessons
+    /// of a course must not use them.
     #[serde(default)]
     pub terms: Vec<String>,
-    /// What that does not promise.
+    /// The limits of the rule: what it does not guarantee.
     pub beyond: Option<String>,
-    /// What to bring about by oneself after it, from the beginning again. Default: nothing.
+    /// An exercise after the lesson, which starts again from the initial state. Default: nothing.
     pub goal: Option<GoalConfig>,
 }
 
-/// What to bring about by oneself.
+/// An exercise that students solve by themselves.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GoalConfig {
-    /// What, in a sentence.
+    /// The task, in one sentence.
     pub say: String,
-    /// The client as which one begins, at its replica. Default: the first.
+    /// The client that the student controls at first. Default: the first.
     pub by: Option<String>,
-    /// How many commands one may give.
+    /// How many commands the student may give.
     pub actions: u32,
-    /// The condition that ends it.
+    /// The condition that completes the exercise.
     pub reached: ConditionConfig,
-    /// What to try, one after the other, for those who ask.
+    /// Hints that are shown one at a time on request.
     #[serde(default)]
     pub hints: Vec<String>,
-    /// Steps that reach it from the beginning. `check` plays them; no screen shows them.
+    /// Steps that solve the exercise. `check` plays them; no screen shows them.
     pub solution: Vec<StepConfig>,
 }
 

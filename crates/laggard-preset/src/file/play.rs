@@ -31,9 +31,10 @@ pub struct PlayConfig {
     pub least: Option<LeastMoves>,
     /// What was lost and why. It must be true for every way to win.
     pub debrief: Option<String>,
-    /// The promise that the system never made; goes on the words "This system never promised". Default: none is named.
+    /// The guarantee that the system does not give. The text completes "This system never
+    /// promised". Default: none is named.
     pub never_promised: Option<String>,
-    /// The report of the outage that the level follows. Default: none.
+    /// The report of the real outage on which the level is based. Default: none.
     pub source: Option<String>,
     /// The settings that the player may try after winning. One must stop each winning attack. Default: none.
     #[serde(default)]
@@ -84,7 +85,7 @@ either! {
     }
 }
 
-/// No moves win.
+/// The word `never`, for a level that cannot be won.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]

@@ -238,7 +238,8 @@ pub struct ElectionTimeout {
 }
 
 either! {
-    /// What outlives a crash: journal (everything), or a map such as {snapshot: 1h} (the data of the latest one).
+    /// Which data survives a crash: journal (everything), or a map such as {snapshot: 1h} (the
+    /// latest snapshot).
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum DurabilityConfig {
         /// Everything that was written.
@@ -257,7 +258,7 @@ pub enum JournalKeyword {
     Journal,
 }
 
-/// Snapshots from time to time.
+/// Periodic snapshots.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SnapshotInterval {

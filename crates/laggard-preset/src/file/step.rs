@@ -61,7 +61,7 @@ pub struct StepConfig {
     /// A client leaves: it sends no more requests and receives no more answers. Its name is free again.
     pub leave: Option<String>,
 
-    /// Names a key that is not there before.
+    /// Creates a key that does not exist before this step.
     pub new_key: Option<String>,
 
     /// Splits the cluster into groups of replicas, or of zones; no message passes between them. Replicas in no group form
@@ -92,7 +92,7 @@ pub struct StepConfig {
     pub thaw: Option<String>,
     /// Moves a replica's clock.
     pub skew: Option<SkewStep>,
-    /// Does something to one message on its way.
+    /// Delivers, drops, duplicates, delays or holds one message in flight.
     pub message: Option<MessageStep>,
 
     /// Changes settings while everything runs.
@@ -120,8 +120,8 @@ pub struct StepConfig {
     /// Lets the run answer the latest `predict` without a read: a condition for each letter. The first one that holds is the
     /// answer, and `answer` beside it says which that must be.
     pub judge: Option<BTreeMap<String, ConditionConfig>>,
-    /// Shows beside the run, while the next sentence is said, how it would have gone with something else from the
-    /// beginning.
+    /// While the next sentence is shown, compares the run with one that had other settings from the
+    /// start.
     pub compare: Option<CompareStep>,
     /// What the audience should now bring about.
     pub goal: Option<String>,
@@ -272,12 +272,12 @@ pub struct SetElementStep {
     pub level: Option<ConsistencyLevelConfig>,
 }
 
-/// One message on its way, and what becomes of it.
+/// One message in flight, and the fault to apply to it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MessageStep {
-    /// Its number: messages are counted from 0 in the order of sending. Another seed or another step before it makes it
-    /// another message.
+    /// Its number: messages are counted from 0 in the order of sending. With another seed or other
+    /// steps before it, the number refers to another message.
     pub number: u64,
     /// The fault.
     #[serde(rename = "do")]
@@ -286,13 +286,13 @@ pub struct MessageStep {
     pub by: Option<SimDuration>,
 }
 
-/// The same seed and the same steps with something else.
+/// A second run with the same seed and steps, but other settings.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CompareStep {
     /// The changes, each as `PATH=VALUE`, as for `laggard run PRESET --set`: `levels=quorum`.
     pub set: Vec<String>,
-    /// The same in words, after "with".
+    /// A description of the changes, which is shown after the word "with".
     pub words: String,
 }
 
@@ -305,7 +305,7 @@ pub enum MessageFaultKind {
     Deliver,
     /// It is lost.
     Drop,
-    /// A copy arrives when it does.
+    /// A copy arrives together with the message.
     Duplicate,
     /// It arrives later by this much; a held message counts from now.
     Delay,

@@ -75,7 +75,7 @@ either! {
     }
 }
 
-/// What a key holds at the start, and for good its kind: exactly one of these.
+/// The initial value of a key and its permanent kind. Exactly one kind is required.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TypedInitialValue {

@@ -44,7 +44,8 @@ pub struct PrimaryConfig {
     pub ack_every: Option<SimDuration>,
     /// The primary refuses a write if fewer replicas than this are good. Default: 0.
     pub min_replicas: u64,
-    /// A replica is good if the primary has heard from it within this time. Default: 10s.
+    /// A replica counts as good if the primary has received its acknowledgement within this time.
+    /// Default: 10s.
     pub max_lag: Option<SimDuration>,
     /// Which replicas answer reads. Default: `any`.
     pub reads_from: Option<ReadPreference>,

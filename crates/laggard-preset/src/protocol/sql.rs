@@ -72,8 +72,8 @@ macro_rules! sql_section {
             /// How long a client waits for its answer. After that it does not know whether its write was done.
             /// Default: 2s.
             pub timeout: Option<SimDuration>,
-            /// Linux repeats a request to connect this often after 1s, before its pauses begin to double. Write 0 for
-            /// Linux before 6.5. Default: 4.
+            /// How many times Linux retries a connection at intervals of 1s before the intervals
+            /// begin to double. Write 0 for Linux before 6.5. Default: 4.
             pub tcp_syn_linear_timeouts: Option<u32>,
             /// Whether an attempt to connect across a partition fails at once, as with a pulled cable. Default: false,
             /// so its packets vanish silently.
@@ -116,9 +116,9 @@ sql_section! {
         /// The standbys that must confirm a commit: `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `db2` or `ANY 2 (*)`.
         /// Default: none.
         synchronous_standby_names: String,
-        /// A primary gives a silent standby up after this time: 1s to 1h. Default: 60s.
+        /// A primary disconnects a silent standby after this time: 1s to 1h. Default: 60s.
         wal_sender_timeout: SimDuration,
-        /// A standby gives a silent primary up after this time: 1s to 1h. Default: 60s.
+        /// A standby disconnects from a silent primary after this time: 1s to 1h. Default: 60s.
         wal_receiver_timeout: SimDuration,
         /// How long a long query may keep a standby from applying its log. Default: 30s.
         max_standby_streaming_delay: SimDuration,
@@ -156,7 +156,7 @@ sql_section! {
         semi_sync: SemiSyncMode,
         /// After this time a commit stops waiting, and so do all later ones. Default: 10s.
         rpl_semi_sync_master_timeout: SimDuration,
-        /// A replica gives a silent primary up after this time: 1s to 1h. Default: 60s.
+        /// A replica disconnects from a silent primary after this time: 1s to 1h. Default: 60s.
         slave_net_timeout: SimDuration,
         /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
         master_connect_retry: SimDuration,
