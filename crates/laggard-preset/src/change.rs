@@ -138,7 +138,7 @@ impl WithChanges for Scenario {
 
         for (step, original) in scenario.script.iter_mut().zip(&self.script) {
             step.line = original.line;
-            step.text = original.text.clone();
+            step.text.clone_from(&original.text);
         }
         for (expectation, original) in scenario.expect.iter_mut().zip(&self.expect) {
             expectation.line = original.line;

@@ -296,7 +296,7 @@ fn print(tree: &Tree, indent: usize, around: Style, newline: &str, out: &mut Str
         }
         Tree::Scalar(text, Quotes::Avoided) if DOUBTFUL.contains(&text.as_str()) => *out += text,
         Tree::Scalar(text, Quotes::Double) => {
-            write!(out, "\"{}\"", text.replace('"', "\\\"")).unwrap()
+            write!(out, "\"{}\"", text.replace('"', "\\\"")).unwrap();
         }
         Tree::Scalar(text, _) => write!(out, "'{}'", text.replace('\'', "''")).unwrap(),
         Tree::List(items, style) if flow(*style, items.is_empty()) => {

@@ -12,7 +12,7 @@ use super::{
 };
 
 either! {
-    /// A condition: settled, converged or diverged, or a map with one test, such as {stale_reads: 0}.
+    /// A condition: settled, converged or diverged, or a map with one test, such as `{stale_reads: 0}`.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ConditionConfig {
@@ -118,7 +118,7 @@ pub struct ConvergenceDeadline {
 }
 
 either! {
-    /// A list of values, or how many: a number, or bounds such as {at_least: 2}.
+    /// A list of values, or how many: a number, or bounds such as `{at_least: 2}`.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ExpectedSiblings {
@@ -139,7 +139,7 @@ pub enum LastKeyword {
 }
 
 either! {
-    /// true, false, or by how many versions, such as {versions: {at_most: 2}}.
+    /// true, false, or by how many versions, such as `{versions: {at_most: 2}}`.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ExpectedStaleness {

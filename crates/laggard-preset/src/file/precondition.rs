@@ -11,13 +11,11 @@ pub struct VersionPrecondition(pub(crate) WritePrecondition);
 
 impl VersionPrecondition {
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        match text {
-            "last" => Some(Self(WritePrecondition::LastRead)),
-            _ => {
-                let number = text.strip_prefix('w')?.parse().ok()?;
-                Some(Self(WritePrecondition::Version(WriteId(number))))
-            }
+        if text == "last" {
+            return Some(Self(WritePrecondition::LastRead));
         }
+        let number = text.strip_prefix('w')?.parse().ok()?;
+        Some(Self(WritePrecondition::Version(WriteId(number))))
     }
 
     /// Wraps `precondition`. Returns `None` for [`WritePrecondition::Absent`], which names no

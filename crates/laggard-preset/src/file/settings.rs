@@ -98,7 +98,7 @@ either! {
 
 either! {
     /// How many replicas must take part: one, two, three, quorum (more than half of n), all, or a number up to n; where n
-    /// is given for each zone also local_one, local_quorum, each_quorum; for writes also any. Under a primary a read has
+    /// is given for each zone also `local_one`, `local_quorum`, `each_quorum`; for writes also any. Under a primary a read has
     /// one or majority.
     #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
