@@ -172,7 +172,7 @@ impl PresetPlayer<'_> {
         }
         match &step.action {
             StepAction::Do(Command::Submit(operation)) => {
-                self.submit(index, operation, IMMEDIATE)?
+                self.submit(index, operation, IMMEDIATE)?;
             }
             StepAction::Request {
                 command: Command::Submit(operation),
