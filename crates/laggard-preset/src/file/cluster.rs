@@ -74,8 +74,8 @@ pub struct ClockSkew {
 }
 
 either! {
-    /// The clock that timestamps writes: physical, hlc, lamport, or a map such as {hlc: {max_drift:
-    /// 5min}}.
+    /// The clock that timestamps writes: physical, hlc, lamport, or a map such as
+    /// `{hlc: {max_drift: 5min}}`.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ClockKindConfig {
         /// A kind of clock, given by its name.
