@@ -1,7 +1,10 @@
-//! The network actor under a paused clock: it is no ticker. What happens, happens at exact virtual times;
-//! between, nothing does.
+//! Tests of the network actor under tokio's paused clock.
+//!
+//! The actor has no periodic tick. Events happen at exact virtual times, and the actor sleeps
+//! between them.
 
-/// What the newest notice of a snapshot is, and how the clock is.
+/// Asserts that the snapshot's status message matches a pattern, and optionally that its clock is
+/// in the given state.
 macro_rules! assert_says {
     ($snapshot:expr, $remark:pat $(, $clock:ident)?) => {{
         let said = (&$snapshot.notification.message, $snapshot.clock);

@@ -1,5 +1,7 @@
-//! What messages, keys and clients cost, counted in allocations and bytes: unlike time, the count is the same on every
-//! machine, and what creeps into the engine's loop mostly allocates. The times are in `docs/performance.md`.
+//! The cost of messages, keys and clients, in allocations and bytes.
+//!
+//! Unlike time, these counts are the same on every machine, and most slowdowns of the engine's loop
+//! also allocate. `docs/performance.md` has the times.
 
 #[path = "../../../../benches/w1.rs"]
 mod w1;
@@ -19,8 +21,8 @@ use laggard_sim::{
 };
 
 const MESSAGES: u64 = 20_000;
-/// Allocations of a thousand messages with everything on: ledger, journal, keyframes, history.
-/// Their 125 writes allocate twice each, for the version and for the shared operation.
+/// The measured number of allocations for 1,000 messages, including the ledger, the journal, the
+/// keyframes and the history.
 const KNOWN: u64 = 344;
 
 #[test]
@@ -40,7 +42,8 @@ fn a_message_allocates_no_more_than_it_did() {
     );
 }
 
-/// Replication takes seconds, so quick operations leave anomalies.
+/// Returns a cluster whose replication takes 4 s, so that operations in quick succession cause
+/// anomalies. `rest` is appended to the preset.
 fn slow_cluster(rest: &str) -> Arc<Scenario> {
     let text = format!("title: Costs\ncluster: {{replicas: 3}}\nnetwork: {{latency: 4s}}\n{rest}");
     Arc::new(laggard_preset::parse("costs", text.as_bytes()).expect("a preset"))
@@ -60,7 +63,7 @@ fn give(timeline: &mut Timeline, command: Command) {
         .expect("a valid command");
 }
 
-/// A new client performs one operation.
+/// Adds a new client at `node`, and submits one operation for it.
 fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: KeyOperation) {
     let client = ClientId::at(timeline.simulation().clients().len());
     give(
@@ -78,7 +81,10 @@ fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: Ke
     give(timeline, Command::Submit(operation));
 }
 
-/// Four times the work may take six times the bytes, because lists grow in steps. A square takes sixteen times.
+/// Asserts that `cost` grows linearly with the size.
+///
+/// Four times the size may take up to six times the bytes, because vectors grow in steps. Quadratic
+/// growth would take sixteen times the bytes.
 #[track_caller]
 fn assert_linear(size: usize, cost: impl Fn(usize) -> AllocationInfo) {
     let small = cost(size);

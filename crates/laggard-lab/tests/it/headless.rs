@@ -1,4 +1,5 @@
-//! The headless run: findings and exit codes, clients that are stopped, facts handed over once and in order.
+//! Runs without a screen: their findings and exit codes, how they end, and the facts that they pass
+//! to an observer.
 
 use std::sync::Arc;
 
@@ -47,6 +48,8 @@ fn read(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
     }
 }
 
+/// Returns three replicas with a script that starts at line 10 and expectations that start at line
+/// 50.
 fn scenario(deeds: impl IntoIterator<Item = StepAction>, expect: &[Condition]) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
@@ -70,6 +73,7 @@ fn scenario(deeds: impl IntoIterator<Item = StepAction>, expect: &[Condition]) -
     scenario
 }
 
+/// Runs the scenario, and returns its report and all its facts.
 fn run_all(scenario: Scenario) -> (RunReport, Vec<Fact>) {
     let mut facts = Vec::new();
     let report = run(&Arc::new(scenario), Seed(42), |_, fact| {
@@ -78,7 +82,7 @@ fn run_all(scenario: Scenario) -> (RunReport, Vec<Fact>) {
     (report, facts)
 }
 
-/// Findings as text: `10 step 1, the answer: holds`.
+/// A verdict without its evidence.
 #[derive(Debug, PartialEq)]
 enum Came {
     Holds,
@@ -86,7 +90,7 @@ enum Came {
     Unknown,
 }
 
-/// What was judged, by its line in the preset.
+/// Returns the preset line and the verdict of each finding.
 fn findings(report: &RunReport) -> Vec<(usize, Came)> {
     let came = |verdict: &Verdict| match verdict {
         Verdict::Holds => Came::Holds,
@@ -303,7 +307,8 @@ fn an_operation_that_nobody_answers_times_out_before_the_end() {
     assert_eq!(report.timeline.position().at, SimTime(2_000_000_000));
 }
 
-/// Runs `scenario` again, headless and as a bare timeline with the same commands, and compares every fact.
+/// Asserts that a headless run reports the same facts as a plain timeline with the same commands.
+/// Returns the number of facts.
 fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
     let (report, facts) = run_all(scenario.clone());
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
@@ -371,7 +376,8 @@ fn every_fact_is_handed_over_once_and_in_order() {
 
 #[test]
 fn no_fact_of_a_burst_in_a_large_cluster_is_missed() {
-    // Sent within the 80 ms before the first message arrives: more facts than the journal's window holds.
+    // All writes start before the first message arrives at 80 ms. They produce more facts than the
+    // journal keeps.
     let mut burst = with_workload(150, SimDuration::micros(100), Some(SimTime(60_000_000)));
     burst.workload.as_mut().expect("one").reads = Probability::NEVER;
     assert!(facts_are_those_of_a_timeline(burst) > 300_000);

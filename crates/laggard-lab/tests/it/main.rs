@@ -1,4 +1,5 @@
-//! The tests of the laboratory, and the laws and exact scenarios of everything below it.
+//! The integration tests of `laggard-lab`, including the laws and exact scenarios of the crates
+//! that it builds on.
 
 mod actor;
 mod cost;

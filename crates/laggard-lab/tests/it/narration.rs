@@ -1,4 +1,4 @@
-//! What people read when something happens: one exact line for each kind of it.
+//! The exact line that the narrator prints for each kind of event.
 
 use std::sync::Arc;
 
@@ -51,6 +51,7 @@ fn read(at: NodeId) -> Command {
     ask(at, KeyOperation::Read)
 }
 
+/// Returns the commands that set the write level and the read level.
 fn level(level: ConsistencyLevel) -> [Command; 2] {
     [
         Command::Set(SettingChange::WriteLevel(level)),
@@ -79,8 +80,8 @@ fn gossiping() -> Scenario {
     scenario
 }
 
-/// Commands in order, each some milliseconds after the one before; then two and a half seconds. The lines
-/// that bear one of `marks`.
+/// Applies each command after its delay in milliseconds, and waits for 2.5 s. Returns the narrated
+/// lines of these `categories`.
 fn told(
     scenario: Scenario,
     commands: impl IntoIterator<Item = (u64, Command)>,
@@ -109,6 +110,7 @@ fn told(
         .collect()
 }
 
+/// Gives each command a delay of 0.
 fn at_once(commands: impl IntoIterator<Item = Command>) -> Vec<(u64, Command)> {
     commands.into_iter().map(|command| (0, command)).collect()
 }

@@ -1,4 +1,5 @@
-//! A changed preset plays the run again: the story up to the same step, and the commands of the user in between.
+//! Reloading a changed preset replays the script up to the same step, together with the user's
+//! commands.
 
 use std::sync::Arc;
 
@@ -51,11 +52,13 @@ fn open(text: &str) -> Laboratory {
     Laboratory::opened(scenario, start)
 }
 
+/// Handles `request`, and runs until the laboratory has nothing left to do for it.
 fn ask(laboratory: &mut Laboratory, request: Request) {
     drop(laboratory.handle(request));
     drop(laboratory.run_to_completion(1_000, 1_000_000, |_| ()));
 }
 
+/// Opens the preset, and plays its script up to the given sentence.
 fn at_sentence(text: &str, sentence: usize) -> Laboratory {
     let mut laboratory = open(text);
     (0..sentence).for_each(|_| ask(&mut laboratory, Request::NextSentence));
@@ -112,7 +115,7 @@ fn millis(time: SimTime) -> u64 {
     time.0 / 1_000_000
 }
 
-/// The run, and the place of the user in it.
+/// Returns the run and the user's position in it as text, for comparisons.
 fn state(snapshot: &Snapshot) -> String {
     let Snapshot {
         run,

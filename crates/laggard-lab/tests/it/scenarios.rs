@@ -1,5 +1,7 @@
-//! The stories of `docs/rules.md#scenarios`, run through the real simulation. Each test is named by its number, so
-//! `cargo test scenario_05` runs the tests of the fifth story.
+//! The cases of `docs/rules.md#scenarios`, run through the simulation.
+//!
+//! The tests are named by number, so `cargo test -p laggard-lab --test it scenario_05` runs those
+//! of scenario 5.
 
 mod anomalies;
 mod background;

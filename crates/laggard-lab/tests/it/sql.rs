@@ -1,6 +1,8 @@
-//! The measured rules of PostgreSQL, Patroni and MariaDB in `docs/rules.md`, run through the real simulation. Each test
-//! has the number of its rule, so `cargo test patroni_06` runs Patroni rule 6. Expected figures come from
-//! real servers, never from the model.
+//! The measured rules of PostgreSQL, Patroni and MariaDB in `docs/rules.md`, run through the
+//! simulation. The expected figures come from real servers, never from the model.
+//!
+//! Each test has the number of its rule, so `cargo test -p laggard-lab --test it patroni_06` runs
+//! Patroni rule 6.
 
 mod mariadb;
 mod mariadb_writes;
@@ -9,14 +11,14 @@ mod postgres;
 mod postgres_failover;
 mod support;
 
-/// Each system: its name in tests, its name in `docs/systems.md`, its last rule, and its last rule about read replicas.
 const SYSTEMS: [(&str, &str, u32, u32); 3] = [
     ("postgres", "PostgreSQL", 40, 37),
     ("patroni", "Patroni", 16, 16),
     ("mariadb", "MariaDB", 38, 32),
 ];
 
-/// The numbers of the lines that begin like `- **MariaDB rule 5.**` or `- **MariaDB rules 33 to 38.**`.
+/// Returns the rules that `docs/systems.md` lists as simplified, in lines that begin like
+/// `- **MariaDB rule 5.**` or `- **MariaDB rules 33 to 38.**`.
 fn simplified_rules(system: &str) -> Vec<u32> {
     let start = format!("- **{system} rule");
     let numbers = |line: &str| {

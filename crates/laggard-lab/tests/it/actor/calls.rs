@@ -1,4 +1,4 @@
-//! Whoever waits for an answer has it when the operation does, at the pace of the clock; or hears why there is none.
+//! An external call returns when its operation completes in virtual time, or fails with the reason.
 
 use std::{sync::Arc, thread};
 
@@ -19,6 +19,7 @@ use crate::actor::stage::{Stage, held, scripted, three, wall_ms, write};
 
 type Answer = Result<RunOperation, CallError>;
 
+/// Returns a call of the presenter that uses replica `at` as its coordinator.
 fn call(at: u16, key: &str, act: KeyOperation, level: ConsistencyLevel) -> ExternalCall {
     let client = ClientSpec::new("you", NodeId(0));
     let at = Some(NodeId(at));
@@ -46,12 +47,13 @@ fn writing(value: &str) -> KeyOperation {
     }
 }
 
-/// Somebody who waits.
+/// Makes the call in a task of its own, so that the test can continue while the call waits.
 fn calls(stage: &Stage, call: ExternalCall) -> JoinHandle<Answer> {
     let handle = stage.handle.clone();
     tokio::spawn(async move { handle.call(call).await })
 }
 
+/// Returns the value that a read has returned.
 fn found(answer: Answer) -> String {
     answer.expect("an answer").versions()[0].value.to_string()
 }
@@ -291,14 +293,16 @@ async fn who_takes_a_name_is_never_taken_for_whoever_had_it() {
     let second = asked_by(&stage, 1).await;
     assert_ne!(second, first);
     assert_eq!(asked_by(&stage, 1).await, second);
-    // She read twice, joined, and whoever had the name left: now that one is back.
+    // Undo both reads of the second participant, that participant's join, and the first one's
+    // leave.
     for _ in 0..4 {
         stage.ask(LaboratoryRequest::Undo).await;
     }
     assert_ne!(asked_by(&stage, 1).await, first);
 }
 
-/// The server asks a copy during a story, but it may not know yet that one has begun.
+/// During a lesson the server sends the class's calls to a copy of the run. A call can still arrive
+/// here if the server has not yet noticed that the lesson has begun.
 #[tokio::test(start_paused = true)]
 async fn a_story_refuses_a_call_of_the_class_and_takes_the_presenters() {
     let mut stage = Stage::new(scripted(
@@ -319,7 +323,7 @@ async fn a_story_refuses_a_call_of_the_class_and_takes_the_presenters() {
     }
 }
 
-/// As where the cluster answers HTTP: who asks has a thread beside the cluster's.
+/// The HTTP server also calls from another thread than the actor's.
 #[test]
 fn who_has_an_answer_on_another_thread_finds_it_in_the_picture() {
     let runtime = || {

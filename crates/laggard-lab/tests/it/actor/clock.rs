@@ -1,4 +1,4 @@
-//! Wall time and virtual time: arrivals, knobs, pause, speed.
+//! How virtual time follows wall time: arrivals, changed settings, pausing and speed.
 
 use laggard_lab::{ClockState, LaboratoryRequest, Speed};
 use laggard_sim::{
@@ -34,6 +34,7 @@ async fn a_write_shows_here_at_once_and_elsewhere_when_its_message_arrives() {
     );
 }
 
+/// Checks that `change`, which must raise the delay from 80 to 240 ms, affects only later messages.
 async fn a_knob_moves_only_what_is_sent_afterwards(knob: Command) {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;

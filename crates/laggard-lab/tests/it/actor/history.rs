@@ -1,4 +1,4 @@
-//! Travelling: step, seek, undo, branches; and what a snapshot tells of it.
+//! Moving through a run: stepping, seeking, undoing and switching branches.
 
 use std::sync::Arc;
 
@@ -20,7 +20,8 @@ fn place(snapshot: &Snapshot) -> (ClockState, Playhead, SimTime) {
     (snapshot.clock, snapshot.playhead, snapshot.view.position.at)
 }
 
-/// Jam is everywhere at 80 ms, acknowledgements are back at 160 ms.
+/// Returns an actor one second after a write of "jam". All replicas had the write at 80 ms, and
+/// their acknowledgements arrived at 160 ms.
 async fn jammed() -> Stage {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;

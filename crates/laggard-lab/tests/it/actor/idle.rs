@@ -1,4 +1,4 @@
-//! What the actor does when there is nothing to do, and when there is far too much.
+//! The actor when it is idle, and when it is overloaded.
 
 use std::{sync::Arc, time::Duration};
 
@@ -116,7 +116,7 @@ async fn gossip_among_equals_that_dies_at_a_partition_is_not_shown() {
     assert_eq!(lines(&later), ["0s partition 1: n3 | all others"]);
 }
 
-/// About a hundred thousand events in each virtual second.
+/// Returns five replicas with a workload that writes every `gap` on average.
 fn busy(gap: SimDuration) -> Scenario {
     let mut scenario = Scenario::with_replicas(5);
     scenario.workload = Some(WorkloadSpec {
@@ -189,6 +189,7 @@ async fn a_busy_actor_ends_when_its_last_handle_is_dropped() {
     }
 }
 
+/// Sends a fixed series of requests, and returns the snapshot after each as text.
 async fn a_session() -> Vec<String> {
     let mut stage = Stage::new(gossiping());
     let mut seen = Vec::new();

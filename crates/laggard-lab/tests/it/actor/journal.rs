@@ -1,4 +1,6 @@
-//! A journal brings its session back: the run, the story and the class. The tests end an actor without a word, as a kill does.
+//! A journal restores its session: the run, the position in the script, and the class.
+//!
+//! These tests abort the actor's task, so that it cannot clean up, as if its process were killed.
 
 use std::{
     fs,
@@ -24,6 +26,7 @@ use proptest::{
 
 use crate::actor::stage::{Stage, latency, read, write};
 
+/// Returns an empty folder for the journals of one test.
 fn folder(name: &str) -> JournalFolder {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
         .join("journals")
@@ -67,6 +70,7 @@ async fn kill_and_resume(stage: Stage, folder: &JournalFolder, class: &Arc<Class
     stage
 }
 
+/// Returns the log and the state of the run as text, for comparisons.
 fn run_of(snapshot: &Snapshot) -> String {
     let log: Vec<_> = snapshot.run.log().iter().collect();
     format!(
@@ -112,7 +116,7 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
     }
 }
 
-/// What the screen shows of the story.
+/// Returns the progress of the script and the state of the run as text, for comparisons.
 fn story_of(snapshot: &Snapshot) -> String {
     let script = &snapshot.script;
     let compares = snapshot.comparison.is_some();
@@ -126,6 +130,7 @@ fn story_of(snapshot: &Snapshot) -> String {
     )
 }
 
+/// Plays the script up to its next sentence.
 async fn next_sentence(stage: &mut Stage) -> Arc<Snapshot> {
     stage.ask(Request::NextSentence).await;
     stage
@@ -158,7 +163,7 @@ async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_sa
                 break;
             }
         }
-        // The earlier sentences are there to go back to.
+        // The resumed session can also go back to earlier sentences.
         let calm = calm.ask(Request::PreviousSentence).await;
         let killed = killed.ask(Request::PreviousSentence).await;
         assert_eq!(

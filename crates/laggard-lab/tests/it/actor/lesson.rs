@@ -1,4 +1,4 @@
-//! A preset's script, step by step, with people at the keys.
+//! Playing a preset's script step by step, while the user sends other requests.
 
 use laggard_lab::{
     ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
@@ -19,6 +19,7 @@ use crate::actor::stage::{Stage, X, all_held, ask, ms, read, scripted, wall_ms, 
 
 const CONVERGED: Condition = Condition::Converged { within: None };
 
+/// Returns a step that reads at replica `at` and expects the value `returns`.
 fn reads(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
     StepAction::Request {
         command: ask(at, KeyOperation::Read, level),
@@ -34,6 +35,7 @@ async fn next(stage: &mut Stage) -> std::sync::Arc<Snapshot> {
     stage.ask(LaboratoryRequest::NextStep).await
 }
 
+/// Returns the index and the description of the script's next step.
 fn stands(snapshot: &Snapshot) -> (usize, Option<&str>) {
     (snapshot.script.next, snapshot.script.upcoming.as_deref())
 }
@@ -427,7 +429,7 @@ fn said(snapshot: &Snapshot) -> Option<&str> {
     snapshot.script.said.as_ref().map(LessonPrompt::text)
 }
 
-/// One press, one thought: what lies between two sentences happens by itself, and can be gone back to.
+/// One request performs all steps up to the next sentence, and another returns to the previous one.
 #[tokio::test(start_paused = true)]
 async fn the_story_goes_from_sentence_to_sentence_and_back() {
     let scenario = scripted([
@@ -486,7 +488,7 @@ async fn the_story_goes_from_sentence_to_sentence_and_back() {
     );
 }
 
-/// Where a laboratory comes by this, and what is said there.
+/// Handles `request` to completion, and returns where the laboratory then is.
 fn asked(
     laboratory: &mut Laboratory,
     request: LaboratoryRequest,

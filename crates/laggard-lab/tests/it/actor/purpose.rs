@@ -1,4 +1,5 @@
-//! Running until something: reached, out of time, already so, never.
+//! Running until a condition holds. The condition is reached, times out, holds already, or can
+//! never hold.
 
 use laggard_lab::{
     ClockState, LaboratoryRequest, Playhead, Snapshot, StaleReadAction, StatusMessage,
@@ -88,7 +89,7 @@ async fn what_holds_already_is_not_run_for() {
 
 const HEAL: Command = Command::Heal(HealTarget::All);
 
-/// What it says would help to make replicas agree that never will.
+/// Returns the commands that the status message suggests for replicas that will never converge.
 fn helps(snapshot: &Snapshot) -> &[Command] {
     match &snapshot.notification.message {
         Some(StatusMessage::NeverConverges { helps, .. }) => helps,
@@ -96,6 +97,7 @@ fn helps(snapshot: &Snapshot) -> &[Command] {
     }
 }
 
+/// Asserts that a run until convergence is refused at once, with these suggested commands.
 async fn never(mut stage: Stage, what_helps: &[Command]) {
     let never = stage
         .ask(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))

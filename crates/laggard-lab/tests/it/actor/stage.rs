@@ -1,4 +1,4 @@
-//! A stage for the network actor under a paused clock: ask, wait, look.
+//! Helpers that drive the network actor under tokio's paused clock.
 
 use std::{sync::Arc, time::Duration};
 
@@ -23,9 +23,11 @@ use tokio::{
 
 pub(crate) const X: KeyId = KeyId(0);
 
-/// Far beyond anything that is waited for here; the clock is paused, so it costs nothing.
+/// The limit for every wait. It is far longer than any test needs, which costs nothing under a
+/// paused clock.
 const NEVER: Duration = Duration::from_secs(1_000_000);
 
+/// A running actor, with methods that send a request and wait for the resulting snapshot.
 pub(crate) struct Stage {
     pub(crate) handle: ActorHandle,
     pub(crate) task: JoinHandle<()>,
@@ -94,7 +96,7 @@ impl Stage {
         self.handle.requests.send(request).expect("an actor");
     }
 
-    /// Sends a request and gives the first snapshot after it.
+    /// Sends a request, and returns the first snapshot after it.
     pub(crate) async fn ask(&mut self, request: LaboratoryRequest) -> Arc<Snapshot> {
         self.handle.snapshots.mark_unchanged();
         self.send(request);
@@ -109,7 +111,7 @@ impl Stage {
         .await
     }
 
-    /// The next snapshot that is published.
+    /// Waits for the next snapshot that the actor publishes.
     pub(crate) async fn next(&mut self) -> Arc<Snapshot> {
         timeout(NEVER, self.handle.snapshots.changed())
             .await
@@ -122,7 +124,7 @@ impl Stage {
         Arc::clone(&self.handle.snapshots.borrow_and_update())
     }
 
-    /// The first snapshot, from the latest on, of which `is` is true.
+    /// Returns the first snapshot that satisfies `condition`, beginning with the latest one.
     pub(crate) async fn until(&mut self, is: impl Fn(&Snapshot) -> bool) -> Arc<Snapshot> {
         let mut snapshot = self.latest();
         while !is(&snapshot) {
@@ -131,13 +133,13 @@ impl Stage {
         snapshot
     }
 
-    /// Lets wall time pass, then gives the present instant.
+    /// Lets `millis` of wall time pass, and returns a fresh snapshot.
     pub(crate) async fn after(&mut self, millis: u64) -> Arc<Snapshot> {
         sleep(wall_ms(millis)).await;
         self.ask(LaboratoryRequest::Frame).await
     }
 
-    /// How many snapshots are published while `span` of wall time passes.
+    /// Lets `span` of wall time pass, and returns the number of snapshots published meanwhile.
     pub(crate) async fn published_in(&mut self, span: Duration) -> usize {
         self.handle.snapshots.mark_unchanged();
         let end = wall() + span;
@@ -150,7 +152,7 @@ impl Stage {
         count
     }
 
-    /// Milliseconds of wall time since the start.
+    /// Returns the wall time since the start, in milliseconds.
     pub(crate) fn wall_millis(&self) -> u128 {
         self.begun.elapsed().as_millis()
     }
@@ -187,13 +189,14 @@ pub(crate) fn latency(percent: u32) -> Command {
     Command::Set(SettingChange::LatencyPercent(percent))
 }
 
-/// Three replicas, 80 ms apart, that hold tea.
+/// Returns three replicas, 80 ms apart, that hold x = "tea".
 pub(crate) fn three() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(X, Value::text("tea"))];
     scenario
 }
 
+/// Returns the three replicas with anti-entropy every 500 ms.
 pub(crate) fn gossiping() -> Scenario {
     let mut scenario = three();
     scenario.settings.anti_entropy = Some(AntiEntropy {
@@ -205,6 +208,7 @@ pub(crate) fn gossiping() -> Scenario {
     scenario
 }
 
+/// Returns the three replicas with a script that has one step for each action.
 pub(crate) fn scripted(deeds: impl IntoIterator<Item = StepAction>) -> Scenario {
     let mut scenario = three();
     scenario.script = (1..)
@@ -221,6 +225,7 @@ pub(crate) fn scripted(deeds: impl IntoIterator<Item = StepAction>) -> Scenario 
     scenario
 }
 
+/// Returns the value that replica `node` holds. Siblings are joined by `+`.
 pub(crate) fn held(snapshot: &Snapshot, node: usize) -> String {
     let held = &snapshot.view.replicas[node].held[0];
     held.versions()
@@ -230,6 +235,7 @@ pub(crate) fn held(snapshot: &Snapshot, node: usize) -> String {
         .join("+")
 }
 
+/// Returns the values of all replicas, as in `jam tea tea`.
 pub(crate) fn all_held(snapshot: &Snapshot) -> String {
     (0..snapshot.view.replicas.len())
         .map(|node| held(snapshot, node))
@@ -237,7 +243,7 @@ pub(crate) fn all_held(snapshot: &Snapshot) -> String {
         .join(" ")
 }
 
-/// Event lines, oldest first: `80ms n2 has x=jam (v2)`.
+/// Returns the event lines, oldest first, in the form `80ms n2 has x=jam (v2)`.
 pub(crate) fn lines(snapshot: &Snapshot) -> Vec<String> {
     let line =
         |event: &laggard_lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);

@@ -1,4 +1,4 @@
-//! Durations and answers of a script, as a class sees them on the screen.
+//! Durations and answers of a script, as the screen shows them to a class.
 
 use laggard_lab::{LaboratoryRequest, class::participants::AnswerState, outcome};
 use laggard_run::CommandSource;
@@ -16,7 +16,8 @@ fn stage(preset: &str) -> Stage {
 #[tokio::test(start_paused = true)]
 async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
     let mut stage = stage(include_str!("../../../../../tests/cases/since-a-step.yaml"));
-    // A story begins anew at time 0, unless the user has changed only settings.
+    // A script normally restarts the run at time 0. It does not if the user has changed only
+    // settings.
     let setting = Command::Set(SettingChange::LatencyPercent(100));
     stage.send(LaboratoryRequest::Execute(
         vec![setting],

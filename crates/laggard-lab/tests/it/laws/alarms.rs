@@ -1,7 +1,8 @@
-//! The checkers on our own runs: silent in the linearizable settings (`docs/rules.md#linearizable-settings`), and loud
-//! where reads and writes ask one replica while partitions stand.
+//! The checkers raise no alarm in the settings of `docs/rules.md#linearizable-settings`. They
+//! report every kind of anomaly when R = W = 1 and there are partitions.
 //!
-//! `RUNS=10000 cargo test --test laws no_alarm` plays so many runs of each setting instead of a thousand.
+//! `RUNS=10000 cargo test -p laggard-lab --test it no_alarm` plays 10,000 runs of each setting
+//! instead of 1,000.
 
 use std::{
     cell::{Cell, RefCell},
@@ -36,7 +37,7 @@ use crate::laws::{
     linearizable::majorities,
 };
 
-/// A run, at its end.
+/// A finished run, with what the checkers need to judge it.
 struct Played {
     history: RunHistory,
     ledger: Ledger,
@@ -60,7 +61,7 @@ fn played(plan: &Plan) -> Played {
 }
 
 impl Played {
-    /// What shows that the clients' history is not linearizable, and how many operations were answered.
+    /// Checks whether the clients' history is linearizable.
     fn not_linearizable(&self) -> (Option<String>, usize) {
         let modelled = match self.history.modelled(None, &self.end) {
             Ok(modelled) => modelled,
@@ -85,7 +86,7 @@ impl Played {
         (shown, history.counts.ok)
     }
 
-    /// The first of the kinds that the log has.
+    /// Returns the description of a logged anomaly of one of these kinds, if there is any.
     fn logged(&self, kinds: &[AnomalyKind]) -> Option<String> {
         let log = self.ledger.anomalies();
         kinds
@@ -99,17 +100,18 @@ impl Played {
     }
 }
 
-/// What many runs amount to.
+/// Totals over many runs, which show that the runs were not trivial.
 #[derive(Default)]
 struct Sum {
     runs: Cell<u32>,
-    /// Operations that were answered without error.
+    /// The number of operations that succeeded.
     answered: Cell<usize>,
     faults: Cell<usize>,
 }
 
 impl Sum {
-    /// Adds a run, which must not alarm.
+    /// Plays the plan and counts it. Fails if it is not linearizable or has an anomaly of a
+    /// `forbidden` kind.
     fn silent(&self, plan: &Plan, never: &[AnomalyKind]) -> Result<(), TestCaseError> {
         let played = played(plan);
         let (shown, answered) = played.not_linearizable();
@@ -126,7 +128,8 @@ impl Sum {
         clippy::print_stderr,
         reason = "what ten thousand runs amount to is written down by who ran them"
     )]
-    /// Something happened in them: so many answers and faults in each, on average.
+    /// Asserts that the average run had more than these numbers of answers and faults, and prints
+    /// the totals.
     fn told(&self, answers: usize, faults: usize) {
         let runs = self.runs.get();
         let answered = self.answered.get();
@@ -145,8 +148,10 @@ impl Sum {
     }
 }
 
-/// A linearizable register keeps these two for whoever asks. Monotonic writes and writes-follow-reads are judged at
-/// each replica (Terry et al. 1994), and no quorum makes every single replica keep them.
+/// The session guarantees that a linearizable register always keeps.
+///
+/// Monotonic writes and writes-follow-reads are judged at each replica (Terry et al. 1994), and a
+/// quorum cannot make every single replica keep them.
 const OF_READS: [AnomalyKind; 2] = [
     AnomalyKind::Broken(SessionGuarantee::ReadYourWrites),
     AnomalyKind::Broken(SessionGuarantee::MonotonicReads),
@@ -181,7 +186,7 @@ fn no_alarm_where_one_primary_serves_all_reads_and_never_fails_over() {
     sum.told(5, 5);
 }
 
-/// Draws for a scenario and up to `moves` moves.
+/// Returns a strategy that draws the numbers for one scenario and up to `moves` moves.
 fn draws(moves: usize) -> impl Strategy<Value = (Vec<u16>, Vec<Vec<u16>>)> {
     (
         prop::collection::vec(any::<u16>(), 24),
@@ -189,7 +194,8 @@ fn draws(moves: usize) -> impl Strategy<Value = (Vec<u16>, Vec<Vec<u16>>)> {
     )
 }
 
-/// Two to five replicas, two clients and two keys, links of any delay that may lose.
+/// Returns a plan without moves: two to five replicas, two clients, two keys, and links with a
+/// random delay that may lose messages.
 fn plain(dice: &mut Dice<'_>) -> Plan {
     let mut scenario = Scenario::with_replicas(2 + dice.below(4));
     scenario.keys = ["a", "b"].map(Into::into).to_vec();
@@ -214,7 +220,7 @@ fn plain(dice: &mut Dice<'_>) -> Plan {
     }
 }
 
-/// One primary that serves all reads and never fails over, whatever befalls the links and the machines.
+/// Returns a plan with random faults in which one primary serves all reads and never fails over.
 fn one_primary(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut dice = Dice::new(scenario);
     let mut plan = plain(&mut dice);
@@ -228,7 +234,8 @@ fn one_primary(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     plan
 }
 
-/// Majorities that repair before they answer, with whatever else there is that spreads writes.
+/// Returns a plan with majority quorums and blocking read repair. Gossip, hints and retransmission
+/// are each enabled at random.
 fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut dice = Dice::new(scenario);
     let mut plan = plain(&mut dice);
@@ -270,6 +277,7 @@ enum Faults {
     Any,
 }
 
+/// Adds a random pause and a random command to the plan for each list of draws.
 fn befall(plan: &mut Plan, moves: &[Vec<u16>], faults: Faults) {
     for draws in moves {
         let mut dice = Dice::new(draws);
@@ -281,7 +289,8 @@ fn befall(plan: &mut Plan, moves: &[Vec<u16>], faults: Faults) {
     }
 }
 
-/// Reads, writes, partitions; and what befalls machines.
+/// Returns a random read, write or partition. With [`Faults::Any`] it may also be a fault of a
+/// node.
 fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Command {
     let count = scenario.replicas.len();
     let node = NodeId::at(dice.below(count));
@@ -346,7 +355,8 @@ fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Comm
     }
 }
 
-/// R = W = 1, and partitions. In the end they fall, and whatever can spread does where gossip is turned on.
+/// Returns a leaderless plan with R = W = 1 and partitions. It ends with a heal, and half of the
+/// plans then enable gossip.
 fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut dice = Dice::new(scenario);
     let mut plan = plain(&mut dice);
@@ -354,7 +364,8 @@ fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let settings = &mut plan.scenario.settings;
     settings.write_level = ConsistencyLevel::One;
     settings.read_level = ConsistencyLevel::One;
-    // Who coordinates need not hold the key, so that there is something to wait for.
+    // With a small N the coordinator may hold no copy, so that a partition can make an operation
+    // fail.
     settings.copies = u16::try_from(1 + dice.below(count)).expect("few");
     befall(&mut plan, moves, Faults::Partitions);
     plan.moves.push(Move::Give(Command::Heal(HealTarget::All)));
@@ -368,7 +379,8 @@ fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     plan
 }
 
-/// The same with a primary: acknowledged by itself alone, read from anybody, and monitors fail over.
+/// Returns a plan with partitions in which the primary alone acknowledges writes, any replica
+/// serves reads, and monitors fail over.
 fn one_acknowledges(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut plan = one_primary(scenario, &[]);
     let count = plan.scenario.replicas.len();
@@ -389,6 +401,7 @@ fn one_acknowledges(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     plan
 }
 
+/// Returns the name under which these tests list a verdict.
 fn subject(subject: VerdictSubject) -> &'static str {
     match subject {
         VerdictSubject::Guarantee(guarantee) => guarantee.name(),
@@ -404,7 +417,7 @@ fn subject(subject: VerdictSubject) -> &'static str {
     }
 }
 
-/// Every verdict that is violated and every kind that is logged in some run, those of the clients' histories included.
+/// Plays 200 plans, and returns the names of all violated verdicts and logged anomalies.
 fn seen(seed: u64, plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan) -> BTreeSet<&'static str> {
     let all = RefCell::new(BTreeSet::new());
     for_draws(200, seed, &draws(60), |(scenario, moves)| {
@@ -451,7 +464,7 @@ fn one_and_one_under_partitions_show_every_anomaly_there_is() {
         );
     }
     for kind in AnomalyKind::ALL {
-        // Where all are equal nobody is the primary; and a log keeps the order of its writes.
+        // Only a cluster with a primary can have a split brain.
         let leaders = kind == AnomalyKind::SplitBrain;
         let found = if leaders { &primary } else { &leaderless };
         assert!(

@@ -1,5 +1,5 @@
-//! What the log of anomalies says, against a naive reader who keeps every fact: nothing is in it that did not
-//! happen, and nothing that happened is missing.
+//! Compares the anomaly log with a naive observer that keeps every fact. The log must contain
+//! exactly the anomalies that happened.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -24,7 +24,7 @@ use crate::laws::{
     schedule::{crash, millis, owners, plan_of, restart, rules, write},
 };
 
-/// A write as its client and a naive reader know it.
+/// What the naive observer knows about a write.
 #[derive(Debug)]
 struct Told {
     version: Arc<Version>,
@@ -37,12 +37,13 @@ struct Told {
 struct Reader {
     asked: BTreeMap<OperationId, (ClientId, KeyId, SimTime, bool)>,
     writes: BTreeMap<WriteId, Told>,
-    /// By key: the k that a read needs, by every write there ever was.
+    /// For each key, the largest k that any read needed (k-atomicity), computed from all writes.
     k: BTreeMap<KeyId, u64>,
-    /// Members whose write was taken while another, too, took itself for the primary.
+    /// True if a write was accepted while two members both acted as the primary.
     rivals: bool,
 }
 
+/// Returns true if any replica holds `version`.
 fn holds(simulation: &Simulation, version: &Version) -> bool {
     let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
     nodes.any(|node| simulation.held(node, version.key).contains(version))
@@ -114,11 +115,12 @@ impl Reader {
     }
 }
 
+/// A simulation whose anomaly log is checked after every step.
 struct Watched {
     simulation: Simulation,
     ledger: Ledger,
     reader: Reader,
-    /// What was said to be lost, which must never come back.
+    /// The writes that the log has reported as lost. They must never reappear.
     lost: Vec<WriteId>,
     mistakes: Vec<String>,
 }
@@ -171,7 +173,8 @@ impl Watched {
                         lost.extend(anomaly.write);
                     }
                     AnomalyKind::StaleRead => {
-                        // What is missed was acknowledged before the read began.
+                        // The missed write is the initial value, or was acknowledged before the
+                        // read began.
                         let begun = anomaly.op.map(|op| reader.asked[&op].2);
                         let initial = simulation
                             .scenario()
@@ -224,14 +227,15 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
         Ok(())
     });
     let seen = seen.into_inner();
-    // Split brains are of replica sets, which these plans have none of.
+    // A split brain needs a primary, and these plans are leaderless.
     let all = seen
         .iter()
         .all(|(kind, count)| *count > 0 || *kind == AnomalyKind::SplitBrain);
     assert!(all, "some kind never occurred: {seen:?}");
 }
 
-/// What a hand holds may come yet: nothing is lost that it brings, and it comes only when it is let go.
+/// A message that the user holds may still be delivered, so the write that it carries is not lost.
+/// It must not arrive before the user releases it.
 #[test]
 fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
     let held = std::cell::Cell::new(0_u32);
@@ -297,7 +301,8 @@ fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
     );
 }
 
-/// Nobody holds it any more; but the coordinator still sends it again to one who missed all that came since.
+/// No replica holds the first write any more, but its coordinator still retransmits it to a replica
+/// that has missed both writes.
 #[test]
 fn what_is_still_sent_again_is_not_lost() {
     let mut scenario = Scenario::with_replicas(3);
@@ -353,7 +358,8 @@ fn what_is_still_sent_again_is_not_lost() {
     assert_eq!(watched.mistakes, [""; 0]);
 }
 
-/// Acknowledged at level ANY, kept as a hint alone, and too old when its replicas are back.
+/// The write is acknowledged at level ANY and exists only as a hint, which expires before its
+/// replicas return.
 #[test]
 fn what_only_an_expired_hint_had_is_lost() {
     let mut scenario = Scenario::with_replicas(3);
@@ -429,7 +435,7 @@ fn every_stale_read_and_every_broken_promise_is_in_the_log_once() {
                 SessionGuarantee::MonotonicWrites,
                 SessionGuarantee::WritesFollowReads,
             ] {
-                // One for each write, wherever and however often it is seen too early.
+                // A write counts once, however many replicas show it too early.
                 let (times, broken) = watched.ledger.observed(client, guarantee);
                 prop_assert_eq!(of_promise(client, guarantee), broken);
                 prop_assert!(broken <= times, "{broken} of {times}");
@@ -471,7 +477,8 @@ fn every_write_that_is_lost_when_all_is_quiet_is_in_the_log() {
 fn no_read_is_said_to_need_a_larger_k_than_all_that_happened_tells() {
     let larger = std::cell::Cell::new(0);
     for_plans(200, 94, 70, |plan| {
-        // Who finds nothing where a tombstone was forgotten finds what was deleted, or what never was.
+        // After a purge, an empty result could stand for a delete or for no write at all. The naive
+        // observer cannot tell which, so these plans purge nothing.
         let plan = durable(plan);
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);

@@ -1,4 +1,4 @@
-//! Nothing grows with the length of a run.
+//! The memory of a run does not grow with its length.
 
 use std::sync::Arc;
 
@@ -12,7 +12,8 @@ use laggard_sim::{
 };
 use laggard_testkit::runs;
 
-/// A steady load that the cluster can bear: about as much is under way at any time.
+/// Returns a cluster under a steady load, so that about the same number of messages is always in
+/// flight.
 fn steady(conflicts: ConflictResolution) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     let mut profile = LinkProfile::plain(LatencyDistribution::Uniform {
@@ -46,10 +47,10 @@ fn steady(conflicts: ConflictResolution) -> Scenario {
     scenario
 }
 
-/// How long the simulation and the ledger are when written out, lists that keep so many being full.
+/// Runs up to step `steps`, and measures the sizes of the simulation and the ledger.
 fn sizes(timeline: &mut Timeline, steps: u64) -> (usize, usize) {
     let mut largest = (0, 0);
-    // A load breathes: the largest of several moments counts.
+    // The size varies with the load, so take the largest of ten samples.
     for sample in 0..10 {
         while timeline.position().step < steps + sample * 20
             && timeline.step_within(SimTime(u64::MAX))
@@ -60,19 +61,20 @@ fn sizes(timeline: &mut Timeline, steps: u64) -> (usize, usize) {
     largest
 }
 
+/// Asserts that the state is about as large after 100,000 steps as after 1,000.
 fn check_flat(conflicts: ConflictResolution) {
     let mut timeline = Timeline::new(Arc::new(steady(conflicts)), Seed(3));
     let early = sizes(&mut timeline, 1_000);
     let late = sizes(&mut timeline, 100_000);
-    // Numbers grow longer by a digit or three; nothing else may grow.
+    // The factor of two allows for numbers that have more digits later in the run.
     assert!(
         late.0 < early.0 * 2,
         "{conflicts:?}: a clone of {} became one of {}",
         early.0,
         late.0
     );
-    // The newest times to consistency (4,096), names of versions (16,384) and anomalies (2,048, which clones share)
-    // are kept: full, they are this long.
+    // The ledger keeps the latest 4,096 times to consistency, 16,384 version names and 2,048
+    // anomalies. This is the length of those lists when they are full.
     let full = 4_096 * 20 + 16_384 * 46 + 2_048 * 800;
     assert!(
         late.1 < early.1 * 2 + full,
@@ -94,7 +96,7 @@ fn a_clone_is_no_larger_after_a_hundred_thousand_steps_under_siblings() {
 
 #[test]
 fn a_long_run_keeps_the_timeline_bounded() {
-    // The journal and the keyframes are full long before.
+    // The journal and the list of keyframes are full long before this step.
     let full = u64::from(runs(300_000, 1_000_000).max(300_000));
     let mut timeline = Timeline::new(Arc::new(steady(ConflictResolution::LastWriteWins)), Seed(4));
     let mut largest = 0;
@@ -115,7 +117,7 @@ fn a_long_run_keeps_the_timeline_bounded() {
     };
     let late = size(&mut timeline, full);
     let early = size(&mut timeline, full / 2);
-    // Written out: the live moment, at most 49 keyframes, the journal and a log of nothing.
+    // The text covers the current state, at most 49 keyframes, the journal and an empty log.
     assert!(
         late < early + early / 2,
         "{early} bytes at half time, {late} at the end"

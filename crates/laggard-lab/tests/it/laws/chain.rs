@@ -1,5 +1,5 @@
-//! Chain replication: reads at the tail are linearizable whatever crashes, freezes or is isolated, nothing that was
-//! acknowledged is lost, and whoever comes back ends with what the others have.
+//! Chain replication under crashes, freezes and partitions. Reads at the tail are linearizable, no
+//! acknowledged write is lost, and a server that returns catches up.
 
 use std::{cell::Cell, sync::Arc};
 
@@ -21,7 +21,7 @@ use crate::laws::{
     },
 };
 
-/// A chain of `count` in their order, whose master takes out whoever is silent for 300 ms.
+/// Returns a chain of `count` servers. Its master removes a server that is silent for 300 ms.
 fn chain(count: u16) -> Scenario {
     let mut scenario = Scenario::with_replicas(usize::from(count));
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
@@ -38,7 +38,7 @@ fn give(command: Command) -> Move {
     Move::Give(command)
 }
 
-/// Reads and writes everywhere, while servers crash, come back, freeze and are isolated, one and several at once.
+/// Returns random reads and writes, mixed with crashes, restarts, freezes and partitions.
 fn schedule(draws: &[Vec<u16>], count: u16) -> Vec<Move> {
     let mut moves = Vec::new();
     for (number, draws) in draws.iter().enumerate() {
@@ -71,7 +71,7 @@ fn schedule(draws: &[Vec<u16>], count: u16) -> Vec<Move> {
             21 => moves.extend((0..count).map(restart)),
             22 => moves.push(give(Command::Fault(NodeFault::Freeze, NodeId(at)))),
             23 => {
-                // What is on its way there may come after its sender is long out of the chain.
+                // With this delay, a message can arrive long after its sender has left the chain.
                 let delay = LatencyDistribution::Fixed(SimDuration::millis(
                     100 + 50 * dice.below(10) as u64,
                 ));
@@ -109,7 +109,7 @@ fn on_bad_links(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// Everybody is back and can talk, for long.
+/// Returns moves that end all faults and then wait for 20 s.
 fn peace(count: u16) -> Vec<Move> {
     let usual = Command::SetLink {
         scope: LinkSelector::All,
@@ -151,7 +151,7 @@ fn a_chain_is_linearizable_whatever_dies_and_ends_alike() {
                 "{:?}",
                 held(&simulation)
             );
-            // What everybody has in the end is one more read.
+            // A final read adds the converged value to the history that is checked.
             run_on(
                 &mut simulation,
                 &[give(as_set(read(0, ConsistencyLevel::One))), millis(1_000)],
@@ -182,7 +182,7 @@ fn held(simulation: &Simulation) -> Vec<String> {
         .collect()
 }
 
-/// `settled` is no promise that is broken, and none that never comes.
+/// A chain that reports `settled` changes no data afterwards, and every chain settles in the end.
 #[test]
 fn a_settled_chain_stays_as_it_is() {
     let settled = Cell::new(0);
@@ -217,13 +217,14 @@ fn order(simulation: &Simulation) -> Vec<u16> {
     simulation.chain().iter().map(|node| node.0).collect()
 }
 
+/// Plays the moves on a chain of three. Returns the final state and the values that were read.
 fn after(moves: Vec<Move>) -> (Simulation, Vec<Vec<String>>) {
     let plan: Plan = plan_of(chain(3), moves);
     let facts = all_facts(&plan);
     (run(&plan, |_, _| {}), found(&facts))
 }
 
-/// 80 ms from one to the next: what the head has is no answer yet.
+/// Each hop takes 80 ms, so the tail has the write after 160 ms.
 #[test]
 fn a_write_is_read_once_the_tail_has_it() {
     let early = vec![
@@ -268,7 +269,7 @@ fn a_chain_closes_over_whoever_dies_and_takes_back_at_its_end_who_returns() {
     }
 }
 
-/// Who shuts down has not to be missed first: 300 ms pass before silence means anything.
+/// The master needs 300 ms of silence to notice a crash, but a clean shutdown needs no timeout.
 #[test]
 fn a_chain_need_not_miss_whoever_shuts_down() {
     for (fault, left) in [
@@ -282,7 +283,8 @@ fn a_chain_need_not_miss_whoever_shuts_down() {
     }
 }
 
-/// Whoever lost its disk before anybody missed it must not go on as if it had everything.
+/// A server that loses its disk and restarts before the master notices must not keep its place in
+/// the chain.
 #[test]
 fn a_lost_disk_is_filled_again_by_the_others() {
     for node in 0..3 {
@@ -305,7 +307,8 @@ fn a_lost_disk_is_filled_again_by_the_others() {
     }
 }
 
-/// While writes come faster than messages travel, the tail waits for the next one to catch up.
+/// Writes come faster than messages travel, so the tail has to wait until the new server has caught
+/// up.
 #[test]
 fn a_server_joins_under_constant_writes() {
     let mut scenario = chain(3);

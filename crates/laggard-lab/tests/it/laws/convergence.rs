@@ -1,12 +1,6 @@
-//! Once quiet, and with some repair on, all replicas of every key come to hold the same (`docs/rules.md#convergence`):
-//! under every policy, every anti-entropy style and digest, and in every system.
-//!
-//! ```text
-//! handed     retransmission alone, hints alone: what each promises, and where its promise ends
-//! never      where nothing repairs: "never" is true, and so is the reason
-//! look_ahead the bounded copy that tells whether anything will still happen
-//! elections  a replica set that is said to be settled is
-//! ```
+//! Once writes and faults have ended, repair makes all replicas of a key equal
+//! (`docs/rules.md#convergence`). This holds for every conflict policy, every kind of anti-entropy,
+//! and every system.
 
 mod elections;
 mod handed;
@@ -46,7 +40,7 @@ const STYLES: [AntiEntropyMode; 3] = [
 ];
 const DIGESTS: [DigestKind; 3] = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
 
-/// Every way in which versions of a key collapse. The register is of another policy than its cluster.
+/// Every way to merge the versions of a key. Each register has another policy than its cluster.
 const POLICIES: [(ConflictResolution, ValueKind); 9] = [
     (ConflictResolution::LastWriteWins, ValueKind::Value),
     (ConflictResolution::Siblings, ValueKind::Value),
@@ -65,7 +59,7 @@ const POLICIES: [(ConflictResolution, ValueKind); 9] = [
     (ConflictResolution::LastWriteWins, ValueKind::Set),
 ];
 
-/// The plan with all its keys under this policy.
+/// Returns the plan with all keys changed to `policy`, and with operations that fit it.
 fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan {
     let mut plan = if kind.is_crdt() {
         on_every_replica(plan)
@@ -100,7 +94,7 @@ fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan
     plan
 }
 
-/// A preset of this system, and of nothing else; regions where it has some.
+/// Returns a cluster with the default settings of `system`. A system with regions gets two.
 fn preset(system: &str) -> Scenario {
     let regions = |members: usize| {
         let all = ["us", "eu"]
@@ -124,7 +118,7 @@ fn preset(system: &str) -> Scenario {
         .unwrap_or_else(|problems| panic!("{system}: {problems:?}"))
 }
 
-/// The settings of a leaderless system for a plan of another: N no larger than its replicas.
+/// Returns the settings of a leaderless system, with N limited to the plan's number of replicas.
 fn settings_of(system: &Scenario, plan: &Plan) -> ClusterSettings {
     let mut settings = system.settings.clone();
     let count = u16::try_from(plan.scenario.replicas.len()).expect("few");
@@ -132,7 +126,8 @@ fn settings_of(system: &Scenario, plan: &Plan) -> ClusterSettings {
     settings
 }
 
-/// What makes the cluster quiet (`docs/rules.md#terms`) and leaves its rules as they are.
+/// Returns moves that stop the workload, end all faults and set the loss of all links. They change
+/// no setting of the cluster.
 fn quiet(scenario: &Scenario, loss: Probability) -> Vec<Move> {
     let gossip = AntiEntropy {
         every: SimDuration::secs(1),
@@ -145,7 +140,7 @@ fn quiet(scenario: &Scenario, loss: Probability) -> Vec<Move> {
     moves
 }
 
-/// What the replicas of each key hold of it is the same: asked key by key, replica by replica.
+/// Compares the replicas of every key directly, without relying on `Simulation::converged`.
 fn all_hold_the_same(simulation: &Simulation) -> bool {
     let keys = (0..simulation.keys().len()).map(|index| KeyId(u32::try_from(index).expect("few")));
     keys.into_iter().all(|key| {
@@ -157,8 +152,10 @@ fn all_hold_the_same(simulation: &Simulation) -> bool {
     })
 }
 
-/// A premise of convergence: what a write must come after is lost with no disk. If it is, nobody may ever
-/// show that write who has not seen the other. So writes are ordered, or something is forgotten; not both.
+/// Removes the guarantees that order writes from a plan that can lose data.
+///
+/// If a write depends on one that is lost, no replica that missed the lost write may ever show it.
+/// Such a cluster cannot converge.
 pub(crate) fn nothing_ordered_is_forgotten(mut plan: Plan) -> Plan {
     let orders = |guarantees: &mut Vec<SessionGuarantee>| {
         guarantees.retain(|g| {
@@ -185,7 +182,7 @@ pub(crate) fn nothing_ordered_is_forgotten(mut plan: Plan) -> Plan {
     plan
 }
 
-/// Lets time pass until all hold the same and nothing is left to do, for so long at most.
+/// Runs until the replicas have converged and settled. Fails if that takes more than `seconds`.
 fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestCaseError> {
     for _ in 0..seconds {
         run_on(
@@ -193,7 +190,8 @@ fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestC
             &[Move::Advance(SimDuration::secs(1))],
             |_, _| (),
         );
-        // They agree, until a tombstone is forgotten and somebody still has what it deleted.
+        // A cluster with a pending purge has not settled, because the deleted value may come back.
+        // It is enough that the replicas agree now.
         let for_now = simulation.will_purge();
         if simulation.converged() && (simulation.settled() || for_now) {
             prop_assert!(all_hold_the_same(simulation), "said to have converged");
@@ -216,7 +214,7 @@ fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestC
     Ok(())
 }
 
-/// The whole product: rules of replication × policy × style × digest, from states of every kind.
+/// Checks every combination of system, conflict policy, anti-entropy style and digest.
 #[test]
 fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest() {
     let systems: Vec<Option<Scenario>> = [None, Some("dynamo"), Some("cassandra"), Some("riak")]
@@ -255,8 +253,8 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
     assert_eq!(cell, 4 * 9 * 9);
 }
 
-/// Of each system its own rules and no others. Cassandra repairs when an operator starts it, and until then
-/// is promised nothing.
+/// Each system uses only its own repair mechanisms. Cassandra has no automatic anti-entropy, so it
+/// has to converge only after an operator's repair.
 #[test]
 fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
     for name in ["dynamo", "cassandra", "riak", "couchdb"] {
@@ -308,7 +306,7 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
     }
 }
 
-/// What is done to a replica set: writes anywhere, and every fault.
+/// Returns a random pause and a random write or fault for a replica set.
 fn any_deed(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
     let count = scenario.replicas.len();
     let pause = Move::Advance(SimDuration::millis(
@@ -357,7 +355,7 @@ fn any_deed(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
     vec![pause, Move::Give(command)]
 }
 
-/// Runs a property over random deeds on a replica set; the dice left over are for the property.
+/// Checks `property` on `cases` random plans for a replica set. `scenario` draws the cluster.
 fn for_deeds(
     cases: u32,
     seed: u64,
@@ -431,7 +429,7 @@ fn every_system_with_a_primary_converges_by_its_own_rules_once_quiet() {
     );
 }
 
-/// Where writes travel by gossip alone, anti-entropy is all there is, and enough.
+/// Anti-entropy is enough for convergence even if coordinators send no writes themselves.
 #[test]
 fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
     for (index, style) in (0..).zip(STYLES) {
@@ -455,8 +453,9 @@ fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
     }
 }
 
-/// y=3 replaced y=1, which x=2 comes after, and itself comes after x=2: what gossip brings a replica that missed
-/// all three waits for each other, and is stored together.
+/// The client writes y = 1, x = 2 and y = 3, and each write depends on the previous one. Gossip
+/// brings the isolated replica only x = 2 and y = 3, because y = 1 has been replaced. These two
+/// wait for each other, so the replica must store them together.
 #[test]
 fn writes_that_wait_for_each_other_come_together() {
     let mut scenario = Scenario::with_replicas(3);
@@ -519,7 +518,7 @@ fn writes_that_wait_for_each_other_come_together() {
     comes_to_agree(&mut simulation, 20).expect("together");
 }
 
-/// The premise of quiet: while clients write, nothing is promised.
+/// Convergence is promised only after the writes have stopped.
 #[test]
 fn while_clients_write_replicas_need_not_agree() {
     let mut scenario = crate::laws::randomness::random_links();
@@ -557,7 +556,7 @@ fn while_clients_write_replicas_need_not_agree() {
     comes_to_agree(&mut simulation, 10).expect("once they stop");
 }
 
-/// No knob of a plan takes away what a test is about.
+/// Removes the commands that start a repair or change how the cluster repairs.
 fn without_knobs_of_repair(plan: &mut Plan) {
     let knob = |step: &Move| {
         matches!(

@@ -1,6 +1,7 @@
-//! Counters and sets: merging is commutative, associative and idempotent over what replicas really come to
-//! hold; a counter comes to the sum of what was counted; of an add and a remove at once the add wins, and a
-//! remove takes away only what was seen. And what one vector for all siblings does not promise.
+//! The laws of counters and sets, checked on states that occur in random runs.
+//!
+//! Merging is commutative, associative and idempotent. A counter converges to the sum of its
+//! updates. A remove takes away only the adds that it has seen, so a concurrent add wins.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,7 +24,7 @@ use crate::laws::generate::{Move, Plan, calm, durable, for_plans, on_every_repli
 
 const KEY: KeyId = KeyId(0);
 
-/// A plan in which every operation is an update of one key of this kind, or a read.
+/// Returns the plan reduced to one key of this kind. Every write becomes an update.
 fn only(kind: ValueKind, plan: Plan) -> Plan {
     let mut plan = on_every_replica(durable(plan));
     let settings = &mut plan.scenario.settings;
@@ -55,7 +56,7 @@ fn only(kind: ValueKind, plan: Plan) -> Plan {
     plan
 }
 
-/// An update that fits the kind, made from whatever was to be done.
+/// Returns an update that fits `kind`. It is derived from a hash of `index` and `action`.
 pub(crate) fn update(kind: ValueKind, index: usize, act: &KeyOperation) -> KeyOperation {
     let seed = format!("{index} {act:?}")
         .bytes()
@@ -78,7 +79,7 @@ fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState
     a
 }
 
-/// Every different holding of the key that occurs.
+/// Plays the plan, and returns every distinct state of the key that any replica stores.
 fn holdings(plan: &Plan) -> Vec<KeyState> {
     let mut holdings = vec![KeyState::Empty];
     run(plan, |simulation, new| {
@@ -94,7 +95,7 @@ fn holdings(plan: &Plan) -> Vec<KeyState> {
     holdings
 }
 
-/// Equal in what has been seen, and in how it reads.
+/// Returns true if two states are equal, and also have equal values and digests.
 fn same(a: &KeyState, b: &KeyState) -> bool {
     let value = |held: &KeyState| {
         held.versions()
@@ -105,6 +106,7 @@ fn same(a: &KeyState, b: &KeyState) -> bool {
     a == b && value(a) == value(b) && a.digest() == b.digest()
 }
 
+/// Checks that merging is idempotent, commutative and associative for this kind of key.
 fn try_the_laws(kind: ValueKind, seed: u64) {
     for_plans(80, seed, 60, |plan| {
         let all = holdings(&only(kind, plan));
@@ -159,7 +161,7 @@ fn sets_merge_by_the_laws_of_joining() {
     try_the_laws(ValueKind::Set, 92);
 }
 
-/// The updates that a run accepted, in order.
+/// Returns the updates that a run has accepted, in order.
 fn updates(facts: &[Fact]) -> Vec<(CrdtUpdate, Arc<Version>)> {
     let accepted = facts.iter().filter_map(|fact| match &fact.kind {
         EventKind::Accepted { version, .. } => Some(version),
@@ -172,7 +174,8 @@ fn updates(facts: &[Fact]) -> Vec<(CrdtUpdate, Arc<Version>)> {
     accepted.filter_map(update).collect()
 }
 
-/// Runs the plan, lets everything come to rest with anti-entropy on, and gives what was accepted.
+/// Plays the plan, ends all faults, and lets anti-entropy run for a minute. Returns the final state
+/// and all facts.
 fn come_to_rest(plan: &Plan) -> (Simulation, Vec<Fact>) {
     let mut facts = Vec::new();
     let mut simulation = run(plan, |_, new| facts.extend_from_slice(new));
@@ -194,7 +197,7 @@ fn come_to_rest(plan: &Plan) -> (Simulation, Vec<Fact>) {
 fn a_counter_comes_to_the_sum_of_what_was_counted() {
     for (kind, seed) in [(ValueKind::Counter, 93), (ValueKind::GrowCounter, 94)] {
         for_plans(60, seed, 70, |plan| {
-            // What only a lost disk had counted is lost.
+            // A destroyed disk could lose updates, so these plans destroy none.
             let plan = only(kind, durable(plan));
             let (simulation, facts) = come_to_rest(&plan);
             prop_assert!(simulation.converged(), "all replicas agree");
@@ -223,7 +226,7 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
                 );
                 sum += if seen(&version) { change(&update) } else { 0 };
             }
-            // If every disk was lost, what the counter started with may be, too, and all of it.
+            // If disks were destroyed, the initial value or the whole counter may be gone.
             let value = held.versions().first().map(|version| version.value.clone());
             let but_the_start = destroyed && value == Some(Value::Number(sum - 7));
             let all_lost = destroyed && value.is_none();
@@ -238,7 +241,8 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
     }
 }
 
-/// By the book: an element is in the set where some add of it has been seen that no remove has seen.
+/// Computes the set from the definition of an observed-remove set: it contains an element if the
+/// replica has seen an add of it that no remove has seen.
 fn by_the_book(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTreeSet<Value> {
     let seen: Vec<&(CrdtUpdate, Arc<Version>)> = updates
         .iter()
@@ -332,8 +336,8 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
     );
 }
 
-/// On a new disk a replica counts under a new name. What it counts there takes nothing from what others have of
-/// its earlier count, and what a set started with comes back from them.
+/// After losing its disk, a replica counts under a new identity. Its new updates therefore do not
+/// replace the old ones that other replicas have, and those replicas restore the initial value.
 #[test]
 fn a_lost_disk_costs_nothing_that_another_replica_has() {
     let check = |kind: ValueKind, start: Value, [first, second]: [CrdtUpdate; 2], end: Value| {
@@ -391,7 +395,7 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
     );
 }
 
-/// What has been seen determines the state, so that its name may stand for it.
+/// The updates that a state has seen determine its contents, so its digest can stand for it.
 #[test]
 fn states_that_have_seen_the_same_are_the_same() {
     for (kind, seed) in [(ValueKind::Counter, 96), (ValueKind::Set, 97)] {
@@ -402,7 +406,7 @@ fn states_that_have_seen_the_same_are_the_same() {
             run(&plan, |simulation, _| {
                 for node in (0..plan.scenario.replicas.len()).map(NodeId::at) {
                     let held = simulation.held(node, KEY);
-                    // Nothing, where a disk was lost.
+                    // The state is empty after a disk was lost.
                     let Some(state) = held.as_crdt() else {
                         continue;
                     };
@@ -421,8 +425,8 @@ fn states_that_have_seen_the_same_are_the_same() {
     }
 }
 
-/// One vector for the whole set merges alike from both sides and again to no effect, but what comes out
-/// depends on the order: a sibling that a newer write has replaced stays if the set has grown meanwhile.
+/// With one vector for all siblings, merging is commutative and idempotent but not associative. A
+/// sibling that a newer write has replaced survives if other siblings were added meanwhile.
 #[test]
 fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
     let by_vector = ConflictResolution::VectorSiblings;
@@ -522,7 +526,7 @@ fn a_key_takes_only_what_its_kind_can_do() {
     );
 }
 
-/// The random plans hold what this file is about.
+/// Checks that the generator produces all seven kinds of key.
 #[test]
 fn random_plans_have_keys_of_every_kind() {
     let mut kinds = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Digests spare bytes and change nothing else: whatever replicas compare, they end up with the same.
+//! The kind of digest that anti-entropy compares changes the traffic, but not the final state.
 
 use laggard_sim::{
     KeyId, NodeId, Probability, SimDuration, Simulation,
@@ -11,7 +11,7 @@ use crate::laws::{
     generate::{Move, calm, for_plans, run, run_on},
 };
 
-/// What the replicas of each key hold of it, by name.
+/// Returns the digest of each key at each of its replicas.
 fn contents(simulation: &Simulation, keys: u32) -> Vec<(KeyId, NodeId, u64)> {
     let of_key = |key| {
         let held = move |node| (key, node, simulation.held(node, key).digest());
@@ -43,7 +43,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
                 .leaderless()
                 .is_some_and(|rules| rules.tombstones.is_some())
             {
-                // What is forgotten depends on when.
+                // With purged tombstones, the final state depends on the timing.
                 return Ok(());
             }
             let plan = nothing_ordered_is_forgotten(plan);

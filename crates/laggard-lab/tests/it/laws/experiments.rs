@@ -1,5 +1,7 @@
-//! What is said to mend a replica mends it, what is said to have prevented something would have, and what helps is named:
-//! each is applied and run, apart from the engine that tried it.
+//! Checks the advice of a diagnosis by following it, without the code that produced it.
+//!
+//! A suggested repair must bring the replica up to date. A setting that is said to prevent an
+//! anomaly must prevent it when the run is replayed.
 
 use std::{
     cell::RefCell,
@@ -33,7 +35,7 @@ use crate::laws::{
     schedule::{isolate, millis, write},
 };
 
-/// A run that goes on apart from the timeline.
+/// A copy of a timeline's current state that runs on independently, without the workload.
 struct Apart {
     simulation: Simulation,
     ledger: Ledger,
@@ -63,8 +65,8 @@ impl Apart {
         }
     }
 
-    /// Whether `node` comes to miss nothing of `key` within this time, and has what it was missing before a hand did
-    /// anything.
+    /// Returns true if `node` is no longer stale in [`KEY`] within this time, and has all `missing`
+    /// writes.
     fn catches_up(
         &mut self,
         (node, key): (NodeId, KeyId),
@@ -72,7 +74,8 @@ impl Apart {
         within: SimDuration,
     ) -> bool {
         let until = self.simulation.position().at + within;
-        // That a write can no longer come catches nobody up.
+        // Only a step that changes data counts. A replica has not caught up if the write that it
+        // lacks merely became unreachable.
         let mut learned = true;
         loop {
             let fresh = self
@@ -106,7 +109,7 @@ impl Apart {
     }
 }
 
-/// Everything that a hand can do, but for a new write.
+/// Returns commands that undo every kind of fault and then start a repair.
 pub(crate) fn everything(simulation: &Simulation) -> Vec<Command> {
     let nodes = || (0..simulation.scenario().replicas.len()).map(NodeId::at);
     let mut all = vec![Command::Heal(HealTarget::All)];
@@ -130,7 +133,7 @@ fn remedy(timeline: &Timeline, node: NodeId) -> Option<RepairPlan> {
         .repair
 }
 
-/// Whether two replicas in conflict hold the same after the commands and the time of the plan.
+/// Returns true if the replicas `a` and `b` hold the same after the plan's commands and time.
 fn is_right_about_conflict(
     timeline: &Timeline,
     (a, b): (NodeId, NodeId),
@@ -260,7 +263,7 @@ data: {x: 0}
     assert_eq!(hands, [Command::Heal(HealTarget::All)]);
 }
 
-/// What an operation came to, as far as it was answered.
+/// Returns the outcome of an operation, or `None` if it has no answer yet.
 fn outcome(timeline: &Timeline, op: OperationId) -> Option<OperationOutcome> {
     timeline
         .journal()
@@ -281,7 +284,8 @@ fn written(outcome: &OperationOutcome) -> Option<WriteId> {
     }
 }
 
-/// Whether the same goes wrong where this was set from the beginning; `None` where the operation has no answer there.
+/// Replays the run with `change` applied from the start, and returns whether the anomaly happens
+/// again. Returns `None` if the affected operation does not succeed in the replay.
 fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -> Option<bool> {
     let scenario = timeline.simulation().scenario().with_changes(&change.set);
     let mut again = Timeline::new(
@@ -302,7 +306,8 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
         .iter()
         .take_while(|logged| logged.at.step < anomaly.at.step)
     {
-        // A command that waited holds up the later ones, but no event of that instant comes between them.
+        // The replay may be late because an earlier command had to wait. Then the next command
+        // follows at once, before any other event.
         if again.position().at <= logged.at.at {
             again.advance_to(logged.at.at);
         }
@@ -325,7 +330,7 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
     let until = anomaly.at.at.max(again.position().at) + SimDuration::secs(120);
     let lost = anomaly.kind == AnomalyKind::LostWrite;
     while (lost || outcome(&again, op).is_none()) && again.step_within(until) {}
-    // Only what was answered counts.
+    // An operation that failed can neither be stale nor be lost.
     let outcome = outcome(&again, op).filter(OperationOutcome::is_ok)?;
     let same = |other: &Arc<Anomaly>| {
         other.kind == anomaly.kind
@@ -379,7 +384,7 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
             laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
                 .expect("built in"),
         );
-        // Where nothing is random but what we draw, a run is short.
+        // Presets with a workload or with many replicas would take too long.
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {
             continue;
         }
@@ -393,12 +398,13 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
                     2 => Move::Give(read_anywhere(&mut dice, &scenario)),
                     _ => millis(dice.below(400) as u64),
                 };
-                // These would undo what is changed.
+                // Skip the commands that could override the changed setting.
                 if !matches!(
                     step,
                     Move::Give(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
                 ) {
-                    // `happens_with` gives each command after all events of its instant.
+                    // `happens_with` applies each command after all events of its instant, so do
+                    // the same here.
                     timeline.advance_to(timeline.position().at);
                     make(&mut timeline, &step);
                 }

@@ -1,5 +1,8 @@
-//! Random scenarios, commands and moves, made from plain draws so that a failure shrinks by itself.
-//! Every match over a vocabulary is exhaustive: a new command breaks this file until it is generated too.
+//! Generators of random scenarios, commands and moves.
+//!
+//! Everything is built from lists of plain numbers, which proptest can shrink. The generators match
+//! exhaustively on the enums that they cover, so a new variant fails to compile until it is
+//! generated too.
 
 mod command;
 mod scenario;
@@ -23,7 +26,8 @@ use proptest::{
 };
 pub(crate) use scenario::{any_delay, any_scenario, guest};
 
-/// Draws to decide by, in order; every draw past the last is 0.
+/// A source of random choices that reads a list of drawn numbers in order. After the end of the
+/// list, every draw is 0.
 pub(crate) struct Dice<'a> {
     draws: &'a [u16],
     next: usize,
@@ -34,6 +38,7 @@ impl<'a> Dice<'a> {
         Self { draws, next: 0 }
     }
 
+    /// Returns a number in `0..bound`, or 0 if `bound` is 0.
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         let draw = self.draws.get(self.next).copied().unwrap_or(0);
         self.next += 1;
@@ -44,6 +49,7 @@ impl<'a> Dice<'a> {
         self.below(usize::try_from(bound).expect("a small bound")) as u64
     }
 
+    /// Returns true with a probability of 1 in `chances`.
     fn one_in(&mut self, chances: usize) -> bool {
         self.below(chances) == chances - 1
     }
@@ -56,22 +62,24 @@ impl<'a> Dice<'a> {
         u16::try_from(self.below(usize::from(bound))).expect("below a u16")
     }
 
+    /// Returns a positive or negative number whose magnitude is below `bound`.
     fn signed(&mut self, bound: u64) -> i64 {
         let size = i64::try_from(self.below_u64(bound)).expect("small");
         if self.one_in(2) { -size } else { size }
     }
 }
 
-/// What one random run does.
+/// One action of a test on a simulation.
 #[derive(Debug, Clone)]
 pub(crate) enum Move {
     Advance(SimDuration),
-    /// Single events, so that a command can fall between two of one instant.
+    /// Performs this many single events, so that a command can come between two events of one
+    /// instant.
     Steps(u64),
     Give(Command),
 }
 
-/// A scenario and what is done to it.
+/// A complete test run: a scenario, a seed, and the moves to play.
 #[derive(Clone)]
 pub(crate) struct Plan {
     pub(crate) scenario: Scenario,
@@ -92,7 +100,7 @@ impl Debug for Plan {
     }
 }
 
-/// Runs a property over `cases` fixed plans of up to `moves` moves.
+/// Checks `property` on `cases` random plans with up to `moves` moves each. `seed` fixes the plans.
 pub(crate) fn for_plans(
     cases: u32,
     seed: u64,
@@ -120,7 +128,7 @@ pub(crate) fn for_plans(
     for_draws(cases, seed, &plans, property);
 }
 
-/// `LAWS_SEED=7 cargo test --test laws`: other plans than those of every day, which are 0.
+/// Returns the value of `LAWS_SEED`, or 0 for the usual cases.
 fn other_plans() -> u64 {
     std::env::var("LAWS_SEED")
         .ok()
@@ -128,8 +136,8 @@ fn other_plans() -> u64 {
         .unwrap_or(0)
 }
 
-/// How much of something rare the plans must meet: `every_day` for those of every day, and no less than
-/// `at_least` for any others, which may miss what is rare.
+/// Returns how often the random plans must have hit a rare situation: `usual` for the usual cases,
+/// and the lower bound `with_other_seed` if `LAWS_SEED` selects others.
 pub(crate) fn meets<N>(every_day: N, at_least: N) -> N {
     if other_plans() == 0 {
         every_day
@@ -138,7 +146,9 @@ pub(crate) fn meets<N>(every_day: N, at_least: N) -> N {
     }
 }
 
-/// Runs a property over fixed random inputs.
+/// Checks `property` on `cases` values of `strategy`. `seed` fixes the values.
+///
+/// The property may update counters. Shrinking calls it again, but only after it has failed.
 pub(crate) fn for_draws<S: Strategy>(
     cases: u32,
     seed: u64,
@@ -158,10 +168,12 @@ pub(crate) fn for_draws<S: Strategy>(
     }
 }
 
+/// Returns a random replica.
 pub(crate) fn node(dice: &mut Dice<'_>, scenario: &Scenario) -> NodeId {
     NodeId::at(dice.below(scenario.replicas.len()))
 }
 
+/// Returns two different random replicas.
 fn two_nodes(dice: &mut Dice<'_>, scenario: &Scenario) -> (NodeId, NodeId) {
     let first = node(dice, scenario);
     let step = 1 + dice.below(scenario.replicas.len() - 1);
@@ -171,13 +183,14 @@ fn two_nodes(dice: &mut Dice<'_>, scenario: &Scenario) -> (NodeId, NodeId) {
     )
 }
 
-/// Makes the moves on a timeline. A refused command is no move.
+/// Plays the moves on a timeline. Refused commands are skipped.
 pub(crate) fn play(timeline: &mut Timeline, moves: &[Move]) {
     for step in moves {
         make(timeline, step);
     }
 }
 
+/// Plays one move on a timeline, and asserts that a refused command takes no step.
 pub(crate) fn make(timeline: &mut Timeline, step: &Move) {
     match step {
         Move::Advance(span) => {
@@ -206,13 +219,15 @@ pub(crate) fn make(timeline: &mut Timeline, step: &Move) {
     }
 }
 
-/// Makes the moves on a bare simulation; `after` sees it, and the new facts, after every single step.
+/// Plays the plan on a new simulation. `after` receives the simulation and the new facts after
+/// every step.
 pub(crate) fn run(plan: &Plan, after: impl FnMut(&Simulation, &[Fact])) -> Simulation {
     let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
     run_on(&mut simulation, &plan.moves, after);
     simulation
 }
 
+/// Plays more moves on an existing simulation, like [`run`].
 pub(crate) fn run_on(
     simulation: &mut Simulation,
     moves: &[Move],
@@ -244,8 +259,8 @@ pub(crate) fn run_on(
     }
 }
 
-/// The same without the loss of a disk, with a journal, and with tombstones that are kept: replicas forget nothing
-/// (a premise of several laws in `docs/rules.md#laws`).
+/// Returns the plan changed so that replicas never lose data, which several of `docs/rules.md#laws`
+/// assume. Writes go to a journal, tombstones are kept, and no disk is destroyed.
 pub(crate) fn durable(mut plan: Plan) -> Plan {
     if let Some(rules) = plan.scenario.settings.leaderless_mut() {
         rules.tombstones = None;
@@ -256,8 +271,10 @@ pub(crate) fn durable(mut plan: Plan) -> Plan {
     plan
 }
 
-/// The same on clocks that are right, and with no stamp given by hand: otherwise last-write-wins may drop a client's later
-/// write for its earlier one, and no promise to the client can help that (`docs/rules.md#session-guarantees`).
+/// Returns the plan with exact clocks and without explicit timestamps.
+///
+/// Otherwise last-write-wins can drop a client's later write in favour of its earlier one, which no
+/// session guarantee prevents (`docs/rules.md#session-guarantees`).
 pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
     for replica in &mut plan.scenario.replicas {
         replica.skew = 0;
@@ -277,7 +294,7 @@ pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
     plan
 }
 
-/// The same with a copy of each key on every replica, for good.
+/// Returns the plan with a copy of every key on every replica, and without changes of N.
 pub(crate) fn on_every_replica(mut plan: Plan) -> Plan {
     let copies = u16::try_from(plan.scenario.replicas.len()).expect("few");
     plan.scenario
@@ -288,7 +305,8 @@ pub(crate) fn on_every_replica(mut plan: Plan) -> Plan {
     plan
 }
 
-/// What makes the cluster quiet (`docs/rules.md#terms`), with anti-entropy of this style on.
+/// Returns moves that stop the workload, end all faults, set the loss of all links, and enable
+/// `anti_entropy`.
 pub(crate) fn calm(scenario: &Scenario, anti_entropy: AntiEntropy, loss: Probability) -> Vec<Move> {
     let mut commands = vec![
         Command::Workload(WorkloadSwitch::Stop),

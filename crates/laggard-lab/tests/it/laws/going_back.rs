@@ -1,5 +1,8 @@
-//! No going back (`docs/rules.md#no-going-back`): hints, repair and anti-entropy never replace a version by one that it
-//! supersedes. What may: a tombstone that was forgotten, a crash that forgets, a lost disk; and each says so.
+//! Hints, repair and anti-entropy never replace a version by an older one
+//! (`docs/rules.md#no-going-back`).
+//!
+//! A replica can go back only by purging a tombstone, by a crash that loses unsynced writes, or by
+//! losing its disk. Each of these is reported as a fact.
 
 use std::{
     cell::{Cell, RefCell},
@@ -23,7 +26,7 @@ use crate::laws::{
     schedule::{all_facts, ask, crash, isolate, millis, plan_of, read, restart, rules},
 };
 
-/// A step after which a replica held something older of a key, and what was said of that step.
+/// A step in which a replica went back to an older state of a key.
 struct StepBack {
     node: NodeId,
     key: KeyId,
@@ -31,8 +34,8 @@ struct StepBack {
     told: String,
 }
 
-/// Every step of a run at which what a replica holds of a key gave way to what does not beat it. `each` sees the
-/// facts of every step.
+/// Plays the plan, and returns every step in which a replica replaced a version by one that does
+/// not supersede it. `each` receives the facts of every step.
 fn steps_back(plan: &Plan, mut each: impl FnMut(&[Fact])) -> Vec<StepBack> {
     let settings = &plan.scenario.settings;
     let nodes: Vec<NodeId> = (0..plan.scenario.replicas.len()).map(NodeId::at).collect();
@@ -75,7 +78,7 @@ fn steps_back(plan: &Plan, mut each: impl FnMut(&[Fact])) -> Vec<StepBack> {
     steps
 }
 
-/// What a replica was told by, step by step, when what it holds changed.
+/// If the step delivered a message and stored a write, counts the kind of that message.
 fn taught_by(facts: &[Fact], taught: &mut BTreeMap<Kind, u32>) {
     let kind = facts.iter().find_map(|fact| match &fact.kind {
         EventKind::Delivered { kind, .. } => Some(*kind),
@@ -98,7 +101,7 @@ fn what_a_replica_holds_never_becomes_older() {
         prop_assert!(steps.is_empty(), "{}", steps[0].told);
         Ok(())
     });
-    // Each of those that bring old news has brought some.
+    // Every kind of message that can carry an old version must have occurred.
     let taught = taught.into_inner();
     for kind in [
         Kind::Write,
@@ -114,7 +117,7 @@ fn what_a_replica_holds_never_becomes_older() {
     }
 }
 
-/// The exceptions, on the same schedules with nothing taken out: every step back is one that says what was lost.
+/// These plans can lose data. Every step back must come with a fact that reports the loss.
 #[test]
 fn a_replica_goes_back_only_where_it_says_that_it_forgot() {
     let purges = Cell::new(0);
@@ -157,8 +160,9 @@ fn a_replica_goes_back_only_where_it_says_that_it_forgot() {
     }
 }
 
-/// Node 2 misses a delete; what the others have become once it is back and somebody spreads what it holds.
-/// `spread` turns on one way of spreading, and `ask` may ask.
+/// Lets replica 2 miss a delete, heals the partition, and returns the final value of each replica.
+///
+/// `configure` enables a repair mechanism, and `after_heal` is played after the heal.
 fn after_a_missed_delete(
     tombstones: Option<TombstoneRules>,
     spread: impl Fn(&mut Scenario),
@@ -224,7 +228,8 @@ fn a_purged_tombstone_lets_what_was_deleted_come_back_by_anti_entropy_and_by_rea
     assert_eq!(by_reading(Some(GRACE)), ["old"; 3]);
     assert_eq!(by_gossip(None), ["(deleted)"; 3]);
     assert_eq!(by_reading(None), ["(deleted)"; 3]);
-    // Repaired within the grace, it stays deleted: forgotten everywhere in the end, and nothing comes back.
+    // After a repair within `gc_grace`, every replica purges the tombstone and the value stays
+    // deleted.
     let in_time = [Move::Give(Command::Repair(None)), millis(100_000)];
     let longer = TombstoneRules {
         gc_grace: SimDuration::secs(60),
@@ -236,7 +241,7 @@ fn a_purged_tombstone_lets_what_was_deleted_come_back_by_anti_entropy_and_by_rea
     );
 }
 
-/// A hint as old as the grace is thrown away, so that it cannot bring back what was deleted since.
+/// A hint that is older than `gc_grace` is discarded, so it cannot bring back a deleted value.
 #[test]
 fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
     let with = |gc_grace| {
@@ -257,7 +262,7 @@ fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
         };
         let moves = vec![
             crash(2),
-            // 0 keeps a hint for 2, and goes down with it on its disk.
+            // Replica 0 stores a hint for replica 2, and crashes with the hint on its disk.
             Move::Give(crate::laws::schedule::write(
                 0,
                 "old",

@@ -1,5 +1,5 @@
-//! What the ledger and `settled` say, against a naive reader who keeps every fact and asks every replica
-//! after every step.
+//! Compares the ledger and `settled` with an oracle that keeps every fact and inspects every
+//! replica after every step.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ mod oracle;
 
 use oracle::Oracle;
 
-/// A simulation with its ledger and its oracle.
+/// A simulation whose ledger is compared with the oracle after every step.
 struct Watched {
     simulation: Simulation,
     ledger: Ledger,
@@ -56,7 +56,8 @@ impl Watched {
             if let Some((op, expected)) = judged.last() {
                 let last = ledger.last_read.as_ref().expect("a read was answered");
                 let said = last.staleness.as_ref().map(|s| (s.versions, s.since));
-                // The ledger remembers so many writes that every replica reflects, and no more.
+                // The ledger keeps only a limited number of writes per key, so compare only while
+                // it has them all.
                 if last.op == *op && oracle.is_sure_of(last.key) && said != *expected {
                     mistakes.push(format!(
                         "{op} is {expected:?} behind, the ledger says {said:?}"
@@ -77,7 +78,7 @@ fn everywhere_the_same(simulation: &Simulation) -> bool {
         let contents = |node| {
             let held = simulation.held(node, key);
             let ids: Vec<_> = held.versions().iter().map(|v| v.id).collect();
-            // One vector for several siblings is data, too.
+            // For CRDTs and for siblings that share one vector, the vector is part of the state.
             let vector = matches!(held, KeyState::Crdt(_) | KeyState::VectorSiblings(_))
                 .then(|| held.history());
             (ids, vector)
@@ -93,7 +94,8 @@ fn the_ledger_counts_stale_reads_as_a_naive_reader_does() {
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
         prop_assert!(watched.mistakes.is_empty(), "{:#?}", watched.mistakes);
-        // Of a key that was written often the ledger has forgotten some.
+        // The ledger drops old writes of a key that is written often, and the totals may then
+        // differ.
         let keys =
             (0..watched.simulation.keys().len()).map(|i| KeyId(u32::try_from(i).expect("few")));
         if keys.into_iter().all(|key| watched.oracle.is_sure_of(key)) {
@@ -103,7 +105,7 @@ fn the_ledger_counts_stale_reads_as_a_naive_reader_does() {
     });
 }
 
-/// Overlapping writes, wrong clocks, lost writes: nobody waits for what can never come
+/// A write that can never arrive any more makes no replica stale
 /// (`docs/verdicts.md#stale-lost-superseded`).
 #[test]
 fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_missing() {
@@ -162,8 +164,8 @@ fn the_ledger_times_consistency_as_one_who_asks_every_replica_does() {
 #[test]
 fn the_ledger_counts_lost_writes_as_one_who_searches_everywhere_does() {
     for_plans(runs(30, 120), 62, 60, |mut plan| {
-        // A delete that is forgotten in good order is done, and what was on a lost disk is told of by the
-        // scenarios of hints.
+        // Exclude purged tombstones, which are no losses, and destroyed disks, which the scenario
+        // tests of hints cover.
         plan = durable(plan);
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
@@ -209,7 +211,7 @@ fn the_ledger_counts_lost_writes_as_one_who_searches_everywhere_does() {
 #[test]
 fn the_ledger_judges_sessions_as_a_naive_reader_does() {
     for_plans(200, 63, 70, |mut plan| {
-        // A truncated vector forgets what a version descends from, which only the naive reader goes by.
+        // The oracle relies on the version vectors, so they must not be truncated.
         plan.scenario.settings.truncate_at = None;
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
@@ -269,7 +271,7 @@ fn no_answer_breaks_a_guarantee_that_is_enforced() {
     let refused = std::cell::Cell::new(0);
     for_plans(150, 64, 70, |plan| {
         let mut plan = on_right_clocks(plan);
-        // A truncated vector forgets what a version descends from, which only the naive reader goes by.
+        // The oracle relies on the version vectors, so they must not be truncated.
         plan.scenario.settings.truncate_at = None;
         for client in &mut plan.scenario.clients {
             client.policy = ClientPolicy {
@@ -295,7 +297,7 @@ fn no_answer_breaks_a_guarantee_that_is_enforced() {
     assert!(refused.get() > 50);
 }
 
-/// What happens to a copy that is left alone: whether anything was stored, or lost by a link.
+/// Runs a copy of the simulation without commands, for `span` or until it stores a write.
 fn left_alone(simulation: &Simulation, span: SimDuration) -> (bool, bool) {
     let mut copy = simulation.clone();
     let end = copy.position().at + span;
@@ -306,7 +308,8 @@ fn left_alone(simulation: &Simulation, span: SimDuration) -> (bool, bool) {
         copy.step(&mut facts);
         for fact in facts.drain(..) {
             stored |= matches!(fact.kind, EventKind::Stored { .. });
-            // A request handed on may be refused where it comes to, as good as lost.
+            // A forwarded request may be refused by its receiver, which has the same effect as a
+            // loss.
             lost |= matches!(
                 fact.kind,
                 EventKind::Delivered {
@@ -348,8 +351,8 @@ fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_doe
             } else {
                 seen.borrow_mut()[1] += 1;
                 let (stored, lost) = left_alone(&simulation, SimDuration::secs(600));
-                // What waits for a tombstone to be forgotten may have been acknowledged, and a tombstone
-                // that is sent again forgotten, by then.
+                // A pending hint or retransmission may end without a change if tombstones are
+                // purged meanwhile.
                 let rules = simulation
                     .settings()
                     .leaderless()
@@ -372,6 +375,7 @@ fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_doe
     assert!(seen[0] > 100 && seen[1] > 100, "{seen:?}");
 }
 
+/// Returns a write of `value`, or a read if `value` is `None`.
 fn submit(client: u16, at: u16, value: Option<&str>, context: CausalContext) -> Move {
     let act = value.map_or(KeyOperation::Read, |value| KeyOperation::Write {
         value: Value::text(value),
@@ -444,7 +448,7 @@ fn what_loses_against_a_clock_ahead_is_superseded_everywhere_at_once() {
     );
 }
 
-/// A slow read that began before a write says nothing about that write.
+/// Read-your-writes does not apply to a read that began before the client's write.
 #[test]
 fn a_read_that_began_before_a_write_breaks_no_promise_about_it() {
     let mut scenario = Scenario::with_replicas(3);
@@ -472,7 +476,7 @@ fn a_read_that_began_before_a_write_breaks_no_promise_about_it() {
     assert!(matches!(verdict, Verdict::Unknown(_)), "{verdict:?}");
 }
 
-/// Two own writes, neither on top of the other: both must be seen.
+/// The client's two writes are siblings, so its read must return both.
 #[test]
 fn every_own_write_is_to_be_read_not_only_the_newest() {
     let mut scenario = Scenario::with_replicas(3);

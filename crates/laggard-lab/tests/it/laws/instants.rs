@@ -1,4 +1,5 @@
-//! Operations that touch at one instant: the verdict "linearizable" against a search through all their orders.
+//! Compares the verdict "linearizable" with a search through all orders, for operations that happen
+//! at the same instant.
 
 use std::{cell::Cell, sync::Arc};
 
@@ -19,7 +20,8 @@ struct ScriptedOperation {
     is_write: bool,
 }
 
-/// True if the operations that are `left` have an order in which each read returns the last write.
+/// Returns true if the operations in `left` have an order in which each read returns the last
+/// write. `value` is the register's value before them.
 fn has_order(all: &[ScriptedOperation], left: &[usize], value: usize) -> bool {
     let precedes = |a: usize, b: usize| {
         a < b
@@ -38,7 +40,7 @@ fn has_order(all: &[ScriptedOperation], left: &[usize], value: usize) -> bool {
 
 #[test]
 fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_is_not() {
-    // Violated; holds; holds only because writes touch.
+    // Each of these three cases must occur.
     let seen = Cell::new([0; 3]);
     for_draws(
         1_500,
@@ -53,7 +55,8 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
                     script.push("pause: 1s".to_owned());
                     instant += 1;
                 }
-                // Of equal timestamps the larger value wins: that must be the earlier write as often as the later one.
+                // With equal timestamps the larger value wins. These values let the earlier write
+                // win as often as the later one.
                 let is_write = kind > 0;
                 let value = number + 10 * usize::from(kind);
                 script.push(if is_write {

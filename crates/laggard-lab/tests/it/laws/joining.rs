@@ -1,11 +1,13 @@
-//! Somebody who joins a run changes nothing for those who are there: neither what happens, nor when, nor the dice.
+//! A client that joins a run changes neither the events of the others, nor their times, nor any
+//! random draw.
 
 use laggard_sim::{EventKind, Fact, SimTime, action::Command};
 use proptest::prelude::*;
 
 use crate::laws::generate::{Dice, Move, Plan, for_plans, guest, run};
 
-/// What happened, and when; how many steps that took is another matter, for joining is one.
+/// Plays the plan. Returns all events except joins with their times, and the number of joins. Step
+/// numbers are left out, because a join takes a step.
 fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {
     let mut all = Vec::new();
     let mut joined = 0;

@@ -1,5 +1,5 @@
-//! The luck curve: an anomaly returns with its own seed from every moment, and with any seed from
-//! its own moment.
+//! Replaying a run from an earlier moment reproduces an anomaly if the seed stays the same. From
+//! the moment of the anomaly itself, every seed reproduces it.
 
 use std::{cell::Cell, sync::Arc};
 

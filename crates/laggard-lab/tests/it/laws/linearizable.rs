@@ -1,6 +1,8 @@
-//! The settings that are linearizable (`docs/rules.md#linearizable-settings`), and what is not once a premise is given
-//! up. Judged by searching for an order (Wing and Gong), which knows nothing of stamps or logs; and, on larger
-//! random clusters, by the order of last-write-wins as the witness.
+//! The settings of `docs/rules.md#linearizable-settings` are linearizable, and are not without any
+//! one of their premises.
+//!
+//! Small histories are judged by a search for a valid order (Wing and Gong), which uses no
+//! timestamps or logs. Larger ones are checked against the order of last-write-wins.
 
 use std::{cell::Cell, cmp::Ordering, collections::BTreeSet, sync::Arc};
 
@@ -26,11 +28,12 @@ use crate::laws::{
     },
 };
 
-/// One operation on a register: from when to when, and what it did.
+/// One operation on a register, with the steps of its call and its return.
 #[derive(Debug, Clone, Copy)]
 struct Interval {
     called: u64,
-    /// `None`: never answered. It may take effect at any time after its call, or never.
+    /// `None` if there was no answer. The operation may then take effect at any later time, or
+    /// never.
     returned: Option<u64>,
     deed: Deed,
 }
@@ -38,11 +41,11 @@ struct Interval {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Deed {
     Write(WriteId),
-    /// What it found; `None`: what was there in the beginning.
+    /// A read that returned this write, or the initial value for `None`.
     Read(Option<WriteId>),
 }
 
-/// The operations of one key that tell anything.
+/// Returns the accepted writes and the successful reads of one key.
 fn history(facts: &[Fact], key: KeyId) -> Vec<Interval> {
     let operations = operations(facts);
     let written: BTreeSet<WriteId> = operations
@@ -73,8 +76,8 @@ fn history(facts: &[Fact], key: KeyId) -> Vec<Interval> {
         .collect()
 }
 
-/// Whether some order of the operations explains all answers: each takes effect between its call and its return, and
-/// a read finds what was written last. Equal endpoints are concurrent.
+/// Returns true if the operations have an order in which each takes effect between its call and its
+/// return, and each read returns the last write. Operations with equal endpoints are concurrent.
 fn is_linearizable(history: &[Interval]) -> bool {
     assert!(history.len() <= 64, "too long to search");
     let all = (0..history.len())
@@ -109,7 +112,7 @@ pub(crate) fn linearizable(facts: &[Fact]) -> bool {
     is_linearizable(&history(facts, KeyId(0)))
 }
 
-/// The example of `docs/rules.md#linearizability`.
+/// Tests the search itself, beginning with the example of `docs/rules.md#linearizability`.
 #[test]
 fn the_search_knows_what_is_linearizable() {
     let put = |called, returned| Interval {
@@ -149,7 +152,7 @@ fn the_search_knows_what_is_linearizable() {
     assert!(!is_linearizable(&[put(0, Some(49)), get(false, 50, 90)]));
 }
 
-/// Three replicas that hold "old".
+/// Returns three replicas that hold "old" and use majority quorums.
 fn three() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
@@ -158,7 +161,7 @@ fn three() -> Scenario {
     scenario
 }
 
-/// The same with one primary, at 0, that serves all reads and never fails over.
+/// Returns three replicas with a primary at node 0 that serves all reads and never fails over.
 fn primary() -> Scenario {
     let mut scenario = three();
     let policy = PrimaryPolicy {
@@ -185,8 +188,8 @@ fn repairing(repair: ReadRepair) -> Scenario {
     scenario
 }
 
-/// A random schedule on one key: reads and writes everywhere under partitions, crashes and pauses; and `promotions`, where
-/// somebody fails over.
+/// Returns random reads and writes of one key, mixed with partitions, crashes, freezes and
+/// optionally promotions.
 fn schedule(draws: &[Vec<u16>], promotions: Promotions) -> Vec<Move> {
     let mut moves = Vec::new();
     for (number, draws) in draws.iter().enumerate() {
@@ -232,8 +235,7 @@ enum Promotions {
     Some,
 }
 
-/// Over fixed random schedules: how many reads were answered, and how many histories no order explains. It stops at
-/// `enough` of those.
+/// Plays `cases` random schedules, and stops at the first history that is not linearizable.
 fn tried(scenario: &Scenario, promotions: Promotions, cases: u32, enough: usize) -> (usize, usize) {
     let reads = Cell::new(0);
     let wrong = Cell::new(0);
@@ -276,7 +278,7 @@ fn one_primary_that_serves_all_reads_and_never_fails_over_is_linearizable() {
     }
 }
 
-/// Each premise given up alone, on the same schedules.
+/// Drops one premise at a time, and plays the same schedules.
 #[test]
 fn without_any_one_premise_some_history_is_explained_by_no_order() {
     let with = |mut scenario: Scenario, turn: &dyn Fn(&mut Scenario)| {
@@ -352,7 +354,8 @@ fn rules_are_strict(scenario: &Scenario) -> bool {
         .is_none_or(|rules| rules.quorum == Quorum::Strict)
 }
 
-/// An outside client sees a longer interval of each operation than the simulation does (`docs/rules.md#observers`).
+/// An outside client sees a longer interval of each operation than the simulation does
+/// (`docs/rules.md#observers`).
 #[test]
 fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
     let both = Cell::new(0);
@@ -388,8 +391,8 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
     );
 }
 
-/// By hand: a partial write, read once, and then by a majority that never heard of it. Whoever answers before the
-/// repair has arrived lets the next read go back.
+/// One read returns a partial write, and the next asks a majority that lacks it. If the first read
+/// answers before its repair has arrived, the second returns the older value.
 #[test]
 fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
     let with = |repair| {
@@ -399,7 +402,8 @@ fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
             millis(3_000),
             Move::Give(Command::Heal(HealTarget::All)),
             Move::Give(read(0, ConsistencyLevel::Quorum)),
-            // 80 ms there and back: answered now, if ever without waiting, while the repair is on its way.
+            // A round trip takes 160 ms. Unless the read waits for its repair, it has now been
+            // answered, and the repair is still in flight.
             millis(165),
             isolate(0),
             Move::Give(read(1, ConsistencyLevel::Quorum)),
@@ -422,7 +426,7 @@ fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
     );
 }
 
-/// By hand: two writes, one after the other, and the clock of the first is ahead.
+/// Two writes follow each other, but the first gets its timestamp from a clock that is ahead.
 #[test]
 fn a_skewed_clock_is_not_linearizable_whatever_repairs() {
     let with = |skew| {
@@ -443,7 +447,7 @@ fn a_skewed_clock_is_not_linearizable_whatever_repairs() {
     assert_eq!(with(0), (vec![vec!["second".to_owned()]], true));
 }
 
-/// By hand: the primary is behind a partition, another is promoted, and each serves whoever stands on its side.
+/// The primary is isolated and another member is promoted. Each serves the clients on its side.
 #[test]
 fn a_failover_is_not_linearizable() {
     let with = |promoted: bool| {
@@ -471,7 +475,7 @@ fn a_failover_is_not_linearizable() {
     assert_eq!(with(false), (old, true), "the write is never taken up");
 }
 
-/// By hand: monitors promote another by themselves; what only the old primary had, though acknowledged, is gone.
+/// Monitors promote a replica that lacks a write which only the old primary has acknowledged.
 #[test]
 fn a_failover_by_monitors_loses_what_was_acknowledged() {
     let with = |failover| {
@@ -501,7 +505,7 @@ fn a_failover_by_monitors_loses_what_was_acknowledged() {
     );
 }
 
-/// By hand: acknowledged at the primary, read from a replica before the stream has brought it.
+/// The primary acknowledges a write, and a replica answers a read before it has received the write.
 #[test]
 fn reading_from_replicas_is_not_linearizable() {
     let with = |reads_from| {
@@ -526,7 +530,8 @@ fn reading_from_replicas_is_not_linearizable() {
     );
 }
 
-/// Majorities, blocking repair, exact clocks, last-write-wins: what must be linearizable.
+/// Returns the plan with majority quorums, exact clocks and last-write-wins. It must be
+/// linearizable if `repair` is blocking.
 pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
     let mut plan = exact(durable(plan));
     let settings = &mut plan.scenario.settings;
@@ -552,7 +557,7 @@ pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
     plan
 }
 
-/// The order of last-write-wins; nothing comes first.
+/// Compares two versions as last-write-wins does. `None` precedes every version.
 fn order(one: Option<&Arc<Version>>, other: Option<&Arc<Version>>) -> Ordering {
     match (one, other) {
         (Some(one), Some(other)) if one.id == other.id => Ordering::Equal,
@@ -561,8 +566,8 @@ fn order(one: Option<&Arc<Version>>, other: Option<&Arc<Version>>) -> Ordering {
     }
 }
 
-/// Pairs of operations on a key, the first finished before the second began, that no order of the writes
-/// explains: the order of last-write-wins is the witness.
+/// Returns the pairs of operations on a key whose real-time order contradicts the order of
+/// last-write-wins.
 fn not_linearizable(facts: &[Fact]) -> Vec<(Operation, Operation)> {
     let operations = operations(facts);
     let value = |o: &Operation| match &o.found {

@@ -1,5 +1,5 @@
-//! Merging is commutative, associative and idempotent over what replicas really come to hold, and the
-//! outcome of last-write-wins is the same in every order of arrival.
+//! Merging is commutative, associative and idempotent on states that occur in random runs.
+//! Last-write-wins has the same result in every order of arrival.
 
 use std::{
     cell::Cell,
@@ -26,7 +26,8 @@ fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState
     a
 }
 
-/// Every different holding that occurs in a run, by key, and every version.
+/// Plays the plan, and returns the distinct states and all versions that occur, each indexed by
+/// key.
 fn histories(plan: &Plan) -> (Vec<Vec<KeyState>>, Vec<Vec<Arc<Version>>>) {
     let mut holdings = vec![Vec::new(); 12];
     let mut versions = vec![Vec::new(); 12];
@@ -47,6 +48,7 @@ fn histories(plan: &Plan) -> (Vec<Vec<KeyState>>, Vec<Vec<Arc<Version>>>) {
     (holdings, versions)
 }
 
+/// Returns the plan with plain values on every replica, merged by `conflicts`.
 fn conflicting(plan: Plan, conflicts: ConflictResolution) -> Plan {
     let mut plan = on_every_replica(plan);
     plan.scenario.settings.conflicts = conflicts;
@@ -105,14 +107,15 @@ fn winners_merge_by_the_laws_of_joining() {
     try_the_laws(ConflictResolution::Winner, 44);
 }
 
-/// The model is a tree: each write has one parent, what its coordinator showed. Whatever is no parent is kept, and
-/// the winner is an edit before a delete, then what has the longer way to the root.
+/// The writes form a tree, in which the parent of a write is what its coordinator showed. Every
+/// leaf must be kept. An edit wins against a delete, and otherwise the deeper leaf wins.
 #[test]
 fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
     let losers = Cell::new(0);
     for_plans(80, 45, 60, |plan| {
         let mut plan = conflicting(plan, ConflictResolution::Winner);
-        // Nobody's write waits, to be made in the very step in which what it waits for is stored.
+        // Without session guarantees no write is deferred. A deferred write could be accepted in
+        // the same step as its parent is stored, which this model would miss.
         plan.scenario
             .clients
             .iter_mut()
@@ -228,6 +231,7 @@ fn last_write_wins_in_whatever_order_the_versions_arrive() {
     });
 }
 
+/// Returns a version whose timestamp equals that of every other version from this function.
 fn tied(id: u16, value: Value) -> Arc<Version> {
     Arc::new(Version {
         id: WriteId(u32::from(id)),

@@ -1,4 +1,5 @@
-//! What a network of replicas does whatever its rules: it keeps its order, and says what it does.
+//! Properties of links and replicas that hold for any settings, such as the order of messages and
+//! the accuracy of facts.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -52,7 +53,8 @@ fn on_a_link_in_order_no_message_overtakes_another() {
                 } = fact.kind
                 {
                     let (sent, last) = arrivals.entry((from, to)).or_default();
-                    // Copies are sent at the instant of their originals, and may come before them.
+                    // A duplicate is sent at the same instant as its original, and may arrive
+                    // before it.
                     if fact.at.at > *sent && arrives < *last {
                         overtaken = Some(fact.clone());
                     }
@@ -66,8 +68,8 @@ fn on_a_link_in_order_no_message_overtakes_another() {
     });
 }
 
-/// Judged by what clients really saw, not by vectors; whoever is asked, since writes are forwarded to a
-/// replica of the key.
+/// A write's context may cover only writes that its client has seen, directly or through other
+/// writes. This holds for any coordinator, because writes are forwarded to a replica of the key.
 #[test]
 fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
     for_draws(
@@ -122,7 +124,7 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
                 seed: Seed(8),
                 moves,
             });
-            // What each client has truly seen, and what each write was truly made on top of.
+            // Track what each client has seen, and from that the true ancestors of each write.
             let mut seen: BTreeMap<ClientId, Vec<Arc<Version>>> = BTreeMap::new();
             let mut behind: BTreeMap<WriteId, Vec<WriteId>> = BTreeMap::new();
             let mut versions: Vec<Arc<Version>> = Vec::new();
@@ -155,7 +157,8 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
                 for earlier in versions.iter().filter(|v| v.id != later.id) {
                     let claims = later.context.covers(earlier.dot);
                     let knows = behind[&later.id].contains(&earlier.id);
-                    // What a read no longer returned because it had been superseded is behind what superseded it.
+                    // The ancestors include the writes that a version which the client read had
+                    // already superseded.
                     prop_assert!(
                         !claims || knows,
                         "{} claims to know {}",
@@ -185,7 +188,7 @@ fn turning_many_knobs_of_one_link_leaves_no_trace_but_the_last() {
     assert!(many < few * 2, "{few} bytes of links became {many}");
 }
 
-/// The fact names what is new, not what came along.
+/// A `Stored` fact names the write that is new at the replica, and not others in the same message.
 #[test]
 fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
     for_plans(120, 27, 70, |plan| {
@@ -222,7 +225,7 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
                     Some(state) => state.seen().covers(dots[&write]),
                     None => held.versions().iter().any(|version| version.id == write),
                 };
-                // Several may be stored in one step: when a replica thaws.
+                // A replica that thaws may store several writes in one step. Skip such steps.
                 let alone = new
                     .iter()
                     .filter(|f| matches!(f.kind, EventKind::Stored { .. }))
@@ -338,7 +341,8 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
             answers,
             "{style:?}"
         );
-        // Once all are equal there is nothing to answer; a few answers may be under way by then.
+        // Equal replicas send no replies. Two seconds allow for the exchanges that had already
+        // begun.
         let idle =
             |fact: &&Fact| fact.at.at > last_stored + SimDuration::secs(2) && is_answer(fact);
         assert_eq!(

@@ -1,4 +1,5 @@
-//! The law of overlapping quorums (`docs/rules.md#quorum-overlap`), and what breaks it once a premise is given up.
+//! The law of overlapping quorums (`docs/rules.md#quorum-overlap`), and a handwritten
+//! counterexample for each of its premises.
 
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,
@@ -20,15 +21,16 @@ use crate::laws::{
     },
 };
 
-/// What became of the pairs of an acknowledged write and a read that began later.
+/// The result of comparing acknowledged writes with the reads that began after them.
 #[derive(Debug, Default)]
 pub(crate) struct Judged {
     pub(crate) pairs: usize,
-    /// Those where the read found nothing but older values.
+    /// The pairs of a write and a read in which the read returned only older values.
     pub(crate) missed: Vec<(Operation, Operation)>,
 }
 
-/// Pairs of an acknowledged write and a later read that misses it; only those that overlap.
+/// Returns the pairs of an acknowledged write and a later read that misses it although their
+/// quorums overlap.
 pub(crate) fn misses(facts: &[Fact], scenario: &Scenario) -> Vec<(Operation, Operation)> {
     judge(facts, scenario, |write, read| {
         scenario
@@ -38,7 +40,8 @@ pub(crate) fn misses(facts: &[Fact], scenario: &Scenario) -> Vec<(Operation, Ope
     .missed
 }
 
-/// Judges the pairs of a write and a read that `counts` picks.
+/// Checks each pair of an acknowledged write and a later read for which `counts(write, read)` is
+/// true.
 pub(crate) fn judge(
     facts: &[Fact],
     scenario: &Scenario,
@@ -74,7 +77,7 @@ pub(crate) fn judge(
                     .iter()
                     .any(|v| match settings.conflict_resolution(read.key) {
                         _ if merges => includes(v),
-                        // Nothing older in real time, which is not for stamps to say.
+                        // Compare by real time, because the timestamps may be wrong.
                         ConflictResolution::LastWriteWins => accepted(v.id) >= write.asked,
                         ConflictResolution::Siblings
                         | ConflictResolution::Winner
@@ -90,7 +93,7 @@ pub(crate) fn judge(
     judged
 }
 
-/// Exact clocks, stamps that are unique and in real-time order, strict quorums, and N unchanged.
+/// Returns the plan with strict quorums, a fixed N, and unique timestamps in real-time order.
 pub(crate) fn exact(mut plan: Plan) -> Plan {
     plan.scenario
         .settings
@@ -110,7 +113,7 @@ pub(crate) fn exact(mut plan: Plan) -> Plan {
                 if let KeyOperation::Write { stamp, .. } = &mut ask.action {
                     *stamp = None;
                 }
-                // A microsecond of its own for each write.
+                // Each operation gets its own microsecond, so that timestamps differ.
                 moves.push(Move::Advance(SimDuration::micros(1)));
                 moves.push(Move::Give(Command::Submit(ask)));
             }
@@ -186,7 +189,7 @@ fn partial_writes_break_monotony_but_not_overlap() {
         Move::Give(write(0, "partial", ConsistencyLevel::Quorum)),
         millis(3_000),
         Move::Give(Command::Heal(HealTarget::All)),
-        // The coordinator of the partial write answers one quorum, the other two the next.
+        // The first read includes the replica with the partial write, and the second read does not.
         Move::Give(read(0, ConsistencyLevel::Quorum)),
         millis(1_000),
         Move::Give(Command::Fault(NodeFault::Crash, NodeId(0))),
@@ -244,7 +247,7 @@ fn an_acknowledgement_counts_once_however_often_it_arrives() {
     );
 }
 
-/// Both quorums are majorities of three, yet they share nobody.
+/// The write and the read each reach two nodes with N = 3, but they have no node in common.
 #[test]
 fn sloppy_quorums_break_overlap() {
     let with = |quorum| {
@@ -259,7 +262,8 @@ fn sloppy_quorums_break_overlap() {
             crash(replicas[2]),
             Move::Give(write(replicas[0], "new", ConsistencyLevel::Quorum)),
             millis(1_000),
-            // Now the two that missed it are up, and those that took it are not.
+            // Now the two replicas that missed the write are up, and the nodes that took it are
+            // down.
             restart(replicas[1]),
             restart(replicas[2]),
             crash(replicas[0]),
@@ -283,7 +287,8 @@ fn sloppy_quorums_break_overlap() {
     );
 }
 
-/// A key on four replicas whose N changes, and the newest write before that.
+/// A write is acknowledged by all replicas while N = 1. After N has grown to 4, a read of three
+/// misses it.
 #[test]
 fn a_changed_n_breaks_overlap() {
     let with = |copies: u16| {
@@ -310,7 +315,8 @@ fn a_changed_n_breaks_overlap() {
     assert_eq!(with(4), [["jam"]]);
 }
 
-/// Every write and every read is at levels that overlap when it is made: 1 + 3 of 3, then 3 + 1 of 3.
+/// R + W > N holds at all times, but the write uses W = 1 with R = 3, and the later read R = 1 with
+/// W = 3.
 #[test]
 fn r_and_w_changed_live_break_overlap() {
     let with = |then: [ConsistencyLevel; 2]| {
@@ -341,7 +347,8 @@ fn r_and_w_changed_live_break_overlap() {
     );
 }
 
-/// Two replicas acknowledged; then one of them loses it, and the other is away.
+/// Replicas 0 and 1 acknowledge a write, and `loss` is played. Then replica 0 crashes, and a quorum
+/// read follows.
 fn acknowledged_then(
     loss: &[Move],
     durability: Durability,
@@ -365,7 +372,7 @@ fn acknowledged_then(
     (outcomes(&facts), found(&facts))
 }
 
-/// An acknowledgement that speaks of memory only: what came after the disk was last synced goes with a crash.
+/// A replica acknowledges a write that is only in its memory, and a crash loses it.
 #[test]
 fn a_crash_that_forgets_breaks_overlap() {
     let loss = [crash(1), restart(1), millis(100)];
@@ -415,7 +422,8 @@ fn a_lost_disk_breaks_overlap() {
     assert_eq!(acknowledged_then(&kept, Durability::Journal).1, [["new"]]);
 }
 
-/// A delete that two of three acknowledged, and forgot when the grace was over; the third never heard of it.
+/// Two of three replicas acknowledge a delete and later purge its tombstone. The third never
+/// receives it.
 #[test]
 fn a_purged_tombstone_breaks_overlap() {
     let with = |tombstones| {
@@ -460,7 +468,8 @@ fn a_purged_tombstone_breaks_overlap() {
     }
 }
 
-/// The levels that overlap, each with a clock that is ahead: the older of two acknowledged writes wins.
+/// With a clock that is ahead, the older of two acknowledged writes wins at every pair of
+/// overlapping levels.
 #[test]
 fn a_skewed_clock_breaks_overlap_at_every_level() {
     let with = |(written, asked): (ConsistencyLevel, ConsistencyLevel), skew| {

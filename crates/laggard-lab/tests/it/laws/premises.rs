@@ -1,5 +1,7 @@
-//! The premises of the law of overlap, one by one, on random schedules: with all of them no acknowledged write is
-//! missed; with any one given up, and every other kept, some are. (By hand: `overlap`.)
+//! The premises of the law of overlap, on random schedules. With all premises, no read misses an
+//! acknowledged write. Without any single one, some read does.
+//!
+//! The module `overlap` has a handwritten example for each premise.
 
 use std::cell::Cell;
 
@@ -21,20 +23,20 @@ use crate::laws::{
     schedule::{all_facts, as_set, ask, crash, isolate, plan_of, read, restart, rules, write},
 };
 
-/// What the law takes for granted, beside levels that overlap at every moment.
+/// An assumption of the law of overlap, in addition to R + W > N.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Premise {
-    /// Only the replicas of a key count.
+    /// Only the replicas of a key count towards its quorum.
     StrictQuorums,
-    /// Clocks are exact, and so stamps in real-time order.
+    /// Clocks are exact, so timestamps are in real-time order.
     ExactClocks,
-    /// What was acknowledged outlives a crash.
+    /// An acknowledged write survives a crash.
     DurableWrites,
     /// No disk is lost.
     KeptDisks,
     SameCopies,
     SameLevels,
-    /// What was deleted is remembered for ever.
+    /// Tombstones are never purged.
     KeptTombstones,
 }
 
@@ -50,7 +52,8 @@ const PREMISES: [Premise; 7] = [
 
 const REPLICAS: usize = 5;
 
-/// N = 3 of five replicas, quorums, nothing that repairs; and what makes the one premise untrue.
+/// Returns five replicas with N = 3, majority quorums and no repair, configured to break the
+/// premise `without`.
 fn cluster(without: Option<Premise>) -> Scenario {
     let mut scenario = Scenario::with_replicas(REPLICAS);
     scenario.settings.set_copies(&ReplicationFactor::InAll(3));
@@ -95,7 +98,8 @@ fn cluster(without: Option<Premise>) -> Scenario {
     scenario
 }
 
-/// One move of a random schedule; nothing where it would break a premise other than the one given up.
+/// Returns the moves for one random action. They break no premise except `without`, and may be
+/// empty.
 fn any_move(dice: &mut Dice<'_>, number: usize, without: Option<Premise>) -> Vec<Move> {
     let at = u16::try_from(dice.below(REPLICAS)).expect("few");
     let choice = dice.below(3);
@@ -130,7 +134,7 @@ fn any_move(dice: &mut Dice<'_>, number: usize, without: Option<Premise>) -> Vec
             ))]
         }
         19 if without == Some(Premise::SameLevels) => {
-            // Each pair overlaps: 1 + 3, 3 + 1, 2 + 2 of three.
+            // Each pair of levels overlaps for N = 3.
             let (written, asked) = [
                 (ConsistencyLevel::One, ConsistencyLevel::All),
                 (ConsistencyLevel::All, ConsistencyLevel::One),
@@ -150,7 +154,7 @@ fn schedule(draws: &[Vec<u16>], without: Option<Premise>) -> Vec<Move> {
     let mut moves = Vec::new();
     for (number, draws) in draws.iter().enumerate() {
         let mut dice = Dice::new(draws);
-        // A microsecond at least, so that no two writes have one stamp.
+        // Wait at least a microsecond, so that no two writes have the same timestamp.
         moves.push(Move::Advance(SimDuration::micros(
             1 + 5_000 * dice.below(40) as u64,
         )));
@@ -160,8 +164,8 @@ fn schedule(draws: &[Vec<u16>], without: Option<Premise>) -> Vec<Move> {
     moves
 }
 
-/// Pairs that were judged, and those that were missed. Whoever finds nothing where something was deleted finds
-/// what a delete leaves.
+/// Compares the writes with later reads. Empty results are skipped if the run has a delete, because
+/// they may be correct after a purge.
 fn judged(facts: &[Fact], scenario: &Scenario) -> (usize, usize) {
     let is_delete = |fact: &Fact| match &fact.kind {
         EventKind::Accepted { version, .. } => version.value.is_tombstone(),
@@ -174,7 +178,7 @@ fn judged(facts: &[Fact], scenario: &Scenario) -> (usize, usize) {
     (judged.pairs, judged.missed.len())
 }
 
-/// Over fixed random schedules without this premise: pairs that were judged, and those that were missed.
+/// Plays `cases` random schedules that break the premise `without`.
 fn tried(without: Option<Premise>, cases: u32) -> (usize, usize) {
     let pairs = Cell::new(0);
     let missed = Cell::new(0);

@@ -1,4 +1,4 @@
-//! What quorums, read repair and N do, message by message.
+//! Exact behaviour of quorums, read repair and changes of N.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,8 @@ use crate::laws::{
     },
 };
 
-/// What joins a key's replicas starts empty, and what leaves keeps its data unasked.
+/// When N grows, a new replica of the key starts empty. When N shrinks, a former replica keeps its
+/// data but is no longer asked.
 #[test]
 fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
     let mut scenario = Scenario::with_replicas(3);
@@ -68,7 +69,8 @@ fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
     assert_eq!(found(&all_facts(&plan)), [["tea"]]);
 }
 
-/// The partial write of the coordinator that is then lost; the later read asks the two others.
+/// Leaves a partial write at replica 0 and reads it there. Then crashes that replica and reads at
+/// the other two. Returns the results of both reads.
 fn partial_then_gone(repair: ReadRepair, asks: ReadTargets) -> Vec<Vec<String>> {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
@@ -102,8 +104,8 @@ fn blocking_repair_keeps_quorum_reads_from_going_back_and_without_they_do() {
     }
 }
 
-/// Where contents are what was read, every answer is a version that was written, and the newest of those
-/// asked.
+/// A read fetches the value from one replica and digests from the others. It fetches their values
+/// only if the digests differ.
 #[test]
 fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_again() {
     let mut scenario = Scenario::with_replicas(3);
@@ -114,7 +116,7 @@ fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_ag
         Move::Give(write(2, "new", ConsistencyLevel::One)),
         millis(500),
         Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
-        // 0 asks itself and 1: the same. 1 asks itself and 0. Then 2 asks itself and 0: different.
+        // The first read asks replicas 0 and 1, which agree. The second asks 2 and 0, which differ.
         Move::Give(read(0, ConsistencyLevel::Quorum)),
         millis(1_000),
         Move::Give(read(2, ConsistencyLevel::Quorum)),
@@ -168,7 +170,7 @@ fn one_under_exactly_never_repairs_and_a_quorum_repairs_only_whom_it_asked() {
     assert_eq!(repaired(ConsistencyLevel::All), [1, 2, 3, 4]);
 }
 
-/// Dynamo: whoever answers is repaired, even after the client has its answer.
+/// As in Dynamo, every replica that answers is repaired, even after the client has its result.
 #[test]
 fn asking_all_repairs_late_answers_too() {
     let mut scenario = Scenario::with_replicas(3);
@@ -235,7 +237,7 @@ fn a_late_answer_makes_a_read_ask_one_more() {
     assert_eq!(at.0, laggard_sim::SimDuration::millis(50 + 160).0);
 }
 
-/// A duplicated request is taken up once.
+/// The link duplicates the forwarded request, but the replica accepts it only once.
 #[test]
 fn a_forwarded_write_is_accepted_once_and_its_answer_finds_the_client() {
     let mut scenario = Scenario::with_replicas(4);
@@ -272,7 +274,6 @@ fn a_forwarded_write_is_accepted_once_and_its_answer_finds_the_client() {
     );
 }
 
-/// Whatever the rules: a client gets one answer to each question.
 #[test]
 fn no_operation_is_answered_twice() {
     for_plans(150, 31, 60, |plan| {

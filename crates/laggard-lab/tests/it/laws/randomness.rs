@@ -1,5 +1,5 @@
-//! The law of stable randomness (`docs/rules.md#stable-randomness`): what a knob or a person does moves no other
-//! message.
+//! The law of stable randomness (`docs/rules.md#stable-randomness`): a changed setting or an extra
+//! operation does not change the delay of any other message.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -85,8 +85,7 @@ fn a_fate_is_a_function_of_the_message_alone() {
 
 type Trip = (String, NodeId, NodeId, Kind);
 
-/// How long every copy of every write, and every answer to it, travels; the write is named by its value.
-/// Links with one copy each, so that the trip names the message.
+/// Plays the moves, and returns the timing of each message that carries a write.
 fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<(SimDuration, SimTime)>> {
     let mut values: BTreeMap<WriteId, String> = BTreeMap::new();
     let mut trips: BTreeMap<Trip, Vec<(SimDuration, SimTime)>> = BTreeMap::new();
@@ -117,6 +116,7 @@ fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<(SimDuration,
     trips
 }
 
+/// Returns four replicas with exponential delays, two clients and two keys.
 pub(crate) fn random_links() -> Scenario {
     let mut scenario = Scenario::with_replicas(4);
     let profile = LinkProfile::plain(LatencyDistribution::Exponential {
@@ -128,6 +128,7 @@ pub(crate) fn random_links() -> Scenario {
     scenario
 }
 
+/// Returns twenty writes, 30 ms apart. `more(i)` supplies extra moves before write `i`.
 pub(crate) fn twenty_writes(more: impl Fn(u64) -> Vec<Move>) -> Vec<Move> {
     let mut moves = Vec::new();
     for i in 0..20 {
@@ -242,10 +243,11 @@ fn switching_the_workload_moves_no_draw() {
     }
 }
 
-/// A message by its name: link, kind, cause and attempt.
+/// Identifies a message across runs by its link and its seed key.
 type Name = (NodeId, NodeId, u64, u64, u64);
 
-/// Every message of a run: how long it travels and when it is sent; several where they share a name, as copies do.
+/// Plays the moves, and returns the timing of every message. A duplicate has the same identity as
+/// its original.
 fn named(scenario: &Scenario, moves: &[Move]) -> BTreeMap<Name, Vec<(SimDuration, SimTime)>> {
     let mut named: BTreeMap<Name, Vec<(SimDuration, SimTime)>> = BTreeMap::new();
     run(
@@ -274,8 +276,8 @@ fn named(scenario: &Scenario, moves: &[Move]) -> BTreeMap<Name, Vec<(SimDuration
     named
 }
 
-/// Hints, digests, repair of every sort, gossip, heartbeats, requests that are handed on: five replicas, N = 3,
-/// one of which is away for a while.
+/// Returns five replicas with N = 3 that use every leaderless mechanism: hints, digests, read
+/// repair, gossip, heartbeats and forwarding.
 fn everything_leaderless(asks: ReadTargets) -> Scenario {
     let mut scenario = random_links();
     scenario = Scenario {
@@ -318,6 +320,8 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
     scenario
 }
 
+/// Returns sixty operations of `client` on its own key, during which one replica crashes and
+/// restarts.
 fn work(client: u16) -> Vec<Move> {
     let mut moves = Vec::new();
     for i in 0..60_u16 {
@@ -339,7 +343,7 @@ fn work(client: u16) -> Vec<Move> {
             level: None,
             wait: None,
         })));
-        // A read follows so soon that not all have what was written.
+        // The read follows its write so soon that some replicas still lack the write.
         moves.push(millis(if i % 3 == 0 { 10 } else { 150 }));
     }
     let away = owners(&everything_leaderless(ReadTargets::All)).0[2];
@@ -349,7 +353,8 @@ fn work(client: u16) -> Vec<Move> {
     moves
 }
 
-/// One in which the primary goes down for good: streams, offsets, resynchronising, probes, votes and orders.
+/// Returns a run in which the primary crashes and returns after a failover. It uses every kind of
+/// message of streams, resynchronisation and elections.
 fn everything_primary(failover: FailoverMode) -> (Scenario, Vec<Move>) {
     let mut scenario = random_links();
     scenario.network = Network::new(
@@ -390,8 +395,8 @@ fn kinds_of<T>(named: &BTreeMap<Name, T>) -> BTreeSet<u64> {
     named.keys().map(|(_, _, kind, _, _)| *kind).collect()
 }
 
-/// All messages of one run have different names, so that none shares another's luck: an answer to a second try is
-/// another answer.
+/// Messages with the same seed key would get the same random draws. Even the reply to a retry needs
+/// a key of its own.
 #[test]
 fn no_two_messages_of_a_run_share_a_name() {
     let mut runs = vec![
@@ -483,7 +488,8 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
     }
 }
 
-/// On a stream nothing overtakes: whoever travels otherwise is held up by what went before it.
+/// A stream keeps its order, so a message may have another delay only if it waits for an earlier
+/// one.
 #[test]
 fn no_message_of_a_stream_or_an_election_moves_when_a_knob_of_others_is_turned() {
     let mut seen = BTreeSet::new();

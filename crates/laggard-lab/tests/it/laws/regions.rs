@@ -1,5 +1,5 @@
-//! One table in several regions under random faults: what converges, and what each level promises, against a
-//! naive reading of the facts.
+//! One table in several regions under random faults. The regions must converge, and each read must
+//! keep the guarantee of its level, as a naive observer of the facts judges it.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -23,9 +23,9 @@ use crate::laws::generate::{Dice, any_delay, for_draws, meets};
 /// Which faults a plan has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Faults {
-    /// Whatever there is.
+    /// Partitions, crashes and freezes of any node.
     All,
-    /// Partitions between regions, and nothing else: no region elects another leader.
+    /// Only partitions between regions, so that no region elects another leader.
     Partitions,
 }
 
@@ -42,6 +42,8 @@ const BOUND: StalenessBound = StalenessBound {
     time: SimDuration::secs(5),
 };
 
+/// Returns one to three random regions. With a `level` they share one log, and without one they
+/// merge by last-write-wins.
 fn any_table(dice: &mut Dice<'_>, level: Option<ReadConsistency>) -> Scenario {
     let regions = 1 + dice.below(3);
     let members = [3, 4, 1, 2][dice.below(4)];
@@ -167,6 +169,7 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
     (pause, command)
 }
 
+/// Plays `cases` random plans, checks every read, and then checks `property`.
 fn for_tables(
     cases: u32,
     seed: u64,
@@ -202,29 +205,30 @@ fn for_tables(
     });
 }
 
-/// A read that is under way, with what it must know of by what its level promises.
+/// A pending read, with the writes that its level may require it to return.
 #[derive(Debug)]
 struct Read {
     level: ReadConsistency,
     client: ClientId,
     key: KeyId,
-    /// Writes of the key acknowledged before it began, in that order: under last-write-wins those of the
-    /// reader's region.
+    /// The writes of the key that were acknowledged before the read began, in order. Under
+    /// last-write-wins, only those of the reader's region count.
     acknowledged: Vec<Arc<Version>>,
-    /// What its client had written and read.
+    /// The versions of the key that its client had written or read.
     own: Vec<Arc<Version>>,
 }
 
+/// A simulation whose reads are checked against the guarantees of their levels.
 struct Watched {
     simulation: Simulation,
     ledger: Ledger,
     asked: BTreeMap<OperationId, (ClientId, KeyId, usize)>,
     reads: BTreeMap<OperationId, Read>,
     versions: BTreeMap<OperationId, Arc<Version>>,
-    /// Acknowledged writes with the region of their client.
+    /// All acknowledged writes, in order.
     acknowledged: Vec<(Arc<Version>, usize)>,
     own: BTreeMap<ClientId, Vec<Arc<Version>>>,
-    /// In the order of the log, as long as nobody is elected.
+    /// All accepted writes. They are in the order of the log unless a new leader was elected.
     log: Vec<Arc<Version>>,
     mistakes: Vec<String>,
     judged: BTreeMap<&'static str, u64>,
@@ -414,7 +418,7 @@ impl Watched {
         Ok(())
     }
 
-    /// Whether what a replica holds is what the log was at some point.
+    /// Returns true if the replica's state results from some prefix of the log.
     fn shows_a_prefix(&self, node: NodeId) -> bool {
         let held = |key| self.simulation.held(node, KeyId(key)).newest();
         let place = |write: WriteId| self.log.iter().position(|version| version.id == write);
@@ -436,12 +440,14 @@ impl Watched {
     }
 }
 
+/// Returns each level of a shared log, and `None` for last-write-wins between regions.
 fn levels() -> impl Iterator<Item = Option<ReadConsistency>> {
     ReadConsistency::ALL.into_iter().map(Some).chain([None])
 }
 
-/// Once quiet, all regions hold the same, and then nothing changes; and meanwhile every read had what its level
-/// promises: strong misses nothing acknowledged, bounded at most K versions, a session nothing of its own.
+/// After the faults have ended, all regions converge and settle. Before that, a strong read misses
+/// no acknowledged write, a bounded read misses at most K, and a session read misses none of its
+/// own.
 #[test]
 fn regions_converge_once_quiet_and_reads_keep_their_promises() {
     for (index, level) in (0..).zip(levels()) {
@@ -462,8 +468,7 @@ fn regions_converge_once_quiet_and_reads_keep_their_promises() {
     }
 }
 
-/// Partitions between regions move no leader, and then the promises hold with the log known: whatever a replica
-/// shows is a prefix of it.
+/// Partitions between regions cause no election, so the test knows the order of the log.
 #[test]
 fn a_replica_shows_a_prefix_of_the_one_log() {
     for_tables(
@@ -484,8 +489,8 @@ fn a_replica_shows_a_prefix_of_the_one_log() {
     );
 }
 
-/// The promises are really put to the test: strong reads were judged, and weak ones do miss what was
-/// acknowledged.
+/// Checks that the random runs are not trivial: they judge strong reads, and weak reads do miss
+/// writes.
 #[test]
 fn weak_reads_miss_what_strong_ones_may_not() {
     use std::cell::Cell;
@@ -515,7 +520,7 @@ fn weak_reads_miss_what_strong_ones_may_not() {
     );
 }
 
-/// `settled` says that nothing changes any more unless somebody does something.
+/// After `settled`, no data changes without a command.
 #[test]
 fn settled_regions_change_no_data_by_themselves() {
     for (index, level) in (0..).zip([None, Some(ReadConsistency::Session)]) {

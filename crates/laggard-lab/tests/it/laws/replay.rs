@@ -1,4 +1,5 @@
-//! A run is its scenario, seed and log, and nothing else; whoever travels in it loses nothing.
+//! The scenario, the seed and the log determine a run. Seeking, undoing and switching branches lose
+//! nothing.
 
 use std::sync::Arc;
 
@@ -27,7 +28,7 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
     timeline.journal().facts().cloned().collect()
 }
 
-/// Everything that can be seen at the playhead, apart from the journal.
+/// Returns the state at the playhead as text, without the journal.
 fn picture(timeline: &Timeline) -> String {
     format!(
         "{:?}\n{:?}\n{:?}",
@@ -37,14 +38,15 @@ fn picture(timeline: &Timeline) -> String {
     )
 }
 
-/// Where the whole journal is at hand, it must be equal; where it is a window, the shared end of it.
+/// Checks that two journals are equal. A journal drops its oldest facts, so only their common end
+/// is compared.
 fn same_facts(a: &[Fact], b: &[Fact]) -> Result<(), TestCaseError> {
     let shared = a.len().min(b.len());
     prop_assert_eq!(&a[a.len() - shared..], &b[b.len() - shared..]);
     Ok(())
 }
 
-/// A fresh run of `log` up to `end`.
+/// Replays `log` up to `end` in a new timeline.
 fn fresh(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPosition) -> Timeline {
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), seed);
     let reach = |timeline: &mut Timeline, to: RunPosition| {
@@ -131,7 +133,8 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
         let mut seen = vec![(timeline.position(), picture(&timeline), 0)];
         for step in &plan.moves {
             make(&mut timeline, step);
-            // Two pictures of one position differ where a command names no step: keep the last.
+            // Record the state after each move. The seeks below visit these positions in a
+            // scrambled order.
             seen.push((
                 timeline.position(),
                 picture(&timeline),
@@ -234,7 +237,7 @@ fn going_to_another_branch_and_back_restores_both() {
     });
 }
 
-/// Plays `moves`, the last few commands being given at whole instants; gives how many were accepted.
+/// Applies the commands 35 ms apart, and waits 300 ms. Returns how many were accepted.
 fn give_some(timeline: &mut Timeline, commands: &[Command]) -> usize {
     let mut given = 0;
     for command in commands {
@@ -313,7 +316,8 @@ fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
     });
 }
 
-/// Whatever is done to a timeline, what it shows is what its log says.
+/// After any series of commands, undos, seeks and switches, the state equals a fresh replay of the
+/// log.
 #[test]
 fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
     let deeds = prop::collection::vec((0..8_usize, prop::collection::vec(any::<u16>(), 14)), 0..40);
@@ -521,7 +525,7 @@ fn a_workload_that_is_switched_replays_too() {
     assert_eq!(picture(&again), picture(&timeline));
 }
 
-/// Keyframes of one future must not be used in another.
+/// The keyframes of one branch must not be used on another.
 #[test]
 fn a_changed_past_is_travelled_by_its_own_keyframes() {
     let scenario = busy(SimDuration::millis(2));

@@ -1,5 +1,4 @@
-//! A primary and its replicas under random faults: what must hold whatever happens, against a naive reading
-//! of the facts.
+//! A primary and its replicas under random faults, checked by a naive observer of the facts.
 
 mod majority_reads;
 
@@ -30,7 +29,7 @@ const WAYS: [PromotionMethod; 3] = [
     PromotionMethod::Failover,
 ];
 
-/// What a random replica set is made of.
+/// How a replica set replaces its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Manual,
@@ -38,7 +37,7 @@ enum Kind {
     Members,
 }
 
-/// A replica set and what is done to it.
+/// A replica set, and the commands to apply to it, each after a pause.
 #[derive(Debug)]
 struct Plan {
     scenario: Scenario,
@@ -86,7 +85,8 @@ fn any_set(dice: &mut Dice<'_>, kind: Kind) -> Scenario {
         ClientSpec::new("me", NodeId(1)),
     ];
     let delay = match any_delay(dice) {
-        // Now and then a minute: nobody could be told from dead in time.
+        // A Pareto delay sometimes reaches a minute, so live members would be suspected again and
+        // again.
         LatencyDistribution::Pareto { .. } => LatencyDistribution::Fixed(SimDuration::millis(30)),
         delay => delay,
     };
@@ -177,6 +177,7 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
     (pause, command)
 }
 
+/// Checks `property` on random replica sets: a third of `cases` usually, and all with `RUNS=all`.
 fn for_sets(
     cases: u32,
     seed: u64,
@@ -209,6 +210,7 @@ fn nodes(simulation: &Simulation) -> impl Iterator<Item = NodeId> + use<> {
     (0..simulation.scenario().replicas.len()).map(NodeId::at)
 }
 
+/// Returns the digest of each key at each replica.
 fn contents(simulation: &Simulation) -> Vec<Vec<u64>> {
     let of = |node| {
         (0..KEYS)
@@ -218,13 +220,13 @@ fn contents(simulation: &Simulation) -> Vec<Vec<u64>> {
     nodes(simulation).map(of).collect()
 }
 
-/// A simulation, its ledger, and what a naive reader has noted down.
+/// A simulation with its ledger, whose invariants are checked after every step.
 struct Watched {
     simulation: Simulation,
     ledger: Ledger,
-    /// By node and data set: the highest offset seen, and the snapshot's at a crash.
+    /// The last offset of each node under each replication id. A crash or a rollback resets it.
     offsets: BTreeMap<(NodeId, ReplicationId), u64>,
-    /// Acknowledged writes, and whether a majority had them by then.
+    /// All acknowledged writes, in order.
     acknowledged: Vec<(WriteId, KeyId, bool)>,
     asked: BTreeMap<u32, (KeyId, bool)>,
     mistakes: Vec<String>,
@@ -289,7 +291,7 @@ impl Watched {
         self.compare_logs();
     }
 
-    /// Members at the same place of the same log hold the same.
+    /// Checks that members at the same offset of the same log hold the same data.
     fn compare_logs(&mut self) {
         let contents = contents(&self.simulation);
         for a in nodes(&self.simulation) {
@@ -330,7 +332,7 @@ impl Watched {
         }
     }
 
-    /// Everybody is up, there is no partition or lost.
+    /// Ends all faults and all message loss, and waits for 150 s.
     fn calm_down(&mut self) {
         self.give(&Command::Heal(HealTarget::All));
         let change = LinkChange::Loss(Probability::NEVER);
@@ -357,7 +359,7 @@ impl Watched {
         Ok(())
     }
 
-    /// Acknowledged writes that no replica has in its past.
+    /// Returns the acknowledged writes that no replica reflects.
     fn lost(&self) -> Vec<WriteId> {
         let reflected = |write: WriteId, key: KeyId| {
             let Some(record) = self.ledger.record(key, write) else {
@@ -378,7 +380,8 @@ impl Watched {
     }
 }
 
-/// Once quiet, all members follow one primary and hold the same; and the ledger has counted what was lost.
+/// Checks that the members end with one primary and equal data, and that the ledger lists exactly
+/// the lost writes.
 fn converges(plan: &Plan) -> Result<(), TestCaseError> {
     let mut watched = Watched::new(plan);
     watched.play(plan);
@@ -426,7 +429,8 @@ fn members_that_elect_their_primary_converge_once_quiet() {
     for_sets(60, 503, Kind::Members, |plan| converges(&plan));
 }
 
-/// With a journal, whatever is partitioned, frozen or crashed, and however many.
+/// This holds for any number of partitions, freezes and crashes, because the members keep a
+/// journal.
 #[test]
 fn what_a_majority_acknowledged_survives_every_election() {
     for_sets(150, 504, Kind::Members, |plan| {
@@ -444,7 +448,8 @@ fn what_a_majority_acknowledged_survives_every_election() {
     });
 }
 
-/// The premise matters: where one member is enough, writes are lost in elections.
+/// The previous law needs the majority: an election can lose a write that only one member
+/// acknowledged.
 #[test]
 fn what_one_member_acknowledged_may_be_lost() {
     let mut scenario = Scenario::with_replicas(3);
@@ -492,7 +497,8 @@ fn what_one_member_acknowledged_may_be_lost() {
     );
 }
 
-/// An elected primary that shuts down hands its lead over, with its last write; one that crashes is missed for 10 s.
+/// An elected primary that shuts down hands over its role and its last write at once. After a
+/// crash, the others wait for the election timeout of 10 s.
 #[test]
 fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
     let mut scenario = Scenario::with_replicas(3);
@@ -537,8 +543,8 @@ fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
     }
 }
 
-/// Two promoted by hand in one term, behind a partition: the first in the list stays, and whoever followed the other
-/// comes along.
+/// Two members are promoted in the same term on different sides of a partition. After the heal, the
+/// first in the list of replicas stays primary, and all others follow it.
 #[test]
 fn whoever_followed_the_one_that_gave_way_follows_the_other() {
     let mut scenario = Scenario::with_replicas(4);
@@ -575,7 +581,7 @@ fn whoever_followed_the_one_that_gave_way_follows_the_other() {
     assert!(watched.simulation.converged() && watched.simulation.settled());
 }
 
-/// `settled` says that nothing changes any more unless somebody does something.
+/// After `settled`, no data changes without a command.
 #[test]
 fn a_settled_replica_set_changes_no_data_by_itself() {
     for kind in [Kind::Manual, Kind::Monitors, Kind::Members] {
@@ -625,7 +631,8 @@ fn the_same_replica_set_does_the_same_twice() {
     }
 }
 
-/// A stream's messages keep their order, whatever the link does to others.
+/// A stream keeps its order and has no duplicates, even on a link that reorders and duplicates
+/// other messages.
 #[test]
 fn a_stream_delivers_in_order_and_once() {
     use laggard_sim::net::MessageSeedKey;

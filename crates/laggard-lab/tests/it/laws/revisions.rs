@@ -1,4 +1,5 @@
-//! `system: couchdb` against trees of revisions that are spelled out: a revision is the list of the edits that led to it.
+//! Compares `system: couchdb` with explicit revision trees, in which a revision is the list of the
+//! edits that led to it.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -19,7 +20,7 @@ fn leaves(tree: &RevisionTree) -> impl Iterator<Item = &Vec<&'static str>> {
     })
 }
 
-/// An edit beats a delete, then the longer history wins. Among the best the choice is arbitrary.
+/// Returns the leaves that may win. An edit beats a delete, and then the longer history wins.
 fn best_leaves(tree: &RevisionTree) -> Vec<Vec<&'static str>> {
     let rank = |leaf: &Vec<&str>| (leaf.last() != Some(&DELETED), leaf.len());
     let best = leaves(tree).map(rank).max();
@@ -63,7 +64,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
                         trees[node].insert(revision);
                     }
                 }
-                // Messages die at the partition.
+                // Wait until the partition has dropped the messages in flight.
                 script.push("pause: 1s".to_owned());
             }
             let yaml = format!(

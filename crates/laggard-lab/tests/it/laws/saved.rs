@@ -1,4 +1,5 @@
-//! A session saved as a preset is the same run: every command that the screen can give, on every built-in preset.
+//! A session that is saved as a preset replays as the same run. This is checked for every command
+//! that the screen offers, on every built-in preset.
 
 use std::{cell::RefCell, sync::Arc};
 
@@ -17,8 +18,8 @@ use proptest::prelude::*;
 
 use crate::laws::generate::{Dice, Move, any_move, for_draws, guest, make, node};
 
-/// What people do beside what every scenario takes: joining, leaving, surgery on a message on its way, a failover, the knobs of a
-/// primary.
+/// Returns a random command that `any_command` does not generate, such as a join, a leave, a fault
+/// of one message, a promotion, or a setting of a primary.
 fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
     let scenario = timeline.simulation().scenario();
     let messages = timeline.simulation().view().messages;
@@ -76,10 +77,11 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
     }
 }
 
-/// The screen has no key for the rest, which only programs ask for.
+/// Returns true if the screen can issue this command. Other commands need not fit into a preset.
 fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
     let settings = timeline.simulation().settings();
-    // W above 1 is refused by presets where writes travel by gossip alone: it can never be met.
+    // A preset rejects W > 1 if writes spread only by gossip, because such a write could never
+    // succeed.
     let gossips = settings.propagation == WritePropagation::Gossip;
     let others = timeline.simulation().scenario().replicas.len() - 1;
     match command {
@@ -135,7 +137,7 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
     }
 }
 
-/// What the sessions must have said, all together.
+/// The preset keys that must each occur in at least one saved session.
 const WORDS: [&str; 41] = [
     "join",
     "leave",
@@ -193,7 +195,7 @@ fn picture(timeline: &Timeline) -> String {
     )
 }
 
-/// The saved session's own run, with every fact up to `end`.
+/// Runs a saved session. Returns its timeline at `end`, and all facts up to there.
 fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
     let scenario =
         laggard_preset::parse("saved", text.as_bytes()).expect("what was saved can be read");
@@ -277,7 +279,7 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
                 match &step {
                     Move::Give(command) if !has_a_key(command, &timeline) => {}
                     Move::Give(command) => {
-                        // A refused command is no command.
+                        // The command may be refused, which leaves no trace in the log.
                         let _ = timeline.apply(command.clone(), CommandSource::Program);
                     }
                     Move::Advance(_) | Move::Steps(_) => make(&mut timeline, &step),
@@ -295,7 +297,7 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
             let shared = all.len() - live.len();
             prop_assert_eq!(&all[shared..], &live[..], "{}", text);
             prop_assert_eq!(picture(&again), picture(&timeline), "{}", text);
-            // What was saved is a preset like any other: saved again, it stays what it is.
+            // Saving the loaded session again gives the same text.
             let log = &again.log()[..timeline.log().len()];
             let twice = encode_session(again.simulation().scenario(), seed, log, end);
             prop_assert_eq!(twice, Ok(text));

@@ -1,5 +1,5 @@
-//! Some stories of `docs/rules.md#scenarios`, played with commands instead of presets.
-//! Replicas A, B, C; x = 1 everywhere.
+//! Some of `docs/rules.md#scenarios`, played with commands instead of presets. The replicas A, B
+//! and C start with x = 1.
 
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ fn ask(at: u16, act: KeyOperation, level: ConsistencyLevel) -> Command {
     })
 }
 
-/// Submits, waits, and gives the answer.
+/// Submits an operation, waits for 3 s, and returns its outcome.
 fn outcome(timeline: &mut Timeline, command: Command) -> OperationOutcome {
     let mine = timeline.simulation().next_op();
     give(timeline, command);
@@ -121,7 +121,7 @@ fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
         Command::Heal(laggard_sim::action::HealTarget::All),
     );
     assert_eq!(held(&timeline, C), ["1"]);
-    // Each pair is made by silencing the third.
+    // Isolating one replica forces the read to use the other two.
     for (asked, silent) in [(A, C), (A, B), (B, A), (C, B), (C, A), (B, C)] {
         let mut pair = start(abc());
         give(
@@ -202,7 +202,8 @@ fn scenario_03_equal_stamps_agree_on_the_larger_value_in_every_order() {
     check(Value::text("zebra"), Value::Tombstone, "(deleted)");
 }
 
-/// Three values of one stamp must not beat each other in a circle, or replicas never agree.
+/// The tie-break must be transitive. If three values beat each other in a circle, replicas never
+/// agree.
 #[test]
 fn scenario_03_three_equal_stamps_agree_whatever_their_kinds() {
     let values = [Value::Number(9), Value::Number(10), Value::text("1a")];
@@ -278,7 +279,8 @@ fn scenario_04_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() {
     assert_eq!(held(&timeline, A), ["2"], "never rolled back");
 }
 
-/// One server; v1 with nothing seen, v2 with nothing seen, v3 on top of v1, v4 on top of v2.
+/// Two clients write at one replica. v1 and v2 have an empty context, and v3 is written on top of
+/// v1.
 #[test]
 fn scenario_09_dotted_version_vectors_do_not_explode() {
     let mut scenario = Scenario::with_replicas(3);
@@ -364,6 +366,8 @@ fn scenario_09_the_whole_sequence_with_its_contexts() {
     assert_eq!(put(&mut set, 4, 2), ["v3", "v4"]);
 }
 
+/// Writes x = 2 at the isolated replica A. Another client with these guarantees then reads at A and
+/// at B.
 fn read_a_then_b(
     guarantees: Vec<SessionGuarantee>,
 ) -> (OperationOutcome, OperationOutcome, Timeline) {

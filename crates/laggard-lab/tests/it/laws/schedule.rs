@@ -1,4 +1,4 @@
-//! Words to write a schedule by hand in, and what a naive reader makes of its facts.
+//! Helpers for writing a run by hand, and for reading its facts.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -17,27 +17,29 @@ use laggard_sim::{
 
 use crate::laws::generate::{Move, Plan, run};
 
-/// What the facts say of one operation.
+/// One operation, reconstructed from the facts. Its times are step numbers.
 #[derive(Debug, Clone)]
 pub(crate) struct Operation {
     pub(crate) key: KeyId,
     pub(crate) block_for: RequiredResponses,
     pub(crate) asked: u64,
-    /// When its write got its stamp: later than it was asked where it was forwarded.
+    /// The step in which the write got its timestamp. This is later than `asked` if it was
+    /// forwarded.
     pub(crate) stamped: u64,
     pub(crate) answered: Option<u64>,
     pub(crate) version: Option<Arc<Version>>,
     pub(crate) found: Option<KeyState>,
 }
 
-/// The operations of a run, as a naive reader of its facts sees them.
+/// Returns the operations of a run, with quorum sizes for N = 3.
 pub(crate) fn operations(facts: &[Fact]) -> BTreeMap<OperationId, Operation> {
     operations_of(facts, |level, _| {
         ClusterSettings::plain(3).block_for(level, None)
     })
 }
 
-/// As [`operations`], where `block_for` says what a level means to a coordinator.
+/// Returns the operations of a run. `block_for` computes the responses that a level needs at a
+/// coordinator.
 pub(crate) fn operations_of(
     facts: &[Fact],
     block_for: impl Fn(ConsistencyLevel, NodeId) -> RequiredResponses,
@@ -91,12 +93,14 @@ pub(crate) fn operations_of(
     operations
 }
 
+/// Plays the plan, and returns all its facts.
 pub(crate) fn all_facts(plan: &Plan) -> Vec<Fact> {
     let mut facts = Vec::new();
     run(plan, |_, new| facts.extend_from_slice(new));
     facts
 }
 
+/// Returns an operation of client 0 on key 0, with replica `at` as its coordinator.
 pub(crate) fn ask(at: u16, act: KeyOperation, level: ConsistencyLevel) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(0),
@@ -143,6 +147,7 @@ pub(crate) fn rules(scenario: &mut Scenario) -> &mut LeaderlessPolicy {
     rules
 }
 
+/// Returns the values of each successful read, in the order in which the reads began.
 pub(crate) fn found(facts: &[Fact]) -> Vec<Vec<String>> {
     let values = |held: &KeyState| {
         held.versions()
@@ -156,6 +161,7 @@ pub(crate) fn found(facts: &[Fact]) -> Vec<Vec<String>> {
         .collect()
 }
 
+/// Returns the outcomes of all operations, in the order of their answers.
 pub(crate) fn outcomes(facts: &[Fact]) -> Vec<OperationOutcome> {
     let outcome = |fact: &Fact| match &fact.kind {
         EventKind::Answered { outcome, .. } => Some(outcome.clone()),
@@ -172,7 +178,7 @@ pub(crate) fn efforts(facts: &[Fact]) -> Vec<CoordinatorAction> {
     facts.iter().filter_map(effort).collect()
 }
 
-/// The replicas of key 0, and the others.
+/// Returns the nodes that are replicas of key 0, and those that are not.
 pub(crate) fn owners(scenario: &Scenario) -> (Vec<u16>, Vec<u16>) {
     let simulation = Simulation::new(Arc::new(scenario.clone()), Seed(5));
     let owners: Vec<u16> = simulation.owners(KeyId(0)).map(|node| node.0).collect();
@@ -196,7 +202,7 @@ pub(crate) fn isolate(node: u16) -> Move {
     })
 }
 
-/// The same at whatever level the cluster has.
+/// Removes the level from an operation, so that the cluster's default applies.
 pub(crate) fn as_set(command: Command) -> Command {
     match command {
         Command::Submit(ask) => Command::Submit(ClientOperation { level: None, ..ask }),
@@ -204,7 +210,8 @@ pub(crate) fn as_set(command: Command) -> Command {
     }
 }
 
-/// Two zones, east (0, 1, 2) and west (3, 4, 5), with every key on all three replicas of each.
+/// Returns two zones, east (0, 1, 2) and west (3, 4, 5), with a copy of every key on all six
+/// replicas.
 pub(crate) fn two_zones() -> Scenario {
     let mut scenario = Scenario::with_replicas(6);
     for (index, replica) in scenario.replicas.iter_mut().enumerate() {

@@ -1,4 +1,4 @@
-//! Session guarantees and the clocks that stamp writes, over random schedules with faults
+//! Session guarantees and the clocks that timestamp writes, on random schedules with faults
 //! (`docs/rules.md#session-guarantees`, `docs/rules.md#clocks-and-versions`).
 
 use std::{cell::Cell, collections::BTreeMap, sync::Arc};
@@ -20,7 +20,8 @@ use proptest::prelude::*;
 
 use crate::laws::generate::{Move, Plan, for_plans, meets, on_right_clocks, run_on};
 
-/// A plan of plain values whose clients keep the rules they are given.
+/// Returns the plan with plain values, in which each client keeps the result of `policy` for the
+/// whole run.
 fn steady(
     mut plan: Plan,
     conflicts: ConflictResolution,
@@ -36,6 +37,7 @@ fn steady(
     plan
 }
 
+/// Plays the plan, passes every fact to `each`, and returns the ledger.
 fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
     let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
     let mut ledger = Ledger::new(&simulation);
@@ -48,7 +50,8 @@ fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
     ledger
 }
 
-/// If a session asks for all four guarantees by token, no replica and no read ever breaks one of them.
+/// If a session enforces all four guarantees with a token, neither a replica's state nor a read
+/// breaks one.
 #[test]
 fn a_guarantee_that_is_asked_for_is_never_broken() {
     let refused = Cell::new(0);
@@ -78,8 +81,9 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
                 }
                 _ => {}
             });
-            // A replica that gets a key when N grows lacks its old writes, and may show later ones already. A read there
-            // violates the order of writes, although no replica has stored a write too early.
+            // When N grows, a new replica lacks the key's old writes and may already show later
+            // ones. A read there violates the order of writes, although no replica has stored a
+            // write too early.
             let changes_n = plan
                 .moves
                 .iter()
@@ -134,7 +138,7 @@ fn where_nobody_asks_each_guarantee_is_broken_by_somebody() {
     );
 }
 
-/// No clock is set and no client stamps its own writes.
+/// Returns the plan with this kind of clock, and without clock changes or explicit timestamps.
 fn stamped(mut plan: Plan, clocks: ClockKind) -> Plan {
     plan.scenario.settings.clocks = clocks;
     plan.scenario.settings.conflicts = ConflictResolution::LastWriteWins;
@@ -151,8 +155,7 @@ fn stamped(mut plan: Plan, clocks: ClockKind) -> Plan {
     plan
 }
 
-/// What was stamped against the order of cause and effect, and what last-write-wins lost to something that
-/// it came after: so many of each.
+/// Counts how often timestamps contradict causality.
 #[derive(Debug, Default, Clone, Copy)]
 struct Disorder {
     ordered: u32,
@@ -160,11 +163,11 @@ struct Disorder {
     lost_though_later: u32,
 }
 
-/// Follows happens-before through what writes descend from, and through what clients were told before.
+/// Tracks happens-before through the contexts of writes and the answers that clients have received.
 #[derive(Default)]
 struct Causes {
     writes: Vec<(WriteId, Timestamp, Version)>,
-    /// By client: the largest stamp among its acknowledged writes and what it has read.
+    /// For each client, the largest timestamp of the writes that it has made or read.
     told: BTreeMap<ClientId, Timestamp>,
     asked: BTreeMap<OperationId, (ClientId, Option<Timestamp>)>,
     disorder: Disorder,
@@ -294,7 +297,8 @@ fn skewed_physical_clocks_stamp_against_cause_and_effect_and_lose_later_writes()
     );
 }
 
-/// Kulkarni et al. 2014: a hybrid clock is ahead of physical time by no more than the clocks differ.
+/// A hybrid clock is ahead of physical time by at most the skew between the clocks (Kulkarni et al.
+/// 2014).
 #[test]
 fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
     let ahead = Cell::new(0);
@@ -340,7 +344,7 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
     );
 }
 
-/// A request that waits for its replica is taken up once, however many of them the same news sets free.
+/// A deferred request is accepted once, even if one arriving write releases several requests.
 #[test]
 fn no_request_is_taken_up_twice() {
     let waited = Cell::new(0);
@@ -368,7 +372,7 @@ fn no_request_is_taken_up_twice() {
     assert!(waited.get() > 50, "only {} waited", waited.get());
 }
 
-/// What waits at a replica for what must come before it is none of its business once N has shrunk.
+/// A node that stops being a replica of a key must drop the writes of that key that it holds back.
 #[test]
 fn what_waits_where_n_has_shrunk_is_neither_shown_nor_awaited() {
     let mut scenario = Scenario::with_replicas(3);

@@ -1,5 +1,7 @@
-//! PostgreSQL, Patroni and MariaDB under random faults and orders. Each write adds an element of its own to a set, so a
-//! value shows which writes it contains, whatever the ledger and the version vectors say.
+//! PostgreSQL, Patroni and MariaDB under random faults and administrative tasks.
+//!
+//! Each write adds a unique element to a set. A value therefore shows which writes it contains,
+//! independently of the ledger and the version vectors.
 
 use std::{cell::Cell, collections::BTreeSet, sync::Arc};
 
@@ -26,7 +28,7 @@ use crate::laws::{
 const SERVERS: u16 = 3;
 const KEYS: u32 = 2;
 
-/// Orders that no host, network or etcd can undo by itself, and that may lose an acknowledged write.
+/// Administrative tasks that can lose an acknowledged write, and whose effects outlast a recovery.
 const RISKY_TASKS: &[Task] = &[
     Task::Follow,
     Task::Rewind,
@@ -68,9 +70,9 @@ const ANY_CLUSTER: &[&str] = &[
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum FaultSet {
-    /// Crashes, freezes, partitions and the safe orders.
+    /// Crashes, freezes, partitions and the safe tasks.
     Safe,
-    /// Also promotions, lost disks, the risky orders and new settings.
+    /// The safe faults, and also promotions, lost disks, the risky tasks and changed settings.
     All,
 }
 
@@ -121,7 +123,8 @@ fn add(element: usize) -> KeyOperation {
     )))
 }
 
-/// Commands that end every fault of hosts, network and etcd, and every pause.
+/// Returns commands that end every fault of the hosts, the network and etcd, and resume
+/// replication.
 fn recovery() -> Vec<Command> {
     let tasks = [
         Task::HealEtcd,
@@ -191,7 +194,8 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
     moves
 }
 
-/// Plays `cases` random schedules on these clusters.
+/// Plays `cases` random schedules, each on a cluster with one of these replication sections, and
+/// checks `law`. A failure prints the run as a preset.
 fn for_runs(
     (cases, seed): (u32, u64),
     (sections, faults): (&[&str], FaultSet),
@@ -217,7 +221,8 @@ fn for_runs(
 }
 
 fn recover(timeline: &mut Timeline) {
-    // A database that is still stopping can be started only later.
+    // Recover twice, because a database that is still stopping cannot be started in the first
+    // round.
     for _ in 0..2 {
         play(
             timeline,
@@ -244,7 +249,7 @@ fn acknowledged(timeline: &Timeline) -> impl Iterator<Item = (&RunOperation, Str
         .filter_map(|it| Some((it, it.act.argument()?.to_string())))
 }
 
-/// Acknowledged writes that no server shows.
+/// Returns the number of acknowledged writes that no server shows.
 fn lost_count(timeline: &Timeline) -> u64 {
     let is_held = |key, element: &String| {
         nodes().any(|node| elements(timeline.simulation().held(node, key)).contains(element))
@@ -284,7 +289,7 @@ fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_g
                 nodes().any(promote);
                 make(&mut timeline, &millis(100_000));
             }
-            // Without any server that has data, nothing is left to copy.
+            // No server could be promoted, so there is no data to copy.
             let Some(primary) = timeline.simulation().primaries().last() else {
                 return Ok(());
             };
@@ -389,7 +394,8 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
     );
 }
 
-/// Reads that miss a write which was acknowledged before they began; of any client, or of their own.
+/// Counts the reads that miss a write which was acknowledged before they began. Only pairs for
+/// which `counts(write, read)` is true are considered.
 fn stale_reads(
     timeline: &Timeline,
     counts: impl Fn(&RunOperation, &RunOperation) -> bool,

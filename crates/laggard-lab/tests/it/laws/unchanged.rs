@@ -1,6 +1,9 @@
-//! Every preset and a hundred random sessions, each as two numbers: what was simulated, and how it was judged. Whoever
-//! moves code sees here that it does the same; whoever changes what is simulated or judged sees which runs that touches.
-//! Accept it with `INSTA_UPDATE=always cargo test --test laws unchanged`, and say why in the commit.
+//! A snapshot of every preset and of 100 random sessions. Each run has two digests: one of what was
+//! simulated, and one of how it was judged.
+//!
+//! A refactoring must leave the snapshot unchanged. After an intended change, explain it in the
+//! commit message and update the snapshot with
+//! `INSTA_UPDATE=always cargo test -p laggard-lab --test it laws::unchanged`.
 
 use std::{cell::RefCell, fmt::Write as _, hash::Hasher, sync::Arc};
 
@@ -10,7 +13,7 @@ use laggard_sim::{KeyId, NodeId};
 
 use crate::laws::generate::{for_plans, make};
 
-/// FNV-1a, 64 bits: the same on every machine and with every compiler.
+/// A 64-bit FNV-1a hash, which is the same on every machine and with every compiler.
 struct Digest(FnvHasher);
 
 impl Digest {
@@ -25,8 +28,8 @@ impl Digest {
     }
 }
 
-/// What a run has come to: where it stands, what each replica holds of each key, what became of its messages and
-/// operations; and what of that was called wrong.
+/// Adds the current state of a run to both digests. `simulated` gets the position, the counters and
+/// the replicas' data. `judged` gets the staleness, the lost writes and the anomalies.
 fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
     let simulation = timeline.simulation();
     let ledger = timeline.ledger();

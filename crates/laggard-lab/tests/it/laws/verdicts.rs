@@ -1,4 +1,5 @@
-//! Live verdicts on models, k and the fates of acknowledged writes, against naive readings of the same run.
+//! Compares the live verdicts on consistency models, k-atomicity and acknowledged writes with naive
+//! computations on the same run.
 
 use std::{num::NonZeroUsize, sync::Arc};
 
@@ -28,7 +29,7 @@ fn verdicts(judge: &mut ConsistencyChecker, timeline: &Timeline) -> Vec<Property
     judge.verdicts(history, timeline.ledger(), timeline.simulation())
 }
 
-/// How a verdict stands: -1 violated, 0 unknown, 1 holds.
+/// Returns the verdict on `subject`. A missing verdict counts as unknown.
 fn sign(judged: &[PropertyVerdict], subject: VerdictSubject) -> i32 {
     let found = judged.iter().find(|judged| judged.subject == subject);
     match found.map(|judged| &judged.verdict) {
@@ -38,6 +39,7 @@ fn sign(judged: &[PropertyVerdict], subject: VerdictSubject) -> i32 {
     }
 }
 
+/// The consistency models, from the weakest to the strongest.
 const MODELS: [VerdictSubject; 4] = [
     VerdictSubject::Model(ConsistencyModel::Pram),
     VerdictSubject::Model(ConsistencyModel::Causal),
@@ -45,12 +47,12 @@ const MODELS: [VerdictSubject; 4] = [
     VerdictSubject::Linearizable,
 ];
 
-/// Whether no key's history, its values being all that is known, can be linearizable; `Err`: none that can be written
-/// down is broken, and not every one can.
+/// Returns true if the checker of recorded histories, which sees only values, finds a key that is
+/// not linearizable. Fails if it finds none but could not model every key.
 fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<bool, Unmodelled> {
     let keys = (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few")));
     let mut refused = None;
-    // Sets are left out by the judge, too.
+    // The live verdict also skips counters and sets.
     for key in keys.filter(|key| !simulation.settings().is_crdt(*key)) {
         let modelled = match history.modelled(Some(key), simulation) {
             Ok(modelled) => modelled,
@@ -75,8 +77,8 @@ fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<boo
     refused.map_or(Ok(false), Err)
 }
 
-/// Whether a client began a write at an instant at which both it and another client had ended something. The order of
-/// lines then says more than the run does.
+/// Returns true if a write began at an instant at which both its own client and another one had
+/// finished an operation. The order of the history's lines then implies more than the run does.
 fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
     let all = || history.operations.iter();
     all()
@@ -120,7 +122,8 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
             .iter()
             .find(|judged| judged.subject == VerdictSubject::Linearizable);
         let says_so = judged.is_some_and(|judged| matches!(judged.verdict, Verdict::Violated(_)));
-        // It says so where it cannot tell: of a read that found nothing, say. The judge of histories may.
+        // The live verdict may admit that it skipped operations, such as a read that found nothing.
+        // The checker of histories may then find a violation that it misses.
         let leaves_out = judged.is_some_and(|judged| {
             matches!(judged.verdict, Verdict::Unknown(_))
                 || judged.says.contains("could not be judged")
@@ -150,7 +153,8 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             make(&mut timeline, step);
             let live = verdicts(&mut judge, &timeline);
             let signs = MODELS.map(|subject| sign(&live, subject));
-            // What breaks a weaker model breaks every stronger one; what holds of a stronger one holds of every weaker.
+            // A violation of a weaker model violates every stronger one, and a stronger model
+            // implies every weaker one.
             prop_assert!(
                 signs[..3].is_sorted_by(|weak, strong| weak >= strong),
                 "{signs:?}"
@@ -158,7 +162,7 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             if signs[2] == -1 {
                 prop_assert_eq!(signs[3], -1, "{:#?}", live);
             }
-            // PRAM is made of three promises: one of them broke.
+            // If PRAM is violated, one of its three guarantees is violated too.
             let parts = [
                 SessionGuarantee::ReadYourWrites,
                 SessionGuarantee::MonotonicReads,
@@ -166,7 +170,7 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             ];
             let parts = parts.map(|guarantee| sign(&live, VerdictSubject::Guarantee(guarantee)));
             prop_assert!(signs[0] != -1 || parts.contains(&-1), "{live:#?}");
-            // And what a client was shown against one of them breaks it; what nobody was shown is told as that.
+            // Conversely, a violation of one of them that a client has observed violates PRAM.
             let pram = live
                 .iter()
                 .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
@@ -177,7 +181,7 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
                     && !judged.says.contains("no client could tell")
             });
             prop_assert!(signs[0] == -1 || leaves_out || !shown, "{live:#?}");
-            // Whoever looks now for the first time sees the same.
+            // A new checker without cached results reaches the same verdicts.
             let fresh = verdicts(&mut ConsistencyChecker::default(), &timeline);
             prop_assert_eq!(MODELS.map(|subject| sign(&fresh, subject)), signs);
             for judged in live
@@ -236,7 +240,8 @@ fn going_back_before_a_violation_there_is_none_and_going_forth_it_is_there_again
     });
 }
 
-/// What every replica shows, and what the facts told, against the class of each acknowledged write.
+/// Checks the outcome of each acknowledged write against the replicas and the facts, and counts the
+/// outcomes in `met`.
 fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), TestCaseError> {
     let simulation: &Simulation = timeline.simulation();
     let ledger: &Ledger = timeline.ledger();
@@ -347,7 +352,7 @@ fn every_acknowledged_write_is_in_one_class_and_the_replicas_bear_it_out() {
         Ok(())
     });
     let met = met.get();
-    // Chance makes no failover that gives an acknowledged write up: presets do, below.
+    // The random plans have no failover. The next test covers rollbacks with presets.
     let mut chance = WriteOutcome::VARIANTS
         .iter()
         .copied()
@@ -380,6 +385,7 @@ fn run(yaml: &str) -> Vec<PropertyVerdict> {
     verdicts(&mut ConsistencyChecker::default(), &report.timeline)
 }
 
+/// Returns the text of the verdict on `subject`, followed by one line for each piece of evidence.
 fn told(judged: &[PropertyVerdict], subject: VerdictSubject) -> String {
     let judged = judged
         .iter()
@@ -395,7 +401,8 @@ fn told(judged: &[PropertyVerdict], subject: VerdictSubject) -> String {
     format!("{}\n{}", judged.says, evidence.join("\n"))
 }
 
-/// Scenario 16 of `docs/rules.md#scenarios`: each side of a partition has seen one write and not the other.
+/// Scenario 16 of `docs/rules.md#scenarios`: each side of a partition sees one write but not the
+/// other.
 const IRIW: &str = "
 title: Independent reads of independent writes
 cluster: {replicas: [a, b], replication: {leaderless: {n: 2, write: one, read: one}}}

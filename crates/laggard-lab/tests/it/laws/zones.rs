@@ -1,5 +1,8 @@
-//! Overlap over zones (`docs/rules.md#quorum-overlap`, `docs/rules.md#consistency-levels`): local quorums of one zone
-//! meet, each-quorums meet local ones anywhere, and local quorums of two zones need not.
+//! Quorum overlap across zones (`docs/rules.md#quorum-overlap`,
+//! `docs/rules.md#consistency-levels`).
+//!
+//! Local quorums of one zone overlap, and `each_quorum` overlaps with a local quorum of any zone.
+//! Local quorums of different zones need not overlap.
 
 use std::cell::Cell;
 
@@ -31,7 +34,8 @@ fn partition() -> Move {
     })
 }
 
-/// A write in the east and then a read, a partition between the zones all the while; one replica of each is down.
+/// Writes in the east and then reads at replica `at`. The zones are partitioned, and one replica of
+/// each is down.
 fn behind_a_partition(
     written: ConsistencyLevel,
     (at, asked): (u16, ConsistencyLevel),
@@ -130,7 +134,7 @@ fn an_each_quorum_write_is_seen_by_local_quorums_of_every_zone_and_not_by_single
     }
 }
 
-/// Where the reader stands, the writer being in the east.
+/// The zone in which the client reads. The writer is always in the east.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Reader {
     InTheEast,
@@ -138,8 +142,8 @@ enum Reader {
     Anywhere,
 }
 
-/// Random schedules of one key under partitions, partitions and crashes: the pairs of a write and a later read that were
-/// judged, whether all of them overlap by the book, and those that were missed.
+/// Plays random schedules of one key with partitions and crashes, and compares every acknowledged
+/// write with the later reads.
 fn tried(
     (written, asked): (ConsistencyLevel, ConsistencyLevel),
     reader: Reader,

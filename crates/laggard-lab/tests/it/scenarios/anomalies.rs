@@ -1,5 +1,4 @@
-//! What the program says of a cluster that is torn in two: every verdict of a preset at its end, and every anomaly of
-//! its log.
+//! The complete verdicts and anomaly logs of two presets with a partition.
 
 use laggard_run::{
     RunReport,
@@ -14,7 +13,7 @@ use laggard_sim::{
 
 use crate::scenarios::support::play;
 
-/// What holds, what is violated, and what cannot be told.
+/// Returns the subjects of the final verdicts in three lists: holding, violated and unknown.
 fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {
     let mut subjects = [const { Vec::new() }; 3];
     for judged in report
@@ -32,7 +31,7 @@ fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {
     subjects
 }
 
-/// What went wrong, when, and with which write.
+/// Returns the kind, the time and the write of each anomaly.
 fn anomalies(report: &RunReport) -> Vec<(AnomalyKind, String, Option<WriteId>)> {
     let anomalies = report.timeline.ledger().anomalies();
     anomalies

@@ -1,5 +1,5 @@
-//! What goes on behind the clients' backs: 5 (but for the level ANY) and 6, deletes that come back, opinions
-//! that are wrong.
+//! Background work of a leaderless cluster: hints (scenarios 5 and 6 of `docs/rules.md#scenarios`),
+//! purged tombstones, and failure detection.
 
 use std::sync::Arc;
 
@@ -12,7 +12,8 @@ use laggard_sim::{
 
 use crate::scenarios::support::{at, everywhere, play, scenario, values};
 
-// 5. With hints: B up before the replay → 1, after → 2. The holder dies first: an acknowledged write is lost.
+// Scenario 5: a restarted replica has the old value until its hint is delivered. If the holder's
+// disk is destroyed first, an acknowledged write is lost.
 
 const HINTS: &str = "
 cluster:
@@ -122,8 +123,8 @@ expect:
     );
 }
 
-// 6. Hint window 3 h, C down 4 h; x=2 at +1 h, y=2 at +3.5 h. After replay C has x=2 and the old y;
-// repair → y=2.
+// Scenario 6: c is down for 4 h, and the hint window is 3 h. A hint brings the write of x after 1
+// h. Only a repair brings the write of y after 3.5 h.
 
 #[test]
 fn scenario_06_past_the_window_no_hint_is_stored_and_only_repair_helps() {
@@ -170,8 +171,8 @@ expect:
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["2"]);
 }
 
-// Tombstones: a replica that missed the delete for longer than the grace resurrects the value unless repaired
-// first (`docs/rules.md#tombstones`).
+// A replica that misses a delete for longer than `gc_grace` brings the value back, unless it is
+// repaired first (`docs/rules.md#tombstones`).
 
 #[test]
 fn a_delete_that_a_replica_missed_for_longer_than_the_grace_is_undone() {
@@ -291,7 +292,8 @@ expect:
     ));
 }
 
-/// Gossip that was sent for nothing, and would be answered with the write, is no more on its way than before.
+/// Gossip between equal replicas is hidden. It stays hidden when a later write would give its
+/// receiver something to reply.
 #[test]
 fn a_write_to_two_others_puts_two_messages_on_their_way_whatever_gossip_is_under_way() {
     let yaml = "
@@ -337,7 +339,8 @@ data: {x: 0}
     }
 }
 
-/// A crash takes what was never synced, and the others find out after a while; a clean shutdown does neither.
+/// A crash loses unsynced writes, and the others notice it only after a timeout. A clean shutdown
+/// syncs the disk and informs them.
 #[test]
 fn a_clean_shutdown_saves_what_a_crash_loses_and_the_others_know_at_once() {
     let run = |how: &str| {

@@ -1,7 +1,8 @@
-//! The presets in `tests/cases`: one for each kind of mistake that the program once made about writes that are missing,
-//! gone or forgotten, and about promises (`docs/verdicts.md#stale-lost-superseded`,
-//! `docs/rules.md#session-guarantees`). What a preset can claim and expect it says itself; the rest is asked here. What
-//! `--why` says of them is held in `tests/why.rs`.
+//! Regression tests with the presets in `tests/cases`, about stale and lost writes
+//! (`docs/verdicts.md#stale-lost-superseded`) and `docs/rules.md#session-guarantees`.
+//!
+//! Each preset checks its own claims and expectations. These tests add what a preset cannot
+//! express.
 
 use std::sync::Arc;
 
@@ -23,7 +24,7 @@ macro_rules! case {
     };
 }
 
-/// Why each lost write is gone.
+/// Returns the value of each lost write, with the reason for its loss.
 fn reasons(report: &RunReport) -> Vec<(String, LossReason)> {
     let losses = report
         .timeline
@@ -156,7 +157,7 @@ expect: [{violated: read_your_writes}, {upholds: monotonic_writes}]
     );
 }
 
-/// The same is seen by somebody else as going back.
+/// Another client reads the second write and then the first, which also breaks monotonic reads.
 #[test]
 fn whoever_reads_one_clients_writes_in_the_wrong_order_has_gone_back() {
     play(
@@ -228,8 +229,9 @@ fn availability_is_counted_for_each_side_of_a_partition() {
     assert_eq!(sides, [side("ab", 3, 3), side("c", 0, 2)]);
 }
 
-/// Two of five replicas hold no copy, and what is written through them takes half a second to arrive. The model knows of
-/// no other writes, which often come first here, so somewhat fewer reads are stale than it says.
+/// Two of five nodes hold no copy, so a write through them takes half a second to arrive. The
+/// forecast ignores other writes, which often arrive first here, so it predicts somewhat too many
+/// stale reads.
 #[test]
 fn about_as_many_reads_are_stale_as_the_delays_from_all_coordinators_lead_one_to_expect() {
     let scenario = Arc::new(scenario(case!("prediction-any-coordinator")));
@@ -252,7 +254,7 @@ fn about_as_many_reads_are_stale_as_the_delays_from_all_coordinators_lead_one_to
     );
 }
 
-/// Replicas that are behind in the first key.
+/// Returns the replicas that are stale in the first key.
 fn stale(report: &RunReport) -> Vec<NodeId> {
     let simulation = report.timeline.simulation();
     let is_stale = |node: &NodeId| {
@@ -266,7 +268,7 @@ fn stale(report: &RunReport) -> Vec<NodeId> {
     simulation.owners(KeyId(0)).filter(is_stale).collect()
 }
 
-/// What `partition` says of one link or of one replica was once said by `cut`.
+/// Presets may still say `cut`, which is the former name of `partition`.
 #[test]
 fn the_old_word_for_a_partition_means_the_same() {
     let commands = |word: &str| {

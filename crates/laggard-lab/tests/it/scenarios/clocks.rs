@@ -1,4 +1,4 @@
-//! Hybrid clocks that do not believe every stamp.
+//! Hybrid clocks with `max_drift`, which reject timestamps that are too far in the future.
 
 use std::sync::Arc;
 
@@ -6,7 +6,8 @@ use laggard_lab::encode_session;
 
 use crate::scenarios::support::{everywhere, play, scenario};
 
-/// A phone whose clock is an hour ahead writes a note; then the clock is corrected, and it writes again.
+/// Returns a preset in which a phone writes with a clock that is an hour ahead, corrects its clock,
+/// and writes again. `then` is appended to the script.
 fn phone(clocks: &str, then: &str) -> String {
     format!(
         "

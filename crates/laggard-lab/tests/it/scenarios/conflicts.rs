@@ -1,4 +1,4 @@
-//! How concurrent versions collapse: 3, 7, 8, 9 and 10.
+//! How concurrent versions are merged: scenarios 3 and 7 to 10 of `docs/rules.md#scenarios`.
 
 use laggard_run::RunReport;
 use laggard_sim::{EventKind, Simulation, data::VersionVector};
@@ -6,8 +6,8 @@ use proptest::prelude::*;
 
 use crate::scenarios::support::{at, everywhere, node, play, values};
 
-// 3. Same stamp: "apple" and "banana" → banana, on every replica, in every order. Delete against "zebra" with the
-// same stamp → deleted.
+// Scenario 3: with equal timestamps, "banana" beats "apple" and a delete beats any value, on every
+// replica and in every order.
 
 #[test]
 fn scenario_03_of_equal_stamps_the_larger_value_wins_everywhere() {
@@ -30,10 +30,11 @@ expect:
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["banana"]);
 }
 
-/// One write of a draw: which value, at which replica, and when.
+/// One random write: the index of its value, the index of its replica, and the pause before it in
+/// milliseconds.
 type Draw = (usize, usize, u64);
 
-/// A run of writes with one stamp, over links that let messages overtake each other.
+/// Plays writes that all have the same timestamp, over links that reorder messages.
 fn with_one_stamp(writes: &[Draw], latencies: [u64; 3], seed: u64) -> RunReport {
     const VALUES: [&str; 6] = ["apple", "banana", "zebra", "'1a'", "9", "10"];
     let step = |(index, (value, at, pause)): (usize, &Draw)| {
@@ -83,7 +84,7 @@ proptest! {
         seed in 0..1_000_u64,
     ) {
         let report = with_one_stamp(&writes, latencies, seed);
-        // Texts beat numbers; of texts the larger bytes win, of numbers the larger number.
+        // Any text beats any number. Texts are compared by their bytes, and numbers by their value.
         let rank = |value: usize| [3, 4, 5, 2, 0, 1][value % 6];
         let winner = writes.iter().map(|(value, ..)| *value).max_by_key(|value| rank(*value)).expect("writes");
         let winner = ["apple", "banana", "zebra", "1a", "9", "10"][winner % 6];
@@ -134,10 +135,10 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
     }
 }
 
-// 7. Dynamo's Figure 3: D1[x1] → D2[x2] → D3[x2,y1] ∥ D4[x2,z1]; the read context is [x2,y1,z1]; reconciled at x:
-// D5[x3,y1,z1].
+// Scenario 7: figure 3 of the Dynamo paper. D1[x1] and D2[x2] are followed by the concurrent
+// D3[x2,y1] and D4[x2,z1]. A client reads both, and writes D5[x3,y1,z1] at x.
 
-/// A vector as Figure 3 writes it.
+/// Formats a version vector in the notation of figure 3, such as `x2,y1`.
 fn clock(vector: &VersionVector) -> String {
     let entries = vector
         .entries()
@@ -212,8 +213,9 @@ expect:
     }
 }
 
-// 8. Cart {book, pen}: one side removes book, the other adds cup. Sibling union → {book, pen, cup}; OR-set →
-// {pen, cup}; last write wins → one side's edit only.
+// Scenario 8: a cart holds a book and a pen. One side of a partition removes the book, and the
+// other adds a cup. The union of the siblings brings the book back, an OR-set keeps both edits, and
+// last-write-wins keeps only one.
 
 const CUT_CART: &str = "
 network: {latency: 20ms}
@@ -305,11 +307,11 @@ expect:
     );
 }
 
-// 9. Four writes in turn: v1 with nothing seen, v2 with nothing seen, v3 on top of v1, v4 on top of v2. One
-// server-side vector: 1, 2, 3, 4 siblings; dotted: {v1}, {v1,v2}, {v2,v3}, {v3,v4}.
+// Scenario 9: v1 and v2 have an empty context, v3 is written on top of v1, and v4 on top of v2. One
+// vector per key keeps all four as siblings. Dotted version vectors keep at most two.
 
-/// Two clients that write in turn at one server, each on top of what it had read before the other wrote, and what the
-/// server holds after each write.
+/// Lets two clients write in turn at one server, and returns the server's siblings after each
+/// write.
 fn in_turn(versions: &str) -> Vec<Vec<String>> {
     let report = play(&format!(
         "
@@ -376,9 +378,10 @@ fn scenario_09_dotted_version_vectors_keep_two() {
     );
 }
 
-// 10. Vector truncation: V = {n1..n10}, V' = V + n11 minus n1 ⇒ V' ∥ V.
+// Scenario 10: a vector of n1 to n10 gains n11 and loses n1, so it looks concurrent with its
+// ancestor.
 
-/// Eleven clients write one after the other, each at a replica of its own and on top of what it has read there.
+/// Lets eleven clients in turn read and then write one key, each at its own replica.
 fn eleven_in_a_row(versions: &str) -> RunReport {
     let names: Vec<String> = (1..=11).map(|i| format!("n{i}")).collect();
     let client = |name| format!("  - {{name: at-{name}, at: {name}}}\n");

@@ -1,5 +1,5 @@
-//! Scenarios 1, 2, 4 and 5 of `docs/rules.md#scenarios`: which replicas answer, and what is refused before anything is
-//! sent. And the levels of `docs/rules.md#consistency-levels` over zones.
+//! Which replicas answer an operation, and when it is refused: scenarios 1, 2, 4 and 5 of
+//! `docs/rules.md#scenarios`, and `docs/rules.md#consistency-levels` across zones.
 
 use std::sync::Arc;
 
@@ -107,14 +107,14 @@ expect:
 
 struct Live {
     timeline: Timeline,
-    /// A, B, C: the replicas of x; then D, which is none.
+    /// The three replicas of x, followed by the node that holds no copy.
     names: [NodeId; 4],
 }
 
 const X: KeyId = KeyId(0);
 
 impl Live {
-    /// Four replicas of which three hold x = 1, hints on.
+    /// Returns four nodes with hints enabled, three of which hold x = 1.
     fn new() -> Self {
         let mut scenario = Scenario::with_replicas(4);
         scenario.settings.copies = 3;
@@ -207,7 +207,7 @@ fn scenario_05_any_takes_a_write_that_nobody_can_read_until_it_is_handed_back() 
             alive: 0
         }
     );
-    // Just after D has looked who is back, so that the read comes before the next look.
+    // Restart just after a round of hint delivery, so that the read comes before the next round.
     live.timeline
         .advance_to(laggard_sim::SimTime(SimDuration::millis(10_100).0));
     live.give(Command::Fault(NodeFault::Restart, a));
@@ -323,7 +323,7 @@ expect:
             _ => None,
         });
     let refused = answers.into_iter().find(|outcome| !outcome.is_ok());
-    // Five of six are up, and yet: of us's three only one is.
+    // Four of six replicas are up, but only one of the three in the zone `us`.
     assert_eq!(
         refused,
         Some(OperationOutcome::Unavailable {

@@ -1,4 +1,4 @@
-//! Clients who join a run: they read and write, are called by name, and go with the run wherever it goes.
+//! Clients that join and leave during a run, and how seeking, undoing and saving treat them.
 
 use std::sync::Arc;
 
@@ -78,7 +78,7 @@ fn log(timeline: &Timeline) -> Vec<String> {
         .collect()
 }
 
-/// ann joins after 100 ms, writes, and reads.
+/// Returns a run in which Ann joins after 100 ms, writes and reads.
 fn joined() -> Timeline {
     let mut timeline = timeline();
     timeline.advance_to(SimTime::ZERO + SimDuration::millis(100));
@@ -259,7 +259,7 @@ fn who_leaves_asks_and_hears_nothing_more_and_an_undo_brings_them_back() {
 fn whoever_takes_the_name_of_somebody_who_left_is_judged_alone() {
     let new = "  - leave: ann\n  - join: {name: ann, at: oslo}\n";
     for (between, is_new) in [("", false), (new, true)] {
-        // The 2 is read behind a partition, then the 1 beyond it.
+        // Ann reads 2 on one side of the partition, and then 1 on the other.
         let text = format!(
             "{PRESET}script:\n  - isolate: bergen\n  - write: {{by: eve, key: x, value: 2}}\n  \
              - join: {{name: ann, at: bergen}}\n  - read: {{by: ann, at: bergen, key: x}}\n{between}  \

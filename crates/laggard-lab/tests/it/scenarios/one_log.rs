@@ -1,5 +1,5 @@
-//! Several regions with one log, of which one takes the writes: what each level of consistency costs and promises
-//! (`docs/rules.md#cosmos-db`).
+//! Several regions that share one log, with one region that accepts writes. These tests check the
+//! cost and the guarantee of each level (`docs/rules.md#cosmos-db`).
 
 use laggard_run::CommandSource;
 use laggard_sim::{
@@ -16,7 +16,8 @@ use crate::scenarios::{
     support::{at, everywhere, play, values},
 };
 
-/// Two regions of four with one log, 1 ms within and 80 ms between; x holds `old`; us takes the writes.
+/// Returns a preset with two regions of four replicas, in which `us` accepts the writes and x holds
+/// `old`. The latency is 1 ms within a region and 80 ms between them.
 fn one_log(rules: &str) -> String {
     format!(
         "
@@ -41,13 +42,14 @@ data: {{x: old}}
     )
 }
 
-/// How long an operation took.
+/// Returns the milliseconds from `begun` to the answer of `op`.
 fn took(run: &Run, begun: SimTime, op: OperationId) -> u64 {
     let (at, _) = run.outcome(op).expect("answered");
     at.since(begun).0 / 1_000_000
 }
 
-/// What a write costs: a majority of the write region, and every region where the account is strong.
+/// A write waits for a majority of the write region. At the level `strong` it also waits for every
+/// other region.
 #[test]
 fn a_strong_write_waits_for_every_region_and_others_do_not() {
     for (level, write) in [
@@ -70,8 +72,8 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
     }
 }
 
-/// A strong read in the far region, begun right after the acknowledgement, sees the write; an eventual one
-/// begun while the write travels does not.
+/// A strong read in the far region returns the write directly after its acknowledgement. Reads that
+/// begin while it is in flight do not.
 #[test]
 fn a_far_reader_sees_what_the_level_promises() {
     let mut run = Run::of(&one_log("level: strong"));
@@ -93,8 +95,8 @@ fn a_far_reader_sees_what_the_level_promises() {
     assert_eq!(run.found(after).expect("answered"), ["7"]);
 }
 
-/// A write of a client in the far region goes to the write region, and a session reads it back at home, even
-/// before it is there.
+/// A client in the far region writes through the write region, and then reads its write at every
+/// replica of its own region.
 #[test]
 fn a_session_reads_its_own_write_in_the_far_region() {
     let mut run = Run::of(&one_log("level: session"));
@@ -114,7 +116,7 @@ fn a_session_reads_its_own_write_in_the_far_region() {
     }
 }
 
-/// While eu cannot be reached, us takes K more writes and then refuses; after the heal it takes them again.
+/// While `eu` is unreachable, `us` accepts K more writes and then refuses writes until the heal.
 #[test]
 fn a_bounded_account_holds_writes_back_after_k_versions() {
     let rules = "level: bounded_staleness, bound: {versions: 5, time: 1h}";
@@ -154,7 +156,7 @@ fn a_bounded_account_holds_writes_back_after_k_versions() {
     assert_eq!(everywhere(run.0.simulation(), "x"), ["9"]);
 }
 
-/// The same by time: once a write has waited for eu for T, no other is taken.
+/// Once a write has waited for `eu` for the time T, `us` refuses further writes.
 #[test]
 fn a_bounded_account_holds_writes_back_after_t() {
     let rules = "level: bounded_staleness, bound: {versions: 1000, time: 3s}";
@@ -183,7 +185,7 @@ fn a_bounded_account_holds_writes_back_after_t() {
     assert_eq!(held_back, Some(SimTime(3_000_000_000)));
 }
 
-/// Overriding the account's level downwards is allowed, upwards not.
+/// A read may use a weaker level than the account's, but not a stronger one.
 #[test]
 fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
     let mut run = Run::of(&one_log("level: session"));
@@ -211,7 +213,7 @@ fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
         .expect("weaker");
 }
 
-/// With one log nothing is ever lost between regions, whoever writes.
+/// Concurrent writes in different regions are ordered by the log, so neither is lost.
 #[test]
 fn one_log_loses_nothing() {
     let yaml = with(
@@ -231,7 +233,7 @@ expect: [converged, {lost_writes: 0}]
     );
 }
 
-/// A leader of the write region crashes: another is elected there, and the far region goes on with it.
+/// The write region elects a new leader after a crash, and the far region follows it.
 #[test]
 fn a_new_leader_of_the_write_region_feeds_the_others() {
     let mut run = Run::of(&one_log("level: session, election: {timeout: 2s}"));

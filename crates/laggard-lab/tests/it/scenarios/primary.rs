@@ -1,5 +1,5 @@
-//! A primary and its replicas: scenarios 11, 12 and 18 of `docs/rules.md#scenarios`, and what surrounds them.
-//! Replicas a, b, c; a is primary at the start; the key x.
+//! A primary and its replicas: scenarios 11, 12 and 18 of `docs/rules.md#scenarios`, and related
+//! cases. Replica A is the first primary, and the only key is x.
 
 mod monitors;
 
@@ -25,7 +25,7 @@ const B: NodeId = NodeId(1);
 const C: NodeId = NodeId(2);
 const X: KeyId = KeyId(0);
 
-/// A replica set of `count`, after `change` to the rules.
+/// Returns a replica set of `count` members with 20 ms links. `change` adjusts the default policy.
 fn set_of(count: usize, change: impl FnOnce(&mut PrimaryPolicy)) -> Timeline {
     let mut scenario = Scenario::with_replicas(count);
     let mut policy = PrimaryPolicy::of(count);
@@ -81,7 +81,7 @@ fn heal(timeline: &mut Timeline) {
     give(timeline, Command::Heal(HealTarget::All));
 }
 
-/// Begins to write `value`.
+/// Submits a write of `value` without waiting for its answer.
 fn begin(
     timeline: &mut Timeline,
     at: NodeId,
@@ -119,7 +119,7 @@ fn answer(timeline: &Timeline, mine: OperationId) -> Option<OperationOutcome> {
         })
 }
 
-/// Writes and gives the answer, which must come within `millis`.
+/// Writes, waits for `millis`, and returns the answer, which must have come by then.
 fn write_within(timeline: &mut Timeline, at: NodeId, value: i64, millis: u64) -> OperationOutcome {
     let op = begin(timeline, at, value, None, None);
     pass(timeline, millis);
@@ -307,7 +307,8 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
     cut_off(&mut timeline, A);
     let mut last_heard = None;
     for second in 1..=15 {
-        // How long ago an offset was last heard is what decides, not how long ago the partition was made.
+        // The lag counts from the replica's last report of its offset, and not from the start of
+        // the partition.
         let lag = timeline.simulation().view().replicas[B.index()]
             .member
             .clone()
@@ -340,7 +341,8 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
         "{kept:?}"
     );
     heal(&mut timeline);
-    // The connection is late once more, about as long as the cut took.
+    // The connection resumes only with its next retransmission, which can take as long as the
+    // partition did.
     pass(&mut timeline, 15_000);
     assert!(
         write(&mut timeline, A, 100).is_ok(),
@@ -462,7 +464,7 @@ fn what_a_connection_has_lost_for_good_is_sent_again_from_the_backlog_or_in_full
         for value in 1..=5 {
             assert!(write(&mut timeline, A, value).is_ok());
         }
-        // Longer than a connection is kept.
+        // Wait until the connection has timed out.
         pass(&mut timeline, 70_000);
         heal(&mut timeline);
         pass(&mut timeline, 5_000);
@@ -490,7 +492,8 @@ fn a_lost_packet_is_a_late_one() {
     for value in 1..=40 {
         assert!(write_within(&mut timeline, A, value, 50).is_ok());
     }
-    // Each loss of a packet doubles the wait for its next try: a few unlucky ones take minutes.
+    // Each loss of a packet doubles the time until its retransmission, so a few packets take
+    // minutes.
     pass(&mut timeline, 300_000);
     assert_eq!(held(&timeline, B), Some(40));
     assert_eq!(timeline.ledger().tally.lost, 0);

@@ -1,5 +1,7 @@
-//! What real servers did that many would have guessed otherwise (`docs/rules.md#tcp`, `docs/rules.md#cassandra`,
-//! `docs/rules.md#redis`): each preset plays so under any seed, whatever the phase of a server's periodic work.
+//! Surprising behaviour that was measured on real servers (`docs/rules.md#tcp`,
+//! `docs/rules.md#cassandra`, `docs/rules.md#redis`).
+//!
+//! Each preset must pass with every seed, whatever the phase of a server's periodic work.
 
 use std::sync::Arc;
 
@@ -51,7 +53,7 @@ as_the_real_one! {
     cassandra_keeps_new_hints_in_memory "hints-in-memory"
 }
 
-/// How a replica was brought up to date, each time.
+/// Returns the kind of each resynchronisation of `node`.
 fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
     let facts = report.timeline.journal().facts();
     let of = |what: &EventKind| match what {
@@ -91,7 +93,8 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
     }
 }
 
-/// Measured with Redis 7.0.15, in 15 of 16 runs: 0.15 to 1.1 s until the replica was known to have everything.
+/// In 15 of 16 runs with Redis 7.0.15, the primary learned after 0.15 to 1.1 s that the replica had
+/// caught up.
 #[test]
 fn redis_writers_wait_up_to_a_second_for_the_next_word_of_who_takes_over() {
     let preset = include_str!("../../../../../tests/cases/handed-over.yaml");

@@ -1,5 +1,5 @@
 //! One table in several regions: scenario 17 of `docs/rules.md#scenarios`, and the other rules of
-//! `docs/rules.md#dynamodb` and `docs/rules.md#cosmos-db`.
+//! `docs/rules.md#dynamodb`.
 
 use std::sync::Arc;
 
@@ -19,7 +19,8 @@ use laggard_sim::{
 
 use crate::scenarios::support::{at, everywhere, play, scenario, values};
 
-/// Two regions of three, 1 ms within and 80 ms between; x holds `old`.
+/// Two regions of three replicas, in which x holds `old`. The latency is 1 ms within a region and
+/// 80 ms between them.
 const TABLES: &str = "
 title: Global tables
 cluster:
@@ -42,7 +43,8 @@ pub(crate) fn with(yaml: &str, rest: &str) -> String {
     format!("{yaml}\n{rest}")
 }
 
-/// Scenario 17: a conditional put in two regions at once. Both succeed, and the later stamp survives.
+/// Each region checks the condition against its own data, so both puts succeed. The later timestamp
+/// then wins.
 #[test]
 fn scenario_17_conditional_puts_in_two_regions_both_succeed_and_the_later_survives() {
     let yaml = with(
@@ -66,7 +68,7 @@ expect: [converged, {lost_writes: 1}, {refused: 0}]
     assert_eq!(everywhere(report.timeline.simulation(), "lock"), ["bob"]);
 }
 
-/// Scenario 17: in one region exactly one succeeds.
+/// One leader orders both puts, so it refuses the second.
 #[test]
 fn scenario_17_conditional_puts_in_one_region_only_one_succeeds() {
     let yaml = with(
@@ -87,8 +89,7 @@ expect: [converged, {lost_writes: 0}, {refused: 1}]
     );
 }
 
-/// What a partition held back arrives once it is healed, none of it twice, and nothing but the item-level losers is
-/// lost.
+/// All writes arrive after the heal. Only the loser of the conflict on x is lost.
 #[test]
 fn a_stream_between_regions_resumes_after_a_cut() {
     let yaml = with(
@@ -122,7 +123,8 @@ expect: [{converged: {within: 10s}}, {lost_writes: 1}]
     assert_eq!(everywhere(simulation, "x"), ["eu"]);
 }
 
-/// The stamps decide, whoever comes first; equal ones end alike everywhere.
+/// The timestamps decide, regardless of the order of arrival. Equal timestamps have the same winner
+/// everywhere.
 #[test]
 fn the_last_writer_wins_in_whatever_order_writes_come() {
     let winner = |ann: &str, bob: &str| {
@@ -149,7 +151,7 @@ expect: [converged]
     );
 }
 
-/// A timeline that is driven by hand.
+/// A timeline that a test drives with commands.
 pub(crate) struct Run(pub(crate) Timeline);
 
 impl Run {
@@ -239,7 +241,8 @@ impl Run {
     }
 }
 
-/// A strong read goes to the leader of its own region and no further: it knows nothing of the other's newest.
+/// A strong read asks only the leader of its own region, so it can miss the other region's latest
+/// write.
 #[test]
 fn a_strong_read_sees_its_own_region_only() {
     let mut run = Run::of(TABLES);
@@ -256,8 +259,8 @@ fn a_strong_read_sees_its_own_region_only() {
     assert_eq!(run.found(later).expect("answered"), ["7"]);
 }
 
-/// Eventually consistent reads go to any replica of the region, so some are stale for a moment; strong ones
-/// never are.
+/// An eventually consistent read goes to any replica of the region, so it can be stale. A strong
+/// read cannot.
 #[test]
 fn eventual_reads_pick_any_replica_of_the_region() {
     let mut run = Run::of(TABLES);
@@ -284,7 +287,7 @@ fn eventual_reads_pick_any_replica_of_the_region() {
     );
 }
 
-/// A leader partitioned from its region answers no strong read, though it does not know yet that another leads.
+/// An isolated leader answers no strong read, even before it learns of its successor.
 #[test]
 fn an_isolated_leader_answers_no_strong_read() {
     let mut run = Run::of(TABLES);
@@ -318,7 +321,8 @@ fn an_isolated_leader_answers_no_strong_read() {
     assert_eq!(everywhere(run.0.simulation(), "x"), ["8"]);
 }
 
-/// A write that only an isolated leader has never leaves the region, and is gone with its reign.
+/// A write that only an isolated leader has is not sent to other regions, and is lost when the
+/// leader is replaced.
 #[test]
 fn a_write_without_a_majority_does_not_leave_its_region() {
     let mut run = Run::of(TABLES);
@@ -349,7 +353,7 @@ fn a_write_without_a_majority_does_not_leave_its_region() {
     assert_eq!(everywhere(run.0.simulation(), "x"), ["10"]);
 }
 
-/// `if_version: last` succeeds while nobody wrote in between, and says what is there otherwise.
+/// A write with `if_version: last` succeeds only if no other write came after the client's read.
 #[test]
 fn a_version_that_was_read_can_be_held_on_to() {
     let mut run = Run::of(TABLES);
@@ -380,7 +384,7 @@ fn a_version_that_was_read_can_be_held_on_to() {
         run.outcome(first),
         Some((_, OperationOutcome::Written(_)))
     ));
-    // Another client of the region writes; the first has not seen it.
+    // Another client of the region writes, and the first client does not read that write.
     let other = KeyOperation::Write {
         value: Value::Number(2),
         context: CausalContext::Last,

@@ -1,5 +1,5 @@
-//! Scenarios 13 to 16 of `docs/rules.md#scenarios`: each session guarantee broken where nobody asks for it, and kept
-//! where somebody does. Replicas a, b, c; x = 1 everywhere.
+//! Scenarios 13 to 16 of `docs/rules.md#scenarios`. Each session guarantee breaks if the client
+//! does not ask for it, and holds if it does.
 
 use std::sync::Arc;
 
@@ -12,8 +12,8 @@ use laggard_sim::{
 
 use crate::scenarios::support::{play, scenario};
 
-/// A cluster of a, b, c whose links are so slow that a heal comes before anything arrives by itself, with one
-/// client that has `rules`, and then `script`.
+/// Returns a preset with the replicas a, b and c, 80 ms apart, and x = 1. The client `s` is the
+/// session under test, and `rules` adds to its settings. The client `w` writes, and `r` reads.
 fn preset(rules: &str, rest: &str) -> String {
     format!(
         "title: T\ncluster: {{replicas: [a, b, c]}}\nnetwork: {{latency: 80ms}}\n\
@@ -22,7 +22,8 @@ fn preset(rules: &str, rest: &str) -> String {
     )
 }
 
-/// Runs the script step by step, refused operations and all; gives what happened and how it ended.
+/// Performs the script's commands and pauses without waiting for answers. Returns the facts and the
+/// timeline.
 fn run(yaml: &str) -> (Vec<Fact>, Timeline) {
     let scenario: Scenario = scenario(yaml);
     let seed = scenario.seed;
@@ -57,7 +58,7 @@ fn verdict(timeline: &Timeline, guarantee: SessionGuarantee) -> Verdict {
         .guarantee(guarantee, timeline.simulation().client_named("s"))
 }
 
-/// Scenario 13: x=2 on a only; a session reads at a, then at b.
+/// Scenario 13: only a has x = 2. A session reads at a, and then at b.
 const A_THEN_B: &str = "script:
   - isolate: a
   - write: {by: w, at: a, key: x, value: 2}
@@ -92,7 +93,7 @@ fn scenario_13_redirected_the_read_finds_a_and_waiting_it_finds_b_caught_up() {
     let expect = "expect:\n  - {read: last, returns: 2}\n  - {upholds: monotonic_reads, by: s}\n  - {refused: 0}\n";
     let rules = ", guarantees: [monotonic_reads], when_unable: redirect";
     play(&preset(rules, &format!("{A_THEN_B}{expect}")));
-    // Waiting pays where something brings what is missing.
+    // Waiting helps only if the missing write can arrive, so this script has no partition.
     let slow = "script:
   - write: {by: w, at: a, key: x, value: 2}
   - read: {by: s, at: a, key: x}
@@ -134,8 +135,8 @@ fn scenario_13_redirected_the_read_finds_a_and_waiting_it_finds_b_caught_up() {
     assert!(verdict(&timeline, SessionGuarantee::MonotonicReads).holds());
 }
 
-/// Scenario 14: s reads post P at a and replies Q at b; c may come to hold Q without P. The link a→c is partitioned,
-/// so P reaches b only.
+/// Scenario 14: `s` reads the post P at a, and writes the reply Q at b. The link from a to c is
+/// cut, so c receives Q but not P.
 const REPLY: &str = "script:
   - partition: {from: a, to: c}
   - write: {by: w, at: a, key: post, value: P}
@@ -204,7 +205,7 @@ fn scenario_14_once_the_post_comes_the_reply_shows_at_once() {
     ));
 }
 
-/// Scenario 15: s writes x at a, then y at b; c shows y, not x.
+/// Scenario 15: `s` writes x at a, and then y at b. Replica c receives y but not x.
 const X_THEN_Y: &str = "script:
   - partition: {from: a, to: c}
   - write: {by: s, at: a, key: x, value: 2}
@@ -239,7 +240,7 @@ fn scenario_15_a_replica_that_lacks_the_first_write_does_not_take_the_second() {
             SessionGuarantee::MonotonicWrites
         ))
     );
-    // Redirected, it goes back to where the first is.
+    // With a redirect, the second write goes to the replica that has the first.
     let rules = ", guarantees: [monotonic_writes], when_unable: redirect";
     let (facts, timeline) = run(&preset(rules, &isolated));
     assert!(answers(&facts).iter().all(OperationOutcome::is_ok));
@@ -251,9 +252,8 @@ fn scenario_15_a_replica_that_lacks_the_first_write_does_not_take_the_second() {
     assert!(verdict(&timeline, SessionGuarantee::MonotonicWrites).holds());
 }
 
-/// Scenario 16: two independent writers, two readers who see them in opposite orders. Each session by itself
-/// is in order, so all four guarantees hold (and causal consistency would); no single order of the two writes
-/// explains both readers.
+/// Scenario 16: two readers see two independent writes in opposite orders. All four session
+/// guarantees hold, although no single order of the writes explains both readers.
 #[test]
 fn scenario_16_independent_readers_of_independent_writes() {
     let yaml = "title: T
@@ -295,7 +295,7 @@ expect:
     play(yaml);
 }
 
-/// The preset `hlc` under physical clocks: the correction that Bob makes of what he has read is lost.
+/// With physical clocks, the preset `hlc` loses the correction that Bob writes after his read.
 #[test]
 fn the_same_fast_clock_loses_the_correction_without_hybrid_stamps() {
     let text = laggard_testkit::preset_text("hlc");
@@ -311,7 +311,8 @@ fn the_same_fast_clock_loses_the_correction_without_hybrid_stamps() {
     ));
 }
 
-/// Terry et al. 1994, §4: a session that one server remembers is lost with the server, and a token is not.
+/// A sticky session loses its guarantees when its server crashes, and a session with a token does
+/// not (Terry et al. 1994, §4).
 #[test]
 fn a_sticky_session_breaks_with_its_server_and_a_token_does_not() {
     let story = |rules: &str| {

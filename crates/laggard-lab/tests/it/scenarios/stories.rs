@@ -1,4 +1,5 @@
-//! Steps and settings that stories of real outages need. Each preset runs under 20 seeds, and also as a saved session.
+//! Script steps and settings that the presets of real outages need. Each preset runs with 20 seeds,
+//! and also as a saved session.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -24,7 +25,7 @@ fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
     (0..20).map(move |seed| laggard_lab::run(&scenario, Seed(seed), |_, _| {}))
 }
 
-/// Every claim, answer and expectation must hold.
+/// Runs the preset with 20 seeds, and asserts that every claim, answer and expectation holds.
 fn passing_runs(preset: &str) -> Vec<RunReport> {
     let check = |report: &RunReport| {
         assert_eq!(
@@ -281,7 +282,8 @@ fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeou
     }
 }
 
-/// Tries each fault on each message on the screen, and returns their kinds.
+/// Applies each fault to each visible message, and checks which faults are refused. Returns the
+/// kinds of the messages.
 fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
     use MessageFault::{Delay, Deliver, Drop, Duplicate, Hold};
     use MessageKind::{Forward, ForwardReply, RequestVote, Vote};

@@ -1,4 +1,4 @@
-//! What the scenarios share: a preset's text in, a finished run out.
+//! Helpers that run a preset and inspect the result.
 
 use std::sync::Arc;
 
@@ -6,13 +6,13 @@ use laggard_preset::problem::RenderStyle;
 use laggard_run::RunReport;
 use laggard_sim::{KeyId, NodeId, Simulation, data::KeyState, scenario::Scenario};
 
-/// The scenario of a preset's text.
+/// Parses a preset, and panics with its problems if it is invalid.
 pub(crate) fn scenario(yaml: &str) -> Scenario {
     laggard_preset::parse("scenario.yaml", yaml.as_bytes())
         .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)))
 }
 
-/// Runs a preset to its end; every claim and expectation of it must hold.
+/// Runs a preset to its end, and asserts that all its claims and expectations hold.
 pub(crate) fn play(yaml: &str) -> RunReport {
     let scenario = scenario(yaml);
     let seed = scenario.seed;
@@ -21,7 +21,7 @@ pub(crate) fn play(yaml: &str) -> RunReport {
     report
 }
 
-/// What a replica holds of the key, as sorted text.
+/// Returns the values of all siblings as sorted text.
 pub(crate) fn values(held: &KeyState) -> Vec<String> {
     let mut values: Vec<String> = held
         .versions()
@@ -32,6 +32,7 @@ pub(crate) fn values(held: &KeyState) -> Vec<String> {
     values
 }
 
+/// Returns the state of `key` at `replica`, which are both given by name.
 pub(crate) fn at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'a KeyState {
     let node = simulation
         .scenario()
@@ -45,7 +46,7 @@ pub(crate) fn at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'
     simulation.held(node, KeyId(u32::try_from(key).expect("few")))
 }
 
-/// What every replica holds of the key; they must agree.
+/// Asserts that all replicas hold the same values of `key`, and returns them.
 pub(crate) fn everywhere(simulation: &Simulation, key: &str) -> Vec<String> {
     let names: Vec<String> = simulation
         .scenario()
@@ -64,7 +65,7 @@ pub(crate) fn everywhere(simulation: &Simulation, key: &str) -> Vec<String> {
     first
 }
 
-/// Ids of nodes by letter: `a` is the first.
+/// Returns the node with this letter, where `a` is node 0.
 pub(crate) fn node(letter: char) -> NodeId {
     NodeId(u16::try_from(u32::from(letter) - u32::from('a')).expect("a letter"))
 }

@@ -1,5 +1,5 @@
-//! Presets on which verdicts were once wrong, each under twenty seeds: monotonic reads, initial values, promotions, operations
-//! that touch, and the rules of `CouchDB`.
+//! Regression tests for verdicts, each with twenty seeds. They cover monotonic reads, initial
+//! values, promotions, operations at the same instant, and `CouchDB`.
 
 use std::sync::Arc;
 
@@ -28,7 +28,7 @@ macro_rules! case {
 const X: KeyId = KeyId(0);
 const PRAM: VerdictSubject = VerdictSubject::Model(ConsistencyModel::Pram);
 
-/// The preset under twenty seeds. Its claims and expectations must hold.
+/// Runs the preset with twenty seeds, and asserts that its claims and expectations hold.
 fn runs(yaml: &str) -> impl Iterator<Item = Timeline> {
     let scenario = Arc::new(scenario(yaml));
     (1..=20).map(move |seed| {
@@ -132,7 +132,8 @@ fn a_replica_without_the_initial_value_misses_it() {
     }
 }
 
-/// What a run says about staleness, guarantees and models.
+/// Returns the counts of stale reads, broken guarantees and missing versions, and whether each
+/// model is violated.
 fn judgement(run: &Timeline) -> (Vec<u64>, Vec<bool>) {
     let ledger = run.ledger();
     let simulation = run.simulation();

@@ -17,7 +17,7 @@ pub(crate) fn mariadb(settings: &str) -> TestCluster {
     TestCluster::new("mariadb", settings, 1)
 }
 
-/// A cluster that has had 20 writes a second for a second, and goes on so.
+/// Returns a cluster that has received 20 writes a second for one second, and keeps receiving them.
 fn busy(settings: &str) -> TestCluster {
     let mut cluster = mariadb(settings);
     cluster.keep_writing(Some(DB1), 0.05);
@@ -25,7 +25,7 @@ fn busy(settings: &str) -> TestCluster {
     cluster
 }
 
-/// `Seconds_Behind_Master` of `db2`; `None` is NULL.
+/// Returns `Seconds_Behind_Master` of `db2`, with `None` for NULL.
 pub(crate) fn seconds_behind(cluster: &TestCluster) -> Option<f64> {
     match cluster.run.monitored_lag(DB2).expect("a replica") {
         MonitoredLag::Of(lag) => Some(seconds(lag.0)),

@@ -28,7 +28,7 @@ fn replication_error(cluster: &TestCluster, server: NodeId) -> Option<u16> {
         .map(ReplicationFault::mariadb_code)
 }
 
-/// A cluster whose primary is cut off, and a write that it has just been given.
+/// Isolates the primary and submits a write to it. Returns the cluster and the write.
 fn write_alone(settings: &str) -> (TestCluster, SubmittedWrite) {
     let mut cluster = mariadb(settings);
     cluster.insert_everywhere();
@@ -37,7 +37,7 @@ fn write_alone(settings: &str) -> (TestCluster, SubmittedWrite) {
     (cluster, write)
 }
 
-/// `db1` is killed, `db2` promoted, and `db3` follows it.
+/// Crashes `db1`, promotes `db2`, and makes `db3` follow it.
 fn fail_over(cluster: &mut TestCluster) {
     cluster.fault(NodeFault::Crash, DB1);
     cluster.promote(DB2);

@@ -16,10 +16,12 @@ use super::support::{
 };
 
 const REWIND: &str = "use_pg_rewind: true";
-/// The interval of the steady writers. An outage seems up to this much longer.
+/// The interval of the steady writers, in seconds. A measured outage can be longer than the real
+/// one by this much.
 const INTERVAL: f64 = 0.2;
 
-/// A cluster in which every Patroni has had a round, with the settings of `patroni` and those of `postgres`.
+/// Returns a cluster in which every Patroni has completed a round. `patroni` and `postgres` are
+/// entries for those sections of the preset.
 fn quiet(patroni: &str, postgres: &str, seed: u64) -> TestCluster {
     let settings = format!("failover: patroni, patroni: {{{patroni}}}, {postgres}");
     let mut cluster = TestCluster::new("postgres", &settings, seed);
@@ -27,7 +29,7 @@ fn quiet(patroni: &str, postgres: &str, seed: u64) -> TestCluster {
     cluster
 }
 
-/// One client writes to each server directly, and one through the balancer.
+/// Returns a cluster with one steady writer at each server, and one that uses the balancer.
 fn busy(patroni: &str, seed: u64) -> TestCluster {
     let mut cluster = quiet(patroni, "", seed);
     for server in [Some(DB1), Some(DB2), Some(DB3), None] {
@@ -37,6 +39,7 @@ fn busy(patroni: &str, seed: u64) -> TestCluster {
     cluster
 }
 
+/// Returns the longest outage for the clients that write directly to a server.
 fn direct_outage(cluster: &TestCluster) -> f64 {
     cluster.longest_outage(|write| write.server.is_some())
 }
@@ -45,13 +48,14 @@ fn balancer_outage(cluster: &TestCluster) -> f64 {
     cluster.longest_outage(|write| write.server.is_none())
 }
 
+/// Returns the standby that has become primary, if there is one.
 fn successor(cluster: &TestCluster) -> Option<NodeId> {
     [DB2, DB3]
         .into_iter()
         .find(|server| cluster.view(*server).role == SqlRole::Primary)
 }
 
-/// The confirmed writes that the successor of `db1` lacks.
+/// Returns the acknowledged writes that the successor of `db1` lacks.
 fn lost_writes(cluster: &TestCluster) -> Vec<SubmittedWrite> {
     cluster.missing_at(successor(cluster).expect("a failover"))
 }
@@ -70,7 +74,7 @@ fn switch_over(seed: u64) -> TestCluster {
     cluster
 }
 
-/// `db1` and its clients are cut off for 80 s, and still are.
+/// Returns a cluster in which `db1` and its clients have been isolated for 80 s.
 fn isolate_primary(patroni: &str, seed: u64) -> TestCluster {
     let mut cluster = busy(patroni, seed);
     cluster.isolate(DB1);
@@ -101,7 +105,8 @@ fn patroni_02_the_balancer_adds_two_good_checks_to_a_failover() {
     assert_all_within(&added, 2.9 - INTERVAL..=6.0 + INTERVAL);
 }
 
-/// Five real runs cannot show the whole interval of the checks, 3 s.
+/// The range is wider than the measured one, because five real runs cannot cover the 3 s between
+/// two health checks.
 #[test]
 fn patroni_02_the_balancer_adds_six_to_eight_seconds_to_a_switchover() {
     let added = over_seeds(|seed| {
@@ -301,7 +306,7 @@ fn patroni_09_the_check_of_the_lag_needs_etcd() {
         cluster.insert(DB1);
         cluster.wait(5.9);
         assert!(cluster.run.offered(ServerPool::Replica).contains(&DB3));
-        // A round of the leader, one of the standby, and three checks.
+        // Wait for one round of the leader, one round of the standby, and three health checks.
         cluster.wait(23.2);
         cluster.run.offered(ServerPool::Replica).contains(&DB3)
     };
@@ -348,7 +353,7 @@ fn patroni_10_a_standby_may_take_over_within_a_mebibyte_of_the_position_in_etcd(
     );
 }
 
-/// `behind` misses the last write of `db1`, whose host then goes.
+/// Lets the standby `behind` miss a write, crashes `db1`, and waits for the failover.
 fn crash_with_one_behind(
     patroni: &str,
     behind: NodeId,
@@ -390,7 +395,7 @@ fn patroni_11_in_synchronous_mode_the_named_standby_takes_over_and_the_other_is_
     });
 }
 
-/// The key has 20 to 30 s left, and the next round comes within 10 s.
+/// The standby's key in etcd expires after 20 to 30 s, and the leader notices within another 10 s.
 #[test]
 fn patroni_12_a_silent_synchronous_standby_is_replaced_when_its_key_has_run_out() {
     let outages = |mode: &str, gone: &[NodeId]| {

@@ -20,7 +20,8 @@ pub(crate) fn postgres(settings: &str, seed: u64) -> TestCluster {
     TestCluster::new("postgres", settings, seed)
 }
 
-/// A cluster that has had a write every 0.1 s for a second, and goes on so.
+/// Returns a cluster that has received a write every 0.1 s for one second, and keeps receiving
+/// them.
 pub(crate) fn busy(settings: &str, seed: u64) -> TestCluster {
     let mut cluster = postgres(settings, seed);
     cluster.keep_writing(Some(DB1), 0.1);
@@ -154,7 +155,7 @@ fn postgres_07_a_frozen_standby_is_current_as_soon_as_it_wakes() {
         cluster.wait(pause);
         assert_eq!(cluster.answer(read), None);
         cluster.fault(NodeFault::Thaw, DB2);
-        // The measured figures have two decimals.
+        // The range allows for the measurements' precision of two decimals.
         assert_within(cluster.until_current(DB2), 0.005..=0.05);
         assert_eq!(cluster.found(read), Some(1));
     }
@@ -296,7 +297,8 @@ fn postgres_14_by_lot_read_your_writes_breaks_more_often_than_monotonic_reads() 
     assert_within(stale / backwards, 3.0..=18.0);
 }
 
-/// How long each read waits for the position of the write before it. None may be stale.
+/// Returns how long each of 10,000 reads waits for the position of the preceding write. Asserts
+/// that no read is stale.
 fn waits_for_own_write(settings: &str) -> Vec<f64> {
     let mut cluster = postgres(&format!("wait_for_own_write: true, {settings}"), 1);
     let row = cluster.new_row();

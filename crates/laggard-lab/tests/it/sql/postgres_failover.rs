@@ -15,7 +15,7 @@ use super::{
     },
 };
 
-/// The primary takes 500 writes a second for a second, and is killed.
+/// Sends the primary 500 writes in one second, and then crashes it.
 fn kill_under_load(cluster: &mut TestCluster) {
     cluster.keep_writing(Some(DB1), 0.002);
     cluster.wait(1.0);
@@ -29,7 +29,8 @@ fn promote(cluster: &mut TestCluster, server: NodeId) -> f64 {
     cluster.until_event(server, "promoted")
 }
 
-/// `db2` becomes a second primary, and `db1` takes a write that only `db3` gets. Returns that write.
+/// Promotes `db2` while `db1` keeps running. Returns a later write at `db1` that only `db3`
+/// receives.
 fn fork(cluster: &mut TestCluster) -> SubmittedWrite {
     promote(cluster, DB2);
     let lost = cluster.insert(DB1);
@@ -37,7 +38,7 @@ fn fork(cluster: &mut TestCluster) -> SubmittedWrite {
     lost
 }
 
-/// True if `server` shows a new write of `db2` within a minute.
+/// Returns true if `server` shows a new write of `db2` within a minute.
 fn gets_new_writes(cluster: &mut TestCluster, server: NodeId) -> bool {
     let write = cluster.insert(DB2);
     cluster.wait(60.0);
@@ -239,7 +240,7 @@ fn postgres_31_an_old_primary_follows_after_a_clean_stop_and_seldom_after_a_cras
         over_seeds(|seed| follows(NodeFault::Stop, seed)),
         [true; 12]
     );
-    // With 95 % confidence, 6 of 20 are 12 to 54 of 100.
+    // This happened in 6 of 20 real runs. The 95 % confidence interval is 12 to 54 of 100.
     assert_within(
         (0..100)
             .filter(|seed| follows(NodeFault::Crash, *seed))
@@ -268,7 +269,8 @@ fn postgres_32_a_rewind_drops_lost_writes_if_the_log_reaches_back() {
     }
 }
 
-/// The rule's runs took 1.3 to 2.0 s, and those of `laggard-real` mostly 0.7 to 2.4 s.
+/// The rewinds measured for the rule took 1.3 to 2.0 s. Most of those in `laggard-real` took 0.7 to
+/// 2.4 s.
 #[test]
 fn postgres_32_a_rewind_takes_another_time_in_each_run() {
     let rewind = |seed| {

@@ -1,4 +1,4 @@
-//! Three SQL servers on a LAN, driven by commands. Times are in seconds.
+//! A test cluster of three SQL servers on a LAN, driven by commands. All times are in seconds.
 
 use std::{collections::BTreeMap, fmt::Debug, ops::RangeInclusive, sync::Arc, time::Duration};
 
@@ -23,14 +23,15 @@ pub(crate) const DB2: NodeId = NodeId(1);
 pub(crate) const DB3: NodeId = NodeId(2);
 pub(crate) const SERVERS: [NodeId; 3] = [DB1, DB2, DB3];
 
-/// This client waits for an hour.
+/// A client with a timeout of one hour.
 pub(crate) const PATIENT: ClientId = ClientId(0);
-/// This client waits for 5 s.
+/// A client with a timeout of 5 s.
 pub(crate) const IMPATIENT: ClientId = ClientId(1);
-/// The balancer chooses this client's standby by lot.
+/// A client whose reads the balancer sends to a random standby.
 pub(crate) const BALANCED: ClientId = ClientId(2);
 
-/// Two of the network's delays. A simulated client stands beside its server, so a test adds this time itself.
+/// One round trip on the LAN. Simulated clients have no latency, so a test that needs it adds this
+/// time itself.
 pub(crate) const ROUND_TRIP: f64 = 0.000_2;
 
 pub(crate) fn seconds(nanos: u64) -> f64 {
@@ -61,12 +62,13 @@ pub(crate) fn assert_all_within<T: PartialOrd + Debug>(values: &[T], range: Rang
     );
 }
 
-/// The results of `run` for twelve seeds.
+/// Returns the results of `run` for twelve seeds.
 pub(crate) fn over_seeds<T>(run: impl FnMut(u64) -> T) -> Vec<T> {
     (1..=12).map(run).collect()
 }
 
-/// The results for forty seeds lie in the measured range, and reach its first and its last quarter.
+/// Asserts that the results for forty seeds lie in `range`, and reach both its lowest and its
+/// highest quarter.
 #[track_caller]
 pub(crate) fn assert_spread_over(range: RangeInclusive<f64>, run: impl FnMut(u64) -> f64) {
     let (values, (least, most)) = (
@@ -85,7 +87,7 @@ pub(crate) fn largest(values: &[f64]) -> f64 {
     values.iter().copied().fold(0.0, f64::max)
 }
 
-/// The percentage of 2,000 trials that return true.
+/// Runs 2,000 trials, and returns the percentage that return true.
 pub(crate) fn percentage(mut trial: impl FnMut() -> bool) -> f64 {
     (0..2_000).map(|_| f64::from(trial())).sum::<f64>() / 20.0
 }
@@ -97,11 +99,11 @@ pub(crate) struct SubmittedWrite {
     pub(crate) row: KeyId,
     pub(crate) value: i64,
     pub(crate) at: f64,
-    /// `None`: through the balancer.
+    /// The server that received the write, or `None` if it went through the balancer.
     pub(crate) server: Option<NodeId>,
 }
 
-/// A client that inserts a new row at a fixed interval, whatever became of the last.
+/// A client that inserts a new row at a fixed interval, without waiting for answers.
 struct SteadyWriter {
     server: Option<NodeId>,
     interval: SimDuration,
@@ -128,9 +130,10 @@ fn number(held: &KeyState) -> Option<i64> {
     })
 }
 
-/// Commands.
+/// Methods that apply commands.
 impl TestCluster {
-    /// `settings` are the entries of the system's section, as in a YAML map on one line. `db1` is the primary.
+    /// Starts a cluster with `db1` as its primary. `settings` holds the entries of the system's
+    /// section in a preset, separated by commas.
     pub(crate) fn new(system: &str, settings: &str, seed: u64) -> Self {
         let yaml = format!(
             "title: A rule\nsystem: {system}\nnetwork: {{latency: 0.1ms}}\n\
@@ -195,7 +198,7 @@ impl TestCluster {
         self.apply(&Command::Admin(server, task.into()));
     }
 
-    /// `follow`, `rewind` or `copy`.
+    /// Points `server` at another primary. `task` is `Follow`, `Rewind` or `Copy`.
     #[track_caller]
     pub(crate) fn repoint(&mut self, server: NodeId, task: AdminTask, primary: NodeId) {
         self.apply(&Command::Admin(
@@ -224,7 +227,7 @@ impl TestCluster {
         self.apply(&Command::Heal(HealTarget::All));
     }
 
-    /// Isolates `server` for `span`.
+    /// Isolates `server` for `span`, and then heals the partition.
     pub(crate) fn cut_for(&mut self, server: NodeId, span: f64) {
         self.isolate(server);
         self.wait(span);
@@ -309,7 +312,7 @@ impl TestCluster {
         self.submit((PATIENT, Some(server)), row, KeyOperation::Read)
     }
 
-    /// The server must answer at once.
+    /// Reads a row at a server that must answer at once.
     #[track_caller]
     pub(crate) fn read(&mut self, server: NodeId, row: KeyId) -> Option<i64> {
         let op = self.begin_read(server, row);
@@ -329,13 +332,14 @@ impl TestCluster {
     }
 }
 
-/// Time.
+/// Methods that let time pass. Those named `until…` return how long they waited.
 impl TestCluster {
     pub(crate) fn now(&self) -> f64 {
         seconds(self.run.position().at.0)
     }
 
-    /// Performs the next event or steady write. Returns false, with the clock at `limit`, if there is none until then.
+    /// Performs the next event or steady write. If there is none before `limit`, advances the clock
+    /// to `limit` and returns false.
     fn step(&mut self, limit: SimTime) -> bool {
         let writer = self
             .writers
@@ -384,14 +388,14 @@ impl TestCluster {
         self.until(|cluster| cluster.is_confirmed(write))
     }
 
-    /// Until `server` shows the write that is the newest confirmed one now.
+    /// Runs until `server` shows the latest write that has been acknowledged so far.
     #[track_caller]
     pub(crate) fn until_current(&mut self, server: NodeId) -> f64 {
         let newest = self.writes.iter().rfind(|write| self.is_confirmed(**write));
         self.until_shown(server, *newest.expect("a confirmed write"))
     }
 
-    /// Until the next event of `server` with this [`SqlEvent::name`].
+    /// Runs until the next event of `server` with this [`SqlEvent::name`].
     #[track_caller]
     pub(crate) fn until_event(&mut self, server: NodeId, name: &str) -> f64 {
         let seen = self.events.len();
@@ -402,7 +406,8 @@ impl TestCluster {
         })
     }
 
-    /// The percentage of reads at `server` that are stale if they follow their write's OK after `pause`.
+    /// Returns the percentage of stale reads at `server`, if each begins `pause` after its write
+    /// was acknowledged.
     pub(crate) fn stale_percentage(&mut self, server: NodeId, pause: f64) -> f64 {
         let row = self.new_row();
         percentage(|| {
@@ -433,7 +438,7 @@ impl TestCluster {
     }
 }
 
-/// Observations.
+/// Methods that inspect the cluster.
 impl TestCluster {
     pub(crate) fn view(&self, server: NodeId) -> SqlServerView {
         self.run.sql_view(server).expect("a SQL server")
@@ -447,7 +452,7 @@ impl TestCluster {
         self.answers.get(&op).map(|(_, outcome)| outcome)
     }
 
-    /// The value that a finished read has returned.
+    /// Returns the value that a finished read has found.
     #[track_caller]
     pub(crate) fn found(&self, op: OperationId) -> Option<i64> {
         match self.answer(op) {
@@ -456,7 +461,7 @@ impl TestCluster {
         }
     }
 
-    /// The SQLSTATE or the error number that an operation has got.
+    /// Returns the SQLSTATE or the error number with which an operation has failed.
     pub(crate) fn error_code(&self, op: OperationId) -> Option<&'static str> {
         let OperationOutcome::Sql(error) = self.answer(op)? else {
             return None;
@@ -475,7 +480,8 @@ impl TestCluster {
         self.confirmed_at(write).is_some()
     }
 
-    /// The confirmed writes that `server` does not show. Each write must have a row of its own.
+    /// Returns the acknowledged writes that `server` does not show. Each write must have a row of
+    /// its own.
     pub(crate) fn missing_at(&self, server: NodeId) -> Vec<SubmittedWrite> {
         self.writes
             .iter()
@@ -484,7 +490,8 @@ impl TestCluster {
             .collect()
     }
 
-    /// The longest time until now without an OK for the writes that `counts` selects.
+    /// Returns the longest time so far in which none of the writes that `counts` selects was
+    /// acknowledged.
     pub(crate) fn longest_outage(&self, counts: impl Fn(&SubmittedWrite) -> bool) -> f64 {
         let confirmed = self
             .writes
@@ -500,7 +507,7 @@ impl TestCluster {
             .expect("a confirmed write")
     }
 
-    /// The times of the events of `server` with this [`SqlEvent::name`].
+    /// Returns the times of the events of `server` with this [`SqlEvent::name`].
     pub(crate) fn times_of(&self, server: NodeId, name: &str) -> Vec<f64> {
         let events = self
             .events
@@ -510,7 +517,8 @@ impl TestCluster {
     }
 }
 
-/// A connection survives a short partition, and data flow again 0.21 s × (2ⁿ − 1) after the first lost packet.
+/// Checks that a connection survives a short partition, and resumes 0.21 s × (2ⁿ − 1) after the
+/// first lost packet.
 pub(crate) fn check_retransmissions(system: &str) {
     for (cut, resumes) in [
         (1.0, 1.5),
@@ -532,7 +540,8 @@ pub(crate) fn check_retransmissions(system: &str) {
     }
 }
 
-/// With a limit of 3 s for statements, a commit goes on waiting for its standby. A writer behind it fails with `code`.
+/// Checks that a statement timeout of 3 s does not end a commit's wait for its standby, but fails a
+/// write that is blocked behind it with `code`.
 pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
     let row = cluster.insert_everywhere().row;
     cluster.isolate(DB1);
@@ -550,7 +559,8 @@ pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
     assert_eq!(cluster.read(DB1, row), Some(commit.value));
 }
 
-/// The time from the start of a partition of `span` until `db2` is current. It last heard of `db1` just before.
+/// Isolates `db2` for `span`, directly after a message from `db1`. Returns the time from the start
+/// of the partition until `db2` has caught up.
 pub(crate) fn current_after_cut(mut cluster: TestCluster, span: f64) -> f64 {
     cluster.insert_everywhere();
     cluster.keep_writing(Some(DB1), 1.0);

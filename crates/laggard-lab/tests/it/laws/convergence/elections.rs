@@ -1,5 +1,5 @@
-//! `settled` of members that elect their primary, behind partitions that stand one way only: there elections may
-//! recur for ever. Tried hard: for a thousand timeouts after it was said, nothing may change.
+//! Checks `settled` for members that elect their primary. Behind one-way partitions, elections can
+//! repeat for ever. Once a run reports `settled`, no data may change for 1,000 election timeouts.
 
 use std::sync::Arc;
 
@@ -20,6 +20,7 @@ use crate::laws::generate::{Dice, for_draws};
 
 const TIMEOUT: SimDuration = SimDuration::millis(2_000);
 
+/// Returns a random cluster of `regions` replica sets that elect their primaries.
 fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
     let each = if regions == 1 { 3 + dice.below(3) } else { 3 };
     let count = regions * each;
@@ -76,7 +77,8 @@ fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
     scenario
 }
 
-/// Mostly partitions one way, and writes at whoever takes itself for the primary.
+/// Returns a random command. Most are one-way partitions, or writes at a member that acts as
+/// primary.
 fn any_deed(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
     let count = simulation.scenario().replicas.len();
     let node = NodeId::at(dice.below(count));
@@ -115,6 +117,7 @@ fn any_deed(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
     }
 }
 
+/// Plays random runs, and checks those that settle without converging.
 fn try_to_refute(regions: usize, cases: u32, name: u64) -> (u32, u32) {
     let judged = std::cell::Cell::new((0, 0));
     let draws = (
@@ -131,7 +134,7 @@ fn try_to_refute(regions: usize, cases: u32, name: u64) -> (u32, u32) {
             let pause = SimDuration::millis([1, 100, 700, 3_000][dice.below(4)]);
             simulation.advance_to(simulation.position().at + pause, &mut facts);
             let deed = any_deed(&mut dice, &simulation);
-            // A refused command is none.
+            // The command may be refused, which changes nothing.
             let _ = simulation.apply(&deed, &mut facts);
             facts.clear();
         }

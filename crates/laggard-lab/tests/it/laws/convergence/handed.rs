@@ -1,5 +1,4 @@
-//! What is handed on until it has come: retransmission alone, hints alone. What each promises, and where its
-//! promise ends.
+//! Convergence by retransmission alone and by hinted handoff alone, and the limits of each.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -27,7 +26,7 @@ use crate::laws::{
     schedule::{crash, isolate, millis, restart, rules, write},
 };
 
-/// Direct replication with nothing on that repairs, nobody who goes down, and N unchanged.
+/// Returns the plan with direct replication, no repair of any kind, no crashes, and a fixed N.
 fn bare(mut plan: Plan) -> Plan {
     without_knobs_of_repair(&mut plan);
     plan.moves.retain(|step| {
@@ -48,14 +47,15 @@ fn bare(mut plan: Plan) -> Plan {
     plan
 }
 
-/// One vector for all siblings depends on the order in which they come; all others come out alike.
+/// Returns the policies whose result does not depend on the order of merging, each with its index.
+/// That excludes one version vector for all siblings.
 fn policies_of_no_order() -> impl Iterator<Item = (u64, (ConflictResolution, ValueKind))> {
     (0..)
         .zip(POLICIES)
         .filter(|(_, (conflicts, _))| *conflicts != ConflictResolution::VectorSiblings)
 }
 
-/// Whoever coordinated a write sends it again until all have it: enough, as long as it does not go down.
+/// The coordinator resends a write until every replica has it, which is enough unless it crashes.
 #[test]
 fn retransmission_alone_converges_where_no_coordinator_goes_down() {
     for (index, policy) in policies_of_no_order() {
@@ -79,7 +79,7 @@ const HINTS: HintRules = HintRules {
     replay_every: SimDuration::secs(1),
 };
 
-/// Whoever coordinated a write keeps it for all that are silent until the write times out.
+/// The coordinator keeps a hint for each replica that has not answered when the write times out.
 #[test]
 fn hints_alone_converge_where_no_coordinator_goes_down() {
     for (index, policy) in policies_of_no_order() {
@@ -97,8 +97,8 @@ fn hints_alone_converge_where_no_coordinator_goes_down() {
     }
 }
 
-/// What was kept as a hint comes to whom it was kept for, as long as the disks of both live: whatever is partitioned,
-/// crashed or frozen meanwhile. Only what a coordinator had not written to its disk yet goes with it.
+/// A hint reaches its target despite partitions, crashes and freezes, unless a disk is destroyed. A
+/// crash loses only the hints that the holder has not yet written to disk.
 #[test]
 fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
     let kept = std::cell::Cell::new(0);
@@ -173,7 +173,8 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
                 kept.set(kept.get() + 1);
                 let held = simulation.held(target, key);
                 let conflicts = simulation.settings().conflict_resolution(key);
-                // What it must come after may not have been kept as a hint: then it came, and waits.
+                // The hint may have arrived and still be held back, because a write that it depends
+                // on had no hint.
                 let came = simulation
                     .held_back(target)
                     .any(|waiting| waiting.write == write);
@@ -188,8 +189,8 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
     assert!(kept.get() > 100, "only {} hints were kept", kept.get());
 }
 
-/// What `moves` lead to, once everybody is up and there is no partition: replicas that differ, that still differ an hour later,
-/// and that only a repair by hand makes equal.
+/// Plays `moves` and ends all faults. Asserts that the replicas still differ an hour later, and
+/// that the suggested fix is a manual repair.
 fn never_agrees(scenario: Scenario, moves: &[Move]) {
     let last = quiet(&scenario, Probability::NEVER);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(5));
@@ -215,21 +216,22 @@ fn with_hints(hints: HintRules) -> Scenario {
 #[test]
 fn where_a_hint_is_gone_or_never_was_the_promise_of_hints_ends() {
     let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
-    // The disk on which it was kept is gone: so is what the holder had itself.
+    // The holder's disk is destroyed, with the hint and the holder's own copy.
     let destroyed = Move::Give(Command::Fault(NodeFault::Destroy, NodeId(0)));
     let moves = [crash(2), written(), millis(3_000), destroyed];
     never_agrees(with_hints(HINTS), &moves);
-    // It had been down for longer than the window when the write came.
+    // The target had been down for longer than the hint window when the write came.
     let short = HintRules {
         window: SimDuration::secs(10),
         ..HINTS
     };
     let moves = [crash(2), millis(11_000), written(), millis(3_000)];
     never_agrees(with_hints(short), &moves);
-    // Nobody knew that it could not be reached, and the coordinator went down before its patience was over.
+    // The coordinator crashes before the write times out, so it never stores a hint.
     let moves = [isolate(2), written(), millis(500), crash(0), millis(3_000)];
     never_agrees(with_hints(HINTS), &moves);
-    // Kept for longer than tombstones are: thrown away, lest it bring back what was deleted.
+    // The hint becomes older than `gc_grace`. It is discarded, because it could bring back deleted
+    // data.
     let mut scenario = with_hints(HINTS);
     rules(&mut scenario).tombstones = Some(TombstoneRules {
         gc_grace: SimDuration::secs(20),
@@ -271,7 +273,7 @@ fn the_same_schedules_converge_where_the_premise_holds() {
     }
 }
 
-/// What a coordinator still has to send again is in its memory only.
+/// A coordinator keeps the writes that it has to resend only in memory.
 #[test]
 fn where_the_coordinator_crashes_the_promise_of_retransmission_ends() {
     let mut scenario = Scenario::with_replicas(3);
@@ -298,7 +300,7 @@ fn where_the_coordinator_crashes_the_promise_of_retransmission_ends() {
     comes_to_agree(&mut simulation, 30).expect("a frozen process forgets nothing");
 }
 
-/// Behind a partition, or a replica that is down, what repairs waits: and that is the reason that is told.
+/// If a fault blocks the repair, the diagnosis suggests undoing that fault.
 #[test]
 fn what_waits_is_told_with_what_it_waits_for() {
     let told = |scenario: &Scenario, moves: &[Move], undo: Command| {
@@ -308,7 +310,7 @@ fn what_waits_is_told_with_what_it_waits_for() {
         let [hand] = &helps(&timeline)[..] else {
             panic!("{:?}", helps(&timeline))
         };
-        // A repair may go round what one could undo.
+        // A manual repair that bypasses the fault is also a valid suggestion.
         let repairs = matches!(hand, Command::Repair(_));
         assert!(
             repairs || std::mem::discriminant(hand) == std::mem::discriminant(&undo),
@@ -359,7 +361,7 @@ fn what_waits_is_told_with_what_it_waits_for() {
     let mut again = Scenario::with_replicas(3);
     rules(&mut again).retransmit = Some(SimDuration::millis(500));
     told(&again, &partition, heal.clone());
-    // Nothing repairs, and nothing need: what was sent waits where it came to.
+    // No repair is needed here, because the message waits at the frozen replica.
     let frozen = [
         Move::Give(Command::Fault(NodeFault::Freeze, NodeId(2))),
         written(),
@@ -369,7 +371,7 @@ fn what_waits_is_told_with_what_it_waits_for() {
         &frozen,
         Command::Fault(NodeFault::Thaw, NodeId(2)),
     );
-    // A partition between others is no reason.
+    // A partition between two other replicas is not the cause.
     let mut lossy_gossip = Scenario::with_replicas(3);
     lossy_gossip.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
         every: SimDuration::millis(200),
@@ -393,7 +395,7 @@ fn what_waits_is_told_with_what_it_waits_for() {
     told(&lossy_gossip, &partition_elsewhere, all(Probability::NEVER));
 }
 
-/// Where only reads repair, nobody reads by itself; one who does makes it good.
+/// With read repair alone, the replicas converge only after a client reads the key.
 #[test]
 fn where_only_reads_repair_it_is_never_by_itself() {
     let mut scenario = Scenario::with_replicas(3);
@@ -425,7 +427,7 @@ fn where_only_reads_repair_it_is_never_by_itself() {
     comes_to_agree(&mut simulation, 10).expect("read repair");
 }
 
-/// Whoever shuts down cleanly comes back with all it had, however seldom its disk is synced.
+/// A clean shutdown keeps all data, however rarely the disk is synced.
 #[test]
 fn a_clean_shutdown_loses_nothing() {
     let stops = std::cell::Cell::new(0);

@@ -1,5 +1,6 @@
-//! A bounded copy of the run tells whether anything will still happen. Its answer depends on the run alone, and
-//! allows for changes beyond its bound.
+//! To decide whether anything will still change, the simulation runs a copy of itself for a limited
+//! number of steps. The answer must depend only on the run, and must allow for changes after that
+//! limit.
 
 use std::cell::Cell;
 
@@ -37,7 +38,7 @@ fn after(scenario: Scenario, moves: Vec<Move>) -> Simulation {
     run(&plan_of(scenario, moves), |_, _| ())
 }
 
-/// Replica 2 has missed a write, and is still isolated.
+/// Returns moves after which replica 2 has missed a write and is still isolated.
 fn missed_write() -> Vec<Move> {
     vec![
         isolate(2),
@@ -46,7 +47,7 @@ fn missed_write() -> Vec<Move> {
     ]
 }
 
-/// A clone remembers no earlier answer.
+/// A clone has no cached answers, so it must agree with an original that has.
 #[test]
 fn earlier_questions_do_not_change_the_answer() {
     for_plans(60, 7_950, 25, |mut plan| {
@@ -65,7 +66,8 @@ fn earlier_questions_do_not_change_the_answer() {
     });
 }
 
-/// Without the false suspicions of a failure detector.
+/// Plans with a failure detector are skipped, because a false suspicion can create a hint at any
+/// time.
 #[test]
 fn hints_stay_as_they_are_once_no_status_may_change() {
     let seen = Cell::new((0, 0));
@@ -119,7 +121,8 @@ fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
     }
 }
 
-/// Only the holder of a hint can bring the write, in two hours. Heartbeats use up the steps long before that.
+/// Only a hint can bring the write, and that takes two hours. Heartbeats use up the copy's steps
+/// long before then.
 #[test]
 fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
     let mut scenario = Scenario::with_replicas(3);

@@ -1,5 +1,5 @@
-//! Where nothing repairs it is never; and whoever says "never", or what will mend it, is right. Judged by running
-//! on: what is said at an instant is tried on a copy of the run from there.
+//! Checks the claim that a cluster will never converge, and the fix that is suggested with it. Each
+//! claim is tested by running a copy of the simulation from that moment.
 
 use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
 
@@ -28,12 +28,12 @@ use crate::laws::{
     schedule::{isolate, millis, write},
 };
 
-/// Whether all come to hold the same within this time, once these commands are given.
+/// Returns true if a copy of the simulation converges within this time after the commands.
 fn agree(simulation: &Simulation, hands: &[Command], within: SimDuration) -> bool {
     let mut copy = simulation.clone();
     let mut facts = Vec::new();
     for hand in hands {
-        // What is not so cannot be undone.
+        // A command is refused if the fault that it would undo is absent.
         let _ = copy.apply(hand, &mut facts);
     }
     let end = copy.position().at + within;
@@ -44,7 +44,8 @@ fn agree(simulation: &Simulation, hands: &[Command], within: SimDuration) -> boo
     copy.converged()
 }
 
-/// What a hand can do against it; nothing where it comes by itself, or never.
+/// Asserts that the cluster will not converge by itself, and returns the commands that the
+/// diagnosis suggests.
 pub(super) fn helps(timeline: &Timeline) -> Vec<Command> {
     assert!(why_never(&CONVERGED, timeline).is_some());
     match Diagnosis::for_convergence(timeline).finish().repair {
@@ -53,7 +54,8 @@ pub(super) fn helps(timeline: &Timeline) -> Vec<Command> {
     }
 }
 
-/// What is said to help, if it is true that nothing comes by itself and that this helps.
+/// Checks that the cluster does not converge by itself within `span`, and that the suggested fix
+/// works. Returns the names of the suggested commands.
 fn is_true(timeline: &Timeline, span: SimDuration) -> Result<String, TestCaseError> {
     let simulation = timeline.simulation();
     prop_assert!(
@@ -84,7 +86,8 @@ fn is_true(timeline: &Timeline, span: SimDuration) -> Result<String, TestCaseErr
     }
 }
 
-/// Tries what is said along a plan, and counts the sentences.
+/// Plays the plan, and checks the diagnosis after every `every` moves and at the end. Counts the
+/// fixes in `suggestions`.
 fn along(
     plan: &Plan,
     every: usize,
@@ -95,7 +98,7 @@ fn along(
     for (index, step) in plan.moves.iter().enumerate() {
         make(&mut timeline, step);
         if index % every == every - 1 || index + 1 == plan.moves.len() {
-            // What is on its way comes first.
+            // Let the messages in flight arrive first.
             make(&mut timeline, &Move::Advance(SimDuration::secs(3)));
             if timeline.simulation().converged() {
                 continue;
@@ -119,7 +122,7 @@ fn never_is_said_of_leaderless_replicas_only_where_it_is_true_and_what_is_said_t
         plan.scenario.workload = None;
         along(&plan, 8, SimDuration::secs(120), &told)
     });
-    // Retransmission, hints and read repair are each on in some of them, none in most.
+    // These plans have no anti-entropy. Some of them have retransmission, hints or read repair.
     for_plans(300, 7_801, 40, |mut plan| {
         plan.scenario.workload = None;
         plan.scenario.settings.propagation = WritePropagation::Direct;
@@ -194,7 +197,8 @@ fn never_is_said_of_replica_sets_only_where_it_is_true_and_what_is_said_to_help_
     }
 }
 
-/// A replica set whose primary cannot be replaced says so.
+/// If the primary is missing or unreachable, the diagnosis names the command that restores
+/// replication.
 #[test]
 fn a_replica_set_without_a_primary_says_what_would_make_one() {
     let told = |policy: PrimaryPolicy, commands: &[Command]| {
@@ -245,7 +249,8 @@ fn a_replica_set_without_a_primary_says_what_would_make_one() {
     assert_eq!(told(manual, &split), [Command::Heal(HealTarget::All)]);
 }
 
-/// A tombstone that only a replica that is down has yet to forget.
+/// Only the crashed replica has the tombstone. After its restart it purges the tombstone, and the
+/// replicas are equal.
 #[test]
 fn what_is_forgotten_in_good_order_is_waited_for() {
     let mut scenario = Scenario::with_replicas(3);

@@ -1,4 +1,4 @@
-//! Random moves and commands: every command there is.
+//! Generators of random moves and commands.
 
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ use super::{
     two_nodes,
 };
 
-/// A move. Half of them let something happen.
+/// Returns a random move. Half of the moves are commands, and the others let events happen.
 pub(crate) fn any_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
     match dice.below(6) {
         0 | 1 => Move::Advance(SimDuration::micros(1 + dice.below_u64(65_000) * 10)),
@@ -31,21 +31,23 @@ pub(crate) fn any_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
     }
 }
 
-/// Of these numbers each kind of command has at least one; asking and writing are more common.
+/// The number of kinds of command that [`command_of_kind`] generates.
 pub(crate) const COMMAND_KINDS: usize = 15;
 
+/// Returns a random command. More than half of them are reads and writes.
 pub(crate) fn any_command(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     let kind = dice.below(COMMAND_KINDS * 2);
     command_of_kind(if kind < COMMAND_KINDS { kind } else { 0 }, dice, scenario)
 }
 
+/// Returns the number under which [`command_of_kind`] generates this command.
 pub(crate) fn command_kind(command: &Command) -> usize {
     match command {
         Command::Submit(_) => 0,
         Command::AddKey(_) => 1,
         Command::Partition { .. } => 2,
         Command::Heal(_) => 3,
-        // A clean one is drawn in a law of its own.
+        // Clean shutdowns are not generated here. `a_clean_shutdown_loses_nothing` covers them.
         Command::Fault(NodeFault::Crash | NodeFault::Stop, _) => 4,
         Command::Fault(NodeFault::Restart, _) => 5,
         Command::Fault(NodeFault::Freeze, _) => 6,
@@ -128,7 +130,7 @@ fn ask_for(dice: &mut Dice<'_>, scenario: &Scenario, act: KeyOperation) -> Clien
     ClientOperation {
         client: any_client_id(dice, scenario),
         node: dice.one_in(2).then(|| node(dice, scenario)),
-        // One beyond those of the scenario: named on the way, or refused.
+        // The key may be one past the scenario's last. It exists only if an `AddKey` came earlier.
         key: KeyId(u32::from(
             dice.small(u16::try_from(scenario.keys.len()).expect("few") + 1),
         )),

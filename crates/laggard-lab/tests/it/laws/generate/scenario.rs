@@ -1,4 +1,4 @@
-//! Random scenarios.
+//! Generators of random leaderless scenarios.
 
 use std::sync::Arc;
 
@@ -22,6 +22,7 @@ use super::{
     node,
 };
 
+/// Returns a random level that is valid for `operation` under these settings.
 pub(super) fn any_level(
     dice: &mut Dice<'_>,
     settings: &ClusterSettings,
@@ -41,7 +42,7 @@ pub(super) fn any_level(
         6 => ConsistencyLevel::Any,
         _ => ConsistencyLevel::Exactly(1 + dice.small(settings.copies)),
     };
-    // An exhaustive match, so that a new level is generated above.
+    // This match fails to compile when a level is added, as a reminder to generate it above.
     match level {
         ConsistencyLevel::Any
         | ConsistencyLevel::One
@@ -65,7 +66,7 @@ pub(super) fn any_level(
     }
 }
 
-/// N, of the same form as it is.
+/// Returns a random replication factor. It is per zone if the scenario's is.
 pub(super) fn any_copies(dice: &mut Dice<'_>, scenario: &Scenario) -> ReplicationFactor {
     let count = scenario.replicas.len();
     if scenario.settings.per_zone.is_empty() {
@@ -261,7 +262,7 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
     scenario
 }
 
-/// Rules of leaderless replication, mostly the plainest.
+/// Returns a random leaderless policy. Each optional mechanism is off in most of them.
 fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
     let hints = dice.one_in(3).then(|| some_hints(dice));
     let rules = LeaderlessPolicy {
@@ -298,7 +299,7 @@ fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
             Quorum::Strict
         },
     };
-    // An exhaustive match, so that a new rule is generated above.
+    // This match fails to compile when a variant is added, as a reminder to generate it above.
     match (rules.asks, rules.coordinator, rules.quorum) {
         (
             ReadTargets::All | ReadTargets::Exactly,
@@ -366,7 +367,7 @@ fn any_client(dice: &mut Dice<'_>, index: usize, scenario: &Scenario) -> ClientS
     client
 }
 
-/// Somebody who may join: their name may be taken.
+/// Returns a client that may join a run. Its name may already be taken.
 pub(crate) fn guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
     let mut guest = ClientSpec::new(&format!("guest {}", dice.below(4)), node(dice, scenario));
     guest.policy.guarantees = some_guarantees(dice, 3);
@@ -379,6 +380,7 @@ pub(crate) fn guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
     guest
 }
 
+/// Picks each session guarantee with a probability of 1 in `one_in`.
 fn some_guarantees(dice: &mut Dice<'_>, one_in: usize) -> Vec<SessionGuarantee> {
     SessionGuarantee::ALL
         .into_iter()
@@ -437,7 +439,8 @@ fn any_workload(dice: &mut Dice<'_>, keys: usize) -> WorkloadSpec {
     }
 }
 
-/// A kind for each key but the first, which is a plain value, as is all that has no copy on every replica.
+/// Returns a random kind for each key. The first key is always a plain value, and so are all keys
+/// unless every replica has a copy.
 fn any_kinds(dice: &mut Dice<'_>, scenario: &Scenario) -> Arc<[ValueKind]> {
     let everywhere = usize::from(scenario.settings.copies) == scenario.replicas.len();
     if !everywhere || dice.one_in(2) {

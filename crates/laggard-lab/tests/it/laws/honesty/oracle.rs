@@ -1,4 +1,5 @@
-//! A naive reader: keeps every fact, and asks every replica after every step.
+//! A naive reference for the ledger. It keeps every fact, and inspects every replica after every
+//! step.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,20 +17,22 @@ use laggard_sim::{
 pub(super) struct Write {
     pub(super) version: Arc<Version>,
     pub(super) client: ClientId,
-    /// When, and at which step, its client asked for it, where anybody still waited.
+    /// When the client submitted the write. `None` if the client had given up before it was
+    /// accepted.
     pub(super) asked: Option<(SimTime, u64)>,
     pub(super) accepted: SimTime,
     /// The step that accepted it.
     pub(super) step: u64,
-    /// Place in the order of acknowledgements of its key, and when, and at which step.
+    /// The acknowledgement, if the client has received one.
     pub(super) acked: Option<(usize, SimTime, u64)>,
     pub(super) reflected: Vec<NodeId>,
-    /// The step in which the first replica had something better.
+    /// The first step in which a replica rejected the write because it had a newer one.
     pub(super) beaten: Option<u64>,
     pub(super) spread: Spread,
-    /// The step in which a write was made on top of it, before it vanished.
+    /// The step in which another write was made on top of this one, if that was before it vanished.
     pub(super) superseded: Option<u64>,
-    /// It vanished in that very step: which was first, one who looks after every step cannot tell.
+    /// True if the write was superseded and vanished in the same step. The oracle looks only
+    /// between steps, so it cannot tell which came first.
     pub(super) doubtful: bool,
 }
 
@@ -37,7 +40,7 @@ pub(super) struct Write {
 pub(super) enum Spread {
     UnderWay,
     Everywhere,
-    /// Every replica has moved past it and none holds it: it cannot come back.
+    /// Every replica has a newer version and none holds this one, so it cannot come back.
     Vanished,
 }
 
@@ -46,12 +49,12 @@ pub(super) struct Read {
     pub(super) key: KeyId,
     pub(super) client: ClientId,
     pub(super) asked: u64,
-    /// Writes of the key acknowledged before it began.
+    /// The number of writes of the key that were acknowledged before the read began.
     pub(super) acks: usize,
     pub(super) answered: Option<(u64, KeyState)>,
 }
 
-/// Remembers everything.
+/// The complete history of a run, from which it computes what the ledger should report.
 #[derive(Debug, Default)]
 pub(super) struct Oracle {
     pub(super) writes: Vec<Write>,
@@ -61,17 +64,19 @@ pub(super) struct Oracle {
     pub(super) answered: BTreeSet<OperationId>,
     pub(super) reads: BTreeMap<OperationId, Read>,
     pub(super) acks: BTreeMap<KeyId, usize>,
-    /// The newest tombstone of each key that some replica forgot in good order.
+    /// For each key, the newest tombstone that any replica has purged.
     pub(super) forgotten: BTreeMap<KeyId, Arc<Version>>,
     pub(super) times: Vec<SimDuration>,
     pub(super) stale_reads: u64,
-    /// By client: reads that something bears on, and those that broke it.
+    /// How often each guarantee was checked and broken, for each client.
     pub(super) guarantees: BTreeMap<(ClientId, SessionGuarantee), (u64, u64)>,
 }
 
+/// Returns true if `held` contains `write` or something newer.
 pub(super) fn supersedes(held: &KeyState, write: &Version, conflicts: ConflictResolution) -> bool {
     if held.as_crdt().is_some() {
-        // `write` may be a counter or a set as it once read: its context is all that it had seen.
+        // `write` may be the result of an earlier read. Its context then holds all updates that the
+        // read saw.
         return held.history().includes(&write.context) && held.history().covers(write.dot);
     }
     held.versions().iter().any(|v| {
@@ -81,6 +86,7 @@ pub(super) fn supersedes(held: &KeyState, write: &Version, conflicts: ConflictRe
     })
 }
 
+/// Returns true if any replica holds `version`.
 pub(super) fn is_held(simulation: &Simulation, version: &Version) -> bool {
     let holds = |held: &KeyState| match held.as_crdt() {
         Some(state) => state.seen().covers(version.dot),
@@ -90,7 +96,7 @@ pub(super) fn is_held(simulation: &Simulation, version: &Version) -> bool {
     nodes.any(|node| holds(simulation.held(node, version.key)))
 }
 
-/// Whether some replica has it and waits for what it depends on before it shows it.
+/// Returns true if a replica holds `version` back until its dependencies arrive.
 pub(super) fn waits(simulation: &Simulation, version: &Version) -> bool {
     let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
     nodes.any(|node| {
@@ -101,7 +107,8 @@ pub(super) fn waits(simulation: &Simulation, version: &Version) -> bool {
 }
 
 impl Write {
-    /// Whether its client had had the answer of `other`, its own, when it asked for this one.
+    /// Returns true if the same client made both writes, and submitted this one after `other` was
+    /// acknowledged.
     pub(super) fn knows(&self, other: &Self) -> bool {
         let (Some((_, began)), Some((_, _, done))) = (self.asked, other.acked) else {
             return false;
@@ -109,7 +116,8 @@ impl Write {
         self.client == other.client && other.asked.is_some() && done < began
     }
 
-    /// Whether it happened after `other`, as who stands beside the cluster sees it.
+    /// Returns true if this write began after `other` was acknowledged, as an outside observer sees
+    /// it.
     pub(super) fn follows(&self, other: &Self) -> bool {
         let (Some((began, _)), Some((_, done, _))) = (self.asked, other.acked) else {
             return false;
@@ -180,7 +188,7 @@ impl Oracle {
                         .iter_mut()
                         .filter(|w| w.version.key == version.key)
                     {
-                        // What was accepted and beaten in this very step is gone by now.
+                        // A write that was accepted and rejected within this step no longer exists.
                         let there = write.spread != Spread::Vanished
                             && (write.step < step || write.beaten.is_none());
                         let own = waits
@@ -271,6 +279,7 @@ impl Oracle {
         judged
     }
 
+    /// Updates how far each write has spread, from the current state of the replicas.
     pub(super) fn ask_every_replica(&mut self, simulation: &Simulation) {
         for write in self
             .writes
@@ -310,6 +319,7 @@ impl Oracle {
         }
     }
 
+    /// Counts the guarantees that a read keeps or breaks, and returns its staleness.
     pub(super) fn judge_read(
         &mut self,
         op: OperationId,
@@ -359,8 +369,11 @@ impl Oracle {
         stale
     }
 
-    /// Whether the client knows something newer than the one version that it found, whatever the stamps say: it wrote
-    /// since it knew of this one, or it read what was written on top of this one, or later by this one's writer.
+    /// Returns the guarantee that `read` breaks if its client already knew a newer version than
+    /// `held`, regardless of the timestamps.
+    ///
+    /// A version is newer if the client wrote it after seeing the returned one, if it was written
+    /// on top of the returned one, or if the same writer made it later.
     pub(super) fn goes_back(
         &self,
         client: ClientId,
@@ -372,7 +385,6 @@ impl Oracle {
         };
         let write_of = |id: WriteId| self.writes.iter().find(|write| write.version.id == id);
         let found = write_of(found.id)?;
-        // What the client did with the key: whether it wrote, what, from when until when.
         let wrote = self
             .writes
             .iter()
@@ -411,6 +423,8 @@ impl Oracle {
         })
     }
 
+    /// Returns `held`, or the key's purged tombstone if `held` is empty, because that is what an
+    /// empty result then means.
     pub(super) fn in_full(&self, key: KeyId, held: &KeyState) -> KeyState {
         let forgotten = self
             .forgotten
@@ -422,8 +436,8 @@ impl Oracle {
         )
     }
 
-    /// Returns the staleness in steps of newer acknowledged writes and in time
-    /// (`docs/verdicts.md#stale-lost-superseded`). An empty result reflects a delete whose tombstone is forgotten.
+    /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
+    /// fresh (`docs/verdicts.md#stale-lost-superseded`).
     pub(super) fn staleness(
         &self,
         key: KeyId,
@@ -480,7 +494,7 @@ impl Oracle {
         } else {
             newer.first()?.acked?.1
         };
-        // Writes concurrent with all of the step so far belong to it.
+        // Concurrent writes count as one version. A write on top of one of them begins the next.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
         for write in newer {
             let on_top = |other: &&Write| write.version.context.covers(other.version.dot);
@@ -492,7 +506,8 @@ impl Oracle {
         Some((steps.len() as u64 + u64::from(misses_initial), since))
     }
 
-    /// The value at the beginning counts like a write that was acknowledged then, and that all others were made on top of.
+    /// Returns true if `held` lacks an initial value that could still arrive. That value counts as
+    /// a write that was acknowledged at time 0 and precedes all others.
     fn misses_initial(&self, key: KeyId, held: &KeyState, simulation: &Simulation) -> bool {
         let Some(initial) = self.initial.get(&key) else {
             return false;
@@ -516,7 +531,7 @@ impl Oracle {
         !has(held) && is_kept
     }
 
-    /// Acknowledged, not written upon, and nowhere to be found.
+    /// Returns the acknowledged writes that no replica has and that no other write has superseded.
     pub(super) fn lost(&self, simulation: &Simulation) -> Vec<WriteId> {
         let lost = |write: &&Write| {
             let version = &write.version;
@@ -536,7 +551,7 @@ impl Oracle {
             .any(|w| w.version.id == write && w.doubtful)
     }
 
-    /// Whether the ledger remembers all writes of the key, and nothing of it happened too much at once to tell.
+    /// Returns true if the ledger still has all writes of the key, and none of them is doubtful.
     pub(super) fn is_sure_of(&self, key: KeyId) -> bool {
         let writes = || self.writes.iter().filter(|w| w.version.key == key);
         writes().count() <= 16 && !writes().any(|write| write.doubtful)

@@ -11,7 +11,7 @@ use proptest::prelude::*;
 
 use super::{KEYS, Kind, Watched, for_sets, nodes};
 
-/// The version that a majority read would return at once, if any.
+/// Returns the version that a majority read at `node` would return at once, if there is one.
 fn majority_read(simulation: &Simulation, node: NodeId, key: KeyId) -> Option<Arc<Version>> {
     let client = ClientId(0);
     let node = Some(node);

@@ -136,7 +136,8 @@ fn monitors_in_a_hurry_trust_who_answers() {
 
 #[test]
 fn candidates_are_ordered_by_priority_then_offset() {
-    // C holds more; B comes first all the same, unless its priority is 0 or that of all.
+    // C has the larger offset, so it wins unless B has a better priority, which is a smaller
+    // number. A priority of 0 excludes a replica.
     for (priorities, risen) in [
         ([100, 50, 100], B),
         ([100, 100, 100], C),
