@@ -5,11 +5,12 @@
 
 /// Asserts that the snapshot's status message matches a pattern, and optionally that its clock is
 /// in the given state.
-macro_rules! assert_says {
-    ($snapshot:expr, $remark:pat $(, $clock:ident)?) => {{
-        let said = (&$snapshot.notification.message, $snapshot.clock);
-        assert!(matches!(said, (Some($remark), _)), "{said:?}");
-        $(assert_eq!(said.1, laggard_lab::ClockState::$clock);)?
+macro_rules! assert_status {
+    ($snapshot:expr, $expected:pat $(, $clock:ident)?) => {{
+        let snapshot = &$snapshot;
+        let message = &snapshot.notification.message;
+        assert!(matches!(message, Some($expected)), "{message:?}");
+        $(assert_eq!(snapshot.clock, laggard_lab::ClockState::$clock);)?
     }};
 }
 

@@ -10,20 +10,23 @@ use std::sync::Arc;
 
 use allocation_counter::{AllocationInfo, measure};
 use laggard_lab::{
-    ClockState, ExternalCall, LaboratoryOptions, PausedClockPolicy, StaleReadAction, spawn,
+    CallerKind, ClockState, ExternalCall, LaboratoryOptions, PausedClockPolicy, StaleReadAction,
+    spawn,
 };
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
-    action::{CausalContext, ClientOperation, ClientSpec, Command, KeyOperation},
+    action::{ClientOperation, ClientSpec, Command, KeyOperation},
     data::Value,
     scenario::Scenario,
 };
 
+use crate::support::write_action;
+
 const MESSAGES: u64 = 20_000;
 /// The measured number of allocations for 1,000 messages, including the ledger, the journal, the
 /// keyframes and the history.
-const KNOWN: u64 = 344;
+const KNOWN_ALLOCATIONS: u64 = 344;
 
 #[test]
 fn a_message_allocates_no_more_than_it_did() {
@@ -37,8 +40,8 @@ fn a_message_allocates_no_more_than_it_did() {
     run_to(MESSAGES);
     let now = measure(|| run_to(2 * MESSAGES)).count_total * 1_000 / MESSAGES;
     assert!(
-        now <= KNOWN + KNOWN / 10,
-        "a thousand messages took {KNOWN} allocations and take {now} now: find out why, before the figure is changed"
+        now <= KNOWN_ALLOCATIONS + KNOWN_ALLOCATIONS / 10,
+        "1,000 messages now take {now} allocations instead of {KNOWN_ALLOCATIONS}"
     );
 }
 
@@ -50,14 +53,10 @@ fn slow_cluster(rest: &str) -> Arc<Scenario> {
 }
 
 fn write() -> KeyOperation {
-    KeyOperation::Write {
-        value: Value::text("tea"),
-        context: CausalContext::Last,
-        stamp: None,
-    }
+    write_action(Value::text("tea"))
 }
 
-fn give(timeline: &mut Timeline, command: Command) {
+fn apply(timeline: &mut Timeline, command: Command) {
     timeline
         .apply(command, CommandSource::Program)
         .expect("a valid command");
@@ -66,7 +65,7 @@ fn give(timeline: &mut Timeline, command: Command) {
 /// Adds a new client at `node`, and submits one operation for it.
 fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: KeyOperation) {
     let client = ClientId::at(timeline.simulation().clients().len());
-    give(
+    apply(
         timeline,
         Command::Join(ClientSpec::new(&format!("pupil{}", client.0), node)),
     );
@@ -78,7 +77,7 @@ fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: Ke
         level: None,
         wait: None,
     };
-    give(timeline, Command::Submit(operation));
+    apply(timeline, Command::Submit(operation));
 }
 
 /// Asserts that `cost` grows linearly with the size.
@@ -106,14 +105,12 @@ fn assert_linear(size: usize, cost: impl Fn(usize) -> AllocationInfo) {
 #[test]
 fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
     let calls = async |keys| {
-        let first_stale_read = StaleReadAction::Ignore;
-        let clock = ClockState::Stopped;
         let (handle, _) = spawn(
             slow_cluster(""),
             LaboratoryOptions {
                 seed: Seed(1),
-                first_stale_read,
-                clock,
+                first_stale_read: StaleReadAction::Ignore,
+                clock: ClockState::Stopped,
             },
         );
         for key in 0..keys {
@@ -123,18 +120,20 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
                 at: Some(NodeId::at(key % 3)),
                 key: format!("key{key}").into(),
                 action: write(),
-                caller: laggard_lab::CallerKind::Presenter,
+                caller: CallerKind::Presenter,
                 level: None,
                 when_paused: PausedClockPolicy::Advance,
                 cause: CommandSource::Program,
             };
             handle.call(call).await.expect("an answer");
         }
+
         assert!(
             handle.fresh_snapshot().await.anomaly_counts().0 > keys as u64 / 2,
-            "anomalies hold names"
+            "the cost includes anomalies"
         );
     };
+
     assert_linear(250, |keys| {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
@@ -150,14 +149,14 @@ fn a_new_client_costs_the_same_however_many_clients_there_are() {
         let mut timeline = Timeline::new(slow_cluster(""), Seed(1));
         join_and_submit(&mut timeline, NodeId(0), KeyId(0), write());
         let cost = measure(|| {
-            (0..clients).for_each(|_| {
+            for _ in 0..clients {
                 join_and_submit(&mut timeline, NodeId(1), KeyId(0), KeyOperation::Read);
-            });
+            }
         });
         assert_eq!(
             timeline.ledger().tally.stale_reads,
             clients as u64,
-            "anomalies hold names"
+            "the cost includes anomalies"
         );
         cost
     });
@@ -167,12 +166,20 @@ fn a_new_client_costs_the_same_however_many_clients_there_are() {
 fn a_client_pays_nothing_for_keys_that_it_never_touches() {
     let bytes = |keys: usize| {
         let mut timeline = Timeline::new(slow_cluster(""), Seed(1));
-        (0..keys).for_each(|key| give(&mut timeline, Command::AddKey(format!("key{key}").into())));
+        for key in 0..keys {
+            apply(&mut timeline, Command::AddKey(format!("key{key}").into()));
+        }
         let mut write_last_key =
             || join_and_submit(&mut timeline, NodeId(0), KeyId::at(keys), write());
         write_last_key();
-        measure(|| (0..60).for_each(|_| write_last_key())).bytes_total
+        let cost = measure(|| {
+            for _ in 0..60 {
+                write_last_key();
+            }
+        });
+        cost.bytes_total
     };
+
     let few = bytes(100);
     let many = bytes(1_500);
     assert!(

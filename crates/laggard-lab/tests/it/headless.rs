@@ -6,39 +6,33 @@ use std::sync::Arc;
 use laggard_lab::{Narrator, run};
 use laggard_run::{CommandSource, RunReport, Timeline, check::Verdict, script::LessonPrompt};
 use laggard_sim::{
-    ClientId, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
+    ClientId, EventKind, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, Condition,
-        ConsistencyLevel, CountRange, KeyOperation, NodeFault, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, ClientOperation, Command, Condition, ConsistencyLevel,
+        CountRange, DigestKind, HealTarget, KeyOperation, NodeFault, ReadCondition, WorkloadSwitch,
     },
     data::Value,
     net::PartitionShape,
     scenario::{Expectation, Scenario, ScriptStep, StepAction, StepTiming, WorkloadSpec},
 };
 
+use crate::support::write_action;
+
 const CONVERGED: Condition = Condition::Converged { within: None };
 
-fn submit(at: u16, act: KeyOperation, level: Option<ConsistencyLevel>) -> Command {
+fn submit(at: u16, action: KeyOperation, level: Option<ConsistencyLevel>) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(at)),
         key: KeyId(0),
-        action: act,
+        action,
         level,
         wait: None,
     })
 }
 
 fn write(at: u16, value: &str) -> Command {
-    submit(
-        at,
-        KeyOperation::Write {
-            value: Value::text(value),
-            context: CausalContext::Last,
-            stamp: None,
-        },
-        None,
-    )
+    submit(at, write_action(Value::text(value)), None)
 }
 
 fn read(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
@@ -50,23 +44,23 @@ fn read(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
 
 /// Returns three replicas with a script that starts at line 10 and expectations that start at line
 /// 50.
-fn scenario(deeds: impl IntoIterator<Item = StepAction>, expect: &[Condition]) -> Scenario {
+fn scenario(actions: impl IntoIterator<Item = StepAction>, expect: &[Condition]) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
-    let step = |(line, deed)| ScriptStep {
+    let step = |(line, action)| ScriptStep {
         timing: StepTiming::Next,
-        action: deed,
+        action,
         claim: None,
         note: None,
         line,
         text: String::new(),
     };
-    scenario.script = (10..).zip(deeds).map(step).collect();
+    scenario.script = (10..).zip(actions).map(step).collect();
     scenario.expect = (50..)
         .zip(expect)
-        .map(|(line, it)| Expectation {
+        .map(|(line, condition)| Expectation {
             text: String::new(),
-            condition: it.clone(),
+            condition: condition.clone(),
             line,
         })
         .collect();
@@ -84,23 +78,23 @@ fn run_all(scenario: Scenario) -> (RunReport, Vec<Fact>) {
 
 /// A verdict without its evidence.
 #[derive(Debug, PartialEq)]
-enum Came {
+enum VerdictKind {
     Holds,
     Violated,
     Unknown,
 }
 
 /// Returns the preset line and the verdict of each finding.
-fn findings(report: &RunReport) -> Vec<(usize, Came)> {
-    let came = |verdict: &Verdict| match verdict {
-        Verdict::Holds => Came::Holds,
-        Verdict::Violated(_) => Came::Violated,
-        Verdict::Unknown(_) => Came::Unknown,
+fn findings(report: &RunReport) -> Vec<(usize, VerdictKind)> {
+    let kind_of = |verdict: &Verdict| match verdict {
+        Verdict::Holds => VerdictKind::Holds,
+        Verdict::Violated(_) => VerdictKind::Violated,
+        Verdict::Unknown(_) => VerdictKind::Unknown,
     };
     report
         .findings
         .iter()
-        .map(|finding| (finding.line, came(&finding.verdict)))
+        .map(|finding| (finding.line, kind_of(&finding.verdict)))
         .collect()
 }
 
@@ -119,14 +113,15 @@ fn all_that_holds_exits_with_0() {
     scenario.script[3].claim = Some(CONVERGED);
     let (report, _) = run_all(scenario);
     let expected = [
-        (11, Came::Holds),
-        (13, Came::Holds),
-        (14, Came::Holds),
-        (50, Came::Holds),
-        (51, Came::Holds),
+        (11, VerdictKind::Holds),
+        (13, VerdictKind::Holds),
+        (14, VerdictKind::Holds),
+        (50, VerdictKind::Holds),
+        (51, VerdictKind::Holds),
     ];
     assert_eq!(findings(&report), expected);
     assert_eq!(report.exit_code(), 0);
+
     let said: Vec<_> = report
         .said
         .iter()
@@ -140,7 +135,7 @@ fn all_that_holds_exits_with_0() {
 
 #[test]
 fn what_does_not_hold_exits_with_1_and_names_its_step() {
-    let deeds = [
+    let actions = [
         StepAction::Do(write(0, "jam")),
         read(2, None, "jam"),
         StepAction::Do(Command::Fault(NodeFault::Thaw, NodeId(1))),
@@ -150,28 +145,28 @@ fn what_does_not_hold_exits_with_1_and_names_its_step() {
         ),
     ];
     let (report, _) = run_all(scenario(
-        deeds,
+        actions,
         &[
             Condition::Diverged,
             Condition::Available(Probability::ALWAYS),
         ],
     ));
     let expected = [
-        (11, Came::Violated),
-        (12, Came::Violated),
-        (13, Came::Violated),
-        (50, Came::Violated),
-        (51, Came::Holds),
+        (11, VerdictKind::Violated),
+        (12, VerdictKind::Violated),
+        (13, VerdictKind::Violated),
+        (50, VerdictKind::Violated),
+        (51, VerdictKind::Holds),
     ];
     assert_eq!(findings(&report), expected);
     assert_eq!(report.exit_code(), 1);
 }
 
 #[test]
-fn what_cannot_be_told_exits_with_3_and_a_violation_outweighs_it() {
-    let unknown = Condition::LastRead(laggard_sim::action::ReadCondition::Stale(CountRange::ZERO));
+fn an_unknown_verdict_exits_with_3_unless_there_is_a_violation() {
+    let unknown = Condition::LastRead(ReadCondition::Stale(CountRange::ZERO));
     let (report, _) = run_all(scenario([], std::slice::from_ref(&unknown)));
-    assert_eq!(findings(&report), [(50, Came::Unknown)]);
+    assert_eq!(findings(&report), [(50, VerdictKind::Unknown)]);
     assert_eq!(report.exit_code(), 3);
     let (report, _) = run_all(scenario([], &[unknown, Condition::Diverged]));
     assert_eq!(report.exit_code(), 1);
@@ -187,7 +182,7 @@ fn an_empty_run_holds_and_takes_no_time() {
 }
 
 #[test]
-fn a_when_that_never_comes_is_an_error_and_its_deed_is_not_done() {
+fn a_step_whose_condition_never_holds_fails_and_is_not_performed() {
     let mut scenario = scenario(
         [
             StepAction::Do(write(0, "jam")),
@@ -200,13 +195,13 @@ fn a_when_that_never_comes_is_an_error_and_its_deed_is_not_done() {
         SimDuration::secs(2),
     );
     let (report, _) = run_all(scenario);
-    let expected = (11, Came::Violated);
+    let expected = (11, VerdictKind::Violated);
     assert_eq!(findings(&report), [expected]);
     assert_eq!(report.timeline.log().len(), 1);
 }
 
 #[test]
-fn who_waits_for_ever_keeps_no_run_from_its_end() {
+fn a_client_that_waits_for_ever_does_not_keep_the_run_from_ending() {
     let text = "
 title: Waits for ever
 cluster: {replicas: [a, b], replication: {primary: {}}}
@@ -221,7 +216,7 @@ script:
         run_all(laggard_preset::parse("waits.yaml", text.as_bytes()).expect("a preset"));
     assert_eq!(
         findings(&report),
-        [(9, Came::Violated)],
+        [(9, VerdictKind::Violated)],
         "the read waits for the write's answer"
     );
 }
@@ -247,13 +242,11 @@ fn steps_come_at_their_times() {
 
 fn with_workload(count: usize, gap: SimDuration, stop: Option<SimTime>) -> Scenario {
     let mut scenario = Scenario::with_replicas(count);
-    let reads = Probability::percent(50);
-    let keys = vec![KeyId(0)];
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval: gap,
-        reads,
-        keys,
+        reads: Probability::percent(50),
+        keys: vec![KeyId(0)],
         skew: 0.0,
         stop_at: stop,
     });
@@ -288,28 +281,28 @@ fn a_workload_with_an_end_runs_to_it() {
     let stop = SimTime(30_000_000_000);
     let (report, facts) = run_all(with_workload(3, SimDuration::millis(50), Some(stop)));
     assert!(report.timeline.log().is_empty(), "nobody had to stop it");
-    let asked = |fact: &&Fact| matches!(fact.kind, laggard_sim::EventKind::Asked { .. });
+    let asked = |fact: &&Fact| matches!(fact.kind, EventKind::Asked { .. });
     let last = facts.iter().rfind(asked).expect("operations");
     assert!(last.at.at <= stop && last.at.at.0 > 29_000_000_000);
 }
 
 #[test]
 fn an_operation_that_nobody_answers_times_out_before_the_end() {
-    let deeds = [
+    let actions = [
         StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))),
         StepAction::Do(write(0, "jam")),
     ];
     let (report, _) = run_all(scenario(
-        deeds,
+        actions,
         &[Condition::TimedOut(CountRange::exactly(1))],
     ));
-    assert_eq!(findings(&report), [(50, Came::Holds)]);
+    assert_eq!(findings(&report), [(50, VerdictKind::Holds)]);
     assert_eq!(report.timeline.position().at, SimTime(2_000_000_000));
 }
 
 /// Asserts that a headless run reports the same facts as a plain timeline with the same commands.
 /// Returns the number of facts.
-fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
+fn check_facts_against_timeline(scenario: Scenario) -> usize {
     let (report, facts) = run_all(scenario.clone());
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let end = report.timeline.position();
@@ -326,20 +319,16 @@ fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
             }
             None => assert!(timeline.step_within(SimTime(u64::MAX))),
         }
-        expected.extend(
-            timeline
-                .journal()
-                .facts()
-                .rev()
-                .take_while(|fact| fact.at.step > seen)
-                .cloned()
-                .collect::<Vec<_>>()
-                .into_iter()
-                .rev(),
-        );
+        let newest_first = timeline.journal().facts().rev();
+        let new_facts: Vec<&Fact> = newest_first
+            .take_while(|fact| fact.at.step > seen)
+            .collect();
+        expected.extend(new_facts.into_iter().rev().cloned());
         seen = timeline.position().step;
     }
+
     assert_eq!(facts.len(), expected.len());
+
     let differs = facts
         .iter()
         .zip(&expected)
@@ -359,7 +348,7 @@ fn every_fact_is_handed_over_once_and_in_order() {
             StepAction::Do(write(0, "jam")),
             StepAction::Do(write(2, "fig")),
             StepAction::Pause(SimDuration::secs(3)),
-            StepAction::Do(Command::Heal(laggard_sim::action::HealTarget::All)),
+            StepAction::Do(Command::Heal(HealTarget::All)),
             StepAction::Until(CONVERGED, SimDuration::secs(9)),
         ],
         &[],
@@ -368,10 +357,10 @@ fn every_fact_is_handed_over_once_and_in_order() {
         every: SimDuration::millis(200),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
-    assert!(facts_are_those_of_a_timeline(split) > 50);
-    assert!(facts_are_those_of_a_timeline(with_workload(5, SimDuration::millis(5), None)) > 20_000);
+    assert!(check_facts_against_timeline(split) > 50);
+    assert!(check_facts_against_timeline(with_workload(5, SimDuration::millis(5), None)) > 20_000);
 }
 
 #[test]
@@ -380,7 +369,7 @@ fn no_fact_of_a_burst_in_a_large_cluster_is_missed() {
     // journal keeps.
     let mut burst = with_workload(150, SimDuration::micros(100), Some(SimTime(60_000_000)));
     burst.workload.as_mut().expect("one").reads = Probability::NEVER;
-    assert!(facts_are_those_of_a_timeline(burst) > 300_000);
+    assert!(check_facts_against_timeline(burst) > 300_000);
 }
 
 #[test]
@@ -397,14 +386,14 @@ fn no_fact_is_missed_while_the_last_answer_is_awaited() {
         every: SimDuration::millis(100),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
-    let facts = facts_are_those_of_a_timeline(slow);
+    let facts = check_facts_against_timeline(slow);
     assert!(facts > 100_000, "{facts}");
 }
 
 #[test]
-fn every_answer_of_a_busy_run_can_be_told_in_full() {
+fn every_read_of_a_busy_run_is_narrated_in_full() {
     let mut answers = 0;
     run(
         &Arc::new(with_workload(3, SimDuration::micros(500), None)),

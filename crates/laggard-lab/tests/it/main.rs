@@ -9,3 +9,4 @@ mod narration;
 mod reload;
 mod scenarios;
 mod sql;
+mod support;

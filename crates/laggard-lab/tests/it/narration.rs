@@ -8,8 +8,8 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
-        HealTarget, KeyOperation, NodeFault, NodeStatus, SessionGuarantee, SettingChange,
-        WorkloadSwitch,
+        DigestKind, HealTarget, KeyOperation, NodeFault, NodeStatus, SessionGuarantee,
+        SettingChange, WorkloadSwitch,
     },
     data::{Timestamp, Value},
     describe_skew,
@@ -17,23 +17,25 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 
+use crate::support::write_action;
+
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 const C: NodeId = NodeId(2);
 
-fn ask(at: NodeId, act: KeyOperation) -> Command {
+fn submit(at: NodeId, action: KeyOperation) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(0),
         node: Some(at),
         key: KeyId(0),
-        action: act,
+        action,
         level: None,
         wait: None,
     })
 }
 
 fn stamped(at: NodeId, value: Value, stamp: Option<i64>) -> Command {
-    ask(
+    submit(
         at,
         KeyOperation::Write {
             value,
@@ -48,7 +50,7 @@ fn write(at: NodeId, value: &str) -> Command {
 }
 
 fn read(at: NodeId) -> Command {
-    ask(at, KeyOperation::Read)
+    submit(at, KeyOperation::Read)
 }
 
 /// Returns the commands that set the write level and the read level.
@@ -59,7 +61,7 @@ fn level(level: ConsistencyLevel) -> [Command; 2] {
     ]
 }
 
-fn three() -> Scenario {
+fn three_replicas() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
     for (replica, name) in scenario.replicas.iter_mut().zip(["ams", "lon", "nyc"]) {
@@ -70,22 +72,22 @@ fn three() -> Scenario {
 }
 
 fn gossiping() -> Scenario {
-    let mut scenario = three();
+    let mut scenario = three_replicas();
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 2,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
     scenario
 }
 
 /// Applies each command after its delay in milliseconds, and waits for 2.5 s. Returns the narrated
 /// lines of these `categories`.
-fn told(
+fn narrate(
     scenario: Scenario,
     commands: impl IntoIterator<Item = (u64, Command)>,
-    marks: &[EventCategory],
+    categories: &[EventCategory],
 ) -> Vec<String> {
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let mut now = 0;
@@ -96,6 +98,7 @@ fn told(
             .apply(command, CommandSource::Program)
             .expect("accepted");
     }
+
     timeline.advance_to(SimTime(now + 2_500_000_000));
     let narrator = Narrator {
         timeline: &timeline,
@@ -105,7 +108,7 @@ fn told(
         .facts()
         .filter_map(|fact| narrator.line(fact));
     lines
-        .filter(|line| marks.contains(&line.category))
+        .filter(|line| categories.contains(&line.category))
         .map(|line| line.text)
         .collect()
 }
@@ -118,8 +121,8 @@ fn at_once(commands: impl IntoIterator<Item = Command>) -> Vec<(u64, Command)> {
 #[test]
 fn a_write_and_its_acknowledgement() {
     let [quorum, _] = level(ConsistencyLevel::Quorum);
-    let lines = told(
-        three(),
+    let lines = narrate(
+        three_replicas(),
         at_once([quorum, write(A, "jam")]),
         &[
             EventCategory::Write,
@@ -139,8 +142,8 @@ fn a_write_and_its_acknowledgement() {
 #[test]
 fn a_write_acknowledged_at_once_needs_no_second_line() {
     assert_eq!(
-        told(
-            three(),
+        narrate(
+            three_replicas(),
             at_once([write(A, "jam")]),
             &[EventCategory::Acknowledged]
         ),
@@ -151,8 +154,8 @@ fn a_write_acknowledged_at_once_needs_no_second_line() {
 #[test]
 fn a_delete() {
     let commands = [(0, stamped(A, Value::Tombstone, None)), (200, read(C))];
-    let lines = told(
-        three(),
+    let lines = narrate(
+        three_replicas(),
         commands,
         &[
             EventCategory::Write,
@@ -177,8 +180,8 @@ fn reads_fresh_and_stale() {
         (10, read(C)),
         (100, read(C)),
     ];
-    let lines = told(
-        three(),
+    let lines = narrate(
+        three_replicas(),
         commands,
         &[EventCategory::Read, EventCategory::StaleRead],
     );
@@ -188,22 +191,24 @@ fn reads_fresh_and_stale() {
         "alice read jam at nyc",
     ];
     assert_eq!(lines, expected);
+
     let commands = [(0, write(A, "jam")), (10, write(A, "fig")), (10, read(C))];
     assert_eq!(
-        told(three(), commands, &[EventCategory::StaleRead]),
+        narrate(three_replicas(), commands, &[EventCategory::StaleRead]),
         ["alice read tea at nyc  STALE: 2 versions behind"]
     );
+
     let nothing = Scenario::with_replicas(1);
     assert_eq!(
-        told(nothing, at_once([read(A)]), &[EventCategory::Read]),
+        narrate(nothing, at_once([read(A)]), &[EventCategory::Read]),
         ["you read nothing at n1"]
     );
 }
 
 #[test]
 fn of_two_concurrent_writes_each_replica_says_which_it_dropped() {
-    let lines = told(
-        three(),
+    let lines = narrate(
+        three_replicas(),
         [(0, write(A, "jam")), (10, write(C, "fig"))],
         &[EventCategory::Stored, EventCategory::Dropped],
     );
@@ -223,7 +228,7 @@ fn equal_stamps_are_called_equal() {
         (0, stamped(A, Value::text("jam"), stamp)),
         (10, stamped(C, Value::text("fig"), stamp)),
     ];
-    let lines = told(three(), commands, &[EventCategory::Dropped]);
+    let lines = narrate(three_replicas(), commands, &[EventCategory::Dropped]);
     assert_eq!(
         lines[0],
         "nyc took jam (v2), dropped fig (v3): concurrent; on equal stamps the value decides"
@@ -237,7 +242,7 @@ fn a_write_that_loses_to_what_it_was_written_after_says_so() {
         offset: -5_000_000_000,
     };
     let commands = [(0, write(C, "tea")), (200, behind), (0, write(A, "jam"))];
-    let lines = told(three(), commands, &[EventCategory::Dropped]);
+    let lines = narrate(three_replicas(), commands, &[EventCategory::Dropped]);
     let why = "it came later, but its stamp is older";
     let expected =
         ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (v2), dropped jam (v3): {why}"));
@@ -245,7 +250,7 @@ fn a_write_that_loses_to_what_it_was_written_after_says_so() {
 }
 
 #[test]
-fn messages_die_at_partitions_at_replicas_that_are_down_and_on_the_way() {
+fn dropped_messages_name_the_partition_the_crash_or_the_link() {
     let loss = LinkChange::Loss(Probability::ALWAYS);
     let commands = [
         Command::SetLink {
@@ -256,19 +261,20 @@ fn messages_die_at_partitions_at_replicas_that_are_down_and_on_the_way() {
         Command::Fault(NodeFault::Crash, C),
     ];
     assert_eq!(
-        told(three(), at_once(commands), &[EventCategory::Died]),
+        narrate(three_replicas(), at_once(commands), &[EventCategory::Died]),
         [
             "ams→lon jam (v2): the link lost it",
             "ams→nyc jam (v2): nyc is down"
         ]
     );
+
     let [quorum, _] = level(ConsistencyLevel::Quorum);
     let isolate = Command::Partition {
         name: None,
         shape: PartitionShape::Isolate(A),
     };
-    let lines = told(
-        three(),
+    let lines = narrate(
+        three_replicas(),
         [(0, quorum), (0, write(A, "jam")), (100, isolate)],
         &[EventCategory::Died],
     );
@@ -282,25 +288,27 @@ fn messages_die_at_partitions_at_replicas_that_are_down_and_on_the_way() {
 }
 
 #[test]
-fn gossip_that_died_is_told_of_where_it_would_have_taught_something() {
+fn dropped_gossip_is_narrated_only_if_it_carried_a_missing_write() {
     let isolate = Command::Partition {
         name: None,
         shape: PartitionShape::Isolate(C),
     };
     assert_eq!(
-        told(
+        narrate(
             gossiping(),
             at_once([isolate.clone()]),
             &[EventCategory::Died]
         ),
         [""; 0]
     );
-    let mut lines = told(
+
+    let mut lines = narrate(
         gossiping(),
         at_once([isolate, write(A, "jam")]),
         &[EventCategory::Died],
     );
     assert_eq!(lines[0], "ams→nyc jam (v2): partition 1 stopped it");
+
     lines.sort_unstable();
     lines.dedup();
     let expected = [
@@ -314,7 +322,7 @@ fn gossip_that_died_is_told_of_where_it_would_have_taught_something() {
 #[test]
 fn failures_say_what_is_certain_and_what_is_not() {
     let fails = |scenario: Scenario, commands: Vec<(u64, Command)>| {
-        told(scenario, commands, &[EventCategory::Failed])
+        narrate(scenario, commands, &[EventCategory::Failed])
     };
     let [write_all, read_all] = level(ConsistencyLevel::All);
     let down = [
@@ -324,12 +332,13 @@ fn failures_say_what_is_certain_and_what_is_not() {
         write(C, "fig"),
     ];
     assert_eq!(
-        fails(three(), at_once(down)),
+        fails(three_replicas(), at_once(down)),
         [
             "write by alice at ams failed: UNAVAILABLE, 3 must answer, and ams believes 2 up; nothing was done",
             "write by alice at nyc failed: nyc is down; nothing was done",
         ]
     );
+
     let silent = [
         Command::Fault(NodeFault::Freeze, C),
         write_all.clone(),
@@ -338,20 +347,22 @@ fn failures_say_what_is_certain_and_what_is_not() {
         read(B),
     ];
     assert_eq!(
-        fails(three(), at_once(silent)),
+        fails(three_replicas(), at_once(silent)),
         [
             "write by alice at ams failed: TIMEOUT, ams had 2 of 3 answers in time; it may have happened",
             "read by alice at lon failed: TIMEOUT, lon had 2 of 3 answers in time",
         ]
     );
+
     let crash = vec![
         (0, write_all),
         (0, write(A, "jam")),
         (10, Command::Fault(NodeFault::Crash, A)),
     ];
     let text = "write by alice at ams failed: ams crashed before it answered; it may have happened";
-    assert_eq!(fails(three(), crash), [text]);
-    let mut faithful = three();
+    assert_eq!(fails(three_replicas(), crash), [text]);
+
+    let mut faithful = three_replicas();
     faithful.clients[0].policy.guarantees = vec![SessionGuarantee::ReadYourWrites];
     let text = "read by alice at nyc failed: nyc lacks what this client has read or written (read your writes); nothing was done";
     assert_eq!(fails(faithful, at_once([write(A, "jam"), read(C)])), [text]);
@@ -366,15 +377,24 @@ fn partitions_say_what_they_separate() {
         };
         let healed = [partition.clone(), Command::Heal(HealTarget::All)];
         assert_eq!(
-            told(three(), at_once([partition]), &[EventCategory::Partition]),
+            narrate(
+                three_replicas(),
+                at_once([partition]),
+                &[EventCategory::Partition]
+            ),
             [text]
         );
         assert_eq!(
-            told(three(), at_once(healed), &[EventCategory::Partition]),
+            narrate(
+                three_replicas(),
+                at_once(healed),
+                &[EventCategory::Partition]
+            ),
             [text],
             "also once it is healed"
         );
     };
+
     check(
         None,
         PartitionShape::Groups(vec![vec![A, B], vec![C]]),
@@ -403,7 +423,7 @@ fn partitions_say_what_they_separate() {
 }
 
 #[test]
-fn a_heal_counts_what_died() {
+fn a_heal_counts_the_dropped_messages() {
     let partition = Command::Partition {
         name: None,
         shape: PartitionShape::Isolate(C),
@@ -414,7 +434,7 @@ fn a_heal_counts_what_died() {
         (100, Command::Heal(HealTarget::All)),
     ];
     assert_eq!(
-        told(three(), commands, &[EventCategory::Healed]),
+        narrate(three_replicas(), commands, &[EventCategory::Healed]),
         ["partition 1 healed; it had stopped 1 message"]
     );
 }
@@ -429,8 +449,8 @@ fn crashes_and_freezes() {
         (0, write(B, "fig")),
         (100, Command::Fault(NodeFault::Thaw, C)),
     ];
-    let lines = told(
-        three(),
+    let lines = narrate(
+        three_replicas(),
         commands,
         &NodeStatus::ALL.map(EventCategory::Stands),
     );
@@ -446,16 +466,16 @@ fn crashes_and_freezes() {
 }
 
 #[test]
-fn knobs() {
+fn changed_settings_are_narrated() {
     let link = |scope, change| Command::SetLink { scope, change };
     let all = |change| link(LinkSelector::All, change);
     let gossip = AntiEntropy {
         every: SimDuration::millis(250),
         style: AntiEntropyMode::Push,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     };
-    let knobs = [
+    let changes = [
         (
             Command::Skew {
                 node: C,
@@ -519,20 +539,18 @@ fn knobs() {
         (Command::Workload(WorkloadSwitch::Start), "workload started"),
         (Command::Workload(WorkloadSwitch::Stop), "workload stopped"),
     ];
-    let mut scenario = three();
-    let reads = Probability::NEVER;
-    let keys = vec![KeyId(0)];
+    let mut scenario = three_replicas();
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::secs(9),
-        reads,
-        keys,
+        reads: Probability::NEVER,
+        keys: vec![KeyId(0)],
         skew: 0.0,
         stop_at: None,
     });
-    let (commands, expected): (Vec<Command>, Vec<&str>) = knobs.into_iter().unzip();
+    let (commands, expected): (Vec<Command>, Vec<&str>) = changes.into_iter().unzip();
     assert_eq!(
-        told(scenario, at_once(commands), &[EventCategory::Knob]),
+        narrate(scenario, at_once(commands), &[EventCategory::Knob]),
         expected
     );
     assert_eq!(
@@ -547,7 +565,7 @@ fn knobs() {
 
 #[test]
 fn each_line_names_the_key_or_the_script_line_that_caused_it() {
-    let mut timeline = Timeline::new(Arc::new(three()), Seed(42));
+    let mut timeline = Timeline::new(Arc::new(three_replicas()), Seed(42));
     let causes = [
         CommandSource::Key("w".into()),
         CommandSource::Script(12),
@@ -555,22 +573,17 @@ fn each_line_names_the_key_or_the_script_line_that_caused_it() {
         CommandSource::Program,
     ];
     for (cause, node) in causes.into_iter().zip([A, B, C, A]) {
-        let act = KeyOperation::Write {
-            value: Value::text("jam"),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let level = Some(ConsistencyLevel::Quorum);
-        let ask = ClientOperation {
+        let operation = ClientOperation {
             client: ClientId(0),
             node: Some(node),
             key: KeyId(0),
-            action: act,
-            level,
+            action: write_action(Value::text("jam")),
+            level: Some(ConsistencyLevel::Quorum),
             wait: None,
         };
-        timeline.apply(Command::Submit(ask), cause).unwrap();
+        timeline.apply(Command::Submit(operation), cause).unwrap();
     }
+
     timeline.advance_to(SimTime(1_000_000_000));
     let narrator = Narrator {
         timeline: &timeline,

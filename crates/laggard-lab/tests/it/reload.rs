@@ -11,22 +11,22 @@ use laggard_lab::{
 use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, PartitionId, RunPosition, SimDuration, SimTime,
-    action::{
-        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, NodeFault,
-    },
+    action::{ClientOperation, Command, HealTarget, KeyOperation, MessageFault, NodeFault},
     data::Value,
     net::PartitionShape,
     scenario::Scenario,
 };
 
-const WORLD: &str = "title: T
+use crate::support::write_action;
+
+const CLUSTER: &str = "title: T
 cluster: {replicas: [ams, bern, cork]}
 network: {latency: 200ms}
 clients: [{name: ida, at: ams}, {name: tom, at: bern}]
 data: {seat: free, row: one}
 ";
 
-const STORY: &str = "script:
+const SCRIPT: &str = "script:
   - say: One seat is free.
   - write: {by: ida, key: seat, value: ida}
   - say: Ida books it.
@@ -43,17 +43,16 @@ fn preset(text: &str) -> Arc<Scenario> {
 
 fn open(text: &str) -> Laboratory {
     let scenario = preset(text);
-    let first_stale_read = StaleReadAction::Ignore;
     let start = LaboratoryOptions {
         seed: scenario.seed,
-        first_stale_read,
+        first_stale_read: StaleReadAction::Ignore,
         clock: ClockState::Stopped,
     };
     Laboratory::opened(scenario, start)
 }
 
 /// Handles `request`, and runs until the laboratory has nothing left to do for it.
-fn ask(laboratory: &mut Laboratory, request: Request) {
+fn handle(laboratory: &mut Laboratory, request: Request) {
     drop(laboratory.handle(request));
     drop(laboratory.run_to_completion(1_000, 1_000_000, |_| ()));
 }
@@ -61,22 +60,21 @@ fn ask(laboratory: &mut Laboratory, request: Request) {
 /// Opens the preset, and plays its script up to the given sentence.
 fn at_sentence(text: &str, sentence: usize) -> Laboratory {
     let mut laboratory = open(text);
-    (0..sentence).for_each(|_| ask(&mut laboratory, Request::NextSentence));
+    for _ in 0..sentence {
+        handle(&mut laboratory, Request::NextSentence);
+    }
     laboratory
 }
 
-fn by_hand(command: Command) -> Request {
+fn user_command(command: Command) -> Request {
     Request::Execute(vec![command], CommandSource::Key("a key".into()))
 }
 
 fn operation(client: usize, node: usize, key: usize, action: KeyOperation) -> Request {
-    let client = ClientId::at(client);
-    let node = Some(NodeId::at(node));
-    let key = KeyId::at(key);
-    by_hand(Command::Submit(ClientOperation {
-        client,
-        node,
-        key,
+    user_command(Command::Submit(ClientOperation {
+        client: ClientId::at(client),
+        node: Some(NodeId::at(node)),
+        key: KeyId::at(key),
         action,
         level: None,
         wait: None,
@@ -84,11 +82,7 @@ fn operation(client: usize, node: usize, key: usize, action: KeyOperation) -> Re
 }
 
 fn write(value: &str) -> KeyOperation {
-    KeyOperation::Write {
-        value: Value::text(value),
-        context: CausalContext::Last,
-        stamp: None,
-    }
+    write_action(Value::text(value))
 }
 
 fn wait(millis: u64) -> Request {
@@ -103,7 +97,7 @@ fn reload(laboratory: &mut Laboratory, text: &str) -> Snapshot {
     snapshot
 }
 
-fn said(snapshot: &Snapshot) -> Option<&str> {
+fn sentence_of(snapshot: &Snapshot) -> Option<&str> {
     Some(snapshot.script.said.as_ref()?.text())
 }
 
@@ -126,7 +120,7 @@ fn state(snapshot: &Snapshot) -> String {
         comparison,
         ..
     } = snapshot;
-    let story = (
+    let script_state = (
         script.next,
         script.performed,
         &script.said,
@@ -138,7 +132,7 @@ fn state(snapshot: &Snapshot) -> String {
         (
             run.position(),
             end,
-            story,
+            script_state,
             clock,
             comparison.is_some(),
             tally,
@@ -171,8 +165,8 @@ fn a_new_comment_changes_nothing_wherever_the_user_stands() {
             next(),
         ];
         for (index, request) in requests.into_iter().enumerate() {
-            ask(&mut plain, request.clone());
-            ask(&mut reloaded, request);
+            handle(&mut plain, request.clone());
+            handle(&mut reloaded, request);
             if plain.timeline().end().step > 20_000 {
                 break;
             }
@@ -188,7 +182,7 @@ fn a_new_comment_changes_nothing_wherever_the_user_stands() {
 
 #[test]
 fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
-    let text = format!("{WORLD}{STORY}");
+    let text = format!("{CLUSTER}{SCRIPT}");
     for (from, to, sentence) in [
         (
             "Now all know.",
@@ -220,7 +214,7 @@ fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
         let mut laboratory = at_sentence(&text, 3);
         let snapshot = reload(&mut laboratory, &text.replace(from, to));
         assert_eq!(
-            (said(&snapshot), problems(&snapshot)),
+            (sentence_of(&snapshot), problems(&snapshot)),
             (sentence, &[][..]),
             "{to}"
         );
@@ -230,15 +224,15 @@ fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
 
 #[test]
 fn a_read_at_a_sentence_moves_with_the_sentence() {
-    let text = format!("{WORLD}{STORY}");
+    let text = format!("{CLUSTER}{SCRIPT}");
     let read = || operation(1, 2, 0, KeyOperation::Read);
     for latency in [50, 900] {
         let changed = text.replace("200ms", &format!("{latency}ms"));
         let mut laboratory = at_sentence(&text, 3);
         let mut expected = at_sentence(&changed, 3);
         for request in [read(), wait(20), read(), wait(10)] {
-            ask(&mut laboratory, request.clone());
-            ask(&mut expected, request);
+            handle(&mut laboratory, request.clone());
+            handle(&mut expected, request);
         }
         let snapshot = reload(&mut laboratory, &changed);
         assert_eq!(state(&snapshot), state(&expected.snapshot()));
@@ -247,8 +241,8 @@ fn a_read_at_a_sentence_moves_with_the_sentence() {
 }
 
 #[test]
-fn a_story_on_its_way_goes_on_to_its_next_sentence() {
-    let text = format!("{WORLD}{STORY}");
+fn a_running_script_goes_on_to_its_next_sentence() {
+    let text = format!("{CLUSTER}{SCRIPT}");
     for (pause, clock) in [
         (3, ClockState::Running),
         (5, ClockState::Stopped),
@@ -274,47 +268,48 @@ fn a_story_on_its_way_goes_on_to_its_next_sentence() {
                 clock
             }
         );
-        ask(&mut laboratory, Request::Frame);
+
+        handle(&mut laboratory, Request::Frame);
         let snapshot = laboratory.snapshot();
         assert_eq!(
-            (said(&snapshot), snapshot.view.position.at),
+            (sentence_of(&snapshot), snapshot.view.position.at),
             (Some("The end."), began + SimDuration::secs(pause))
         );
     }
 }
 
 #[test]
-fn failed_claims_and_steps_are_told_with_their_lines() {
-    let text = format!("{WORLD}{STORY}");
+fn failed_claims_and_steps_are_reported_with_their_lines() {
+    let text = format!("{CLUSTER}{SCRIPT}");
     let snapshot = reload(
         &mut at_sentence(&text, 4),
         &text.replace("until: converged", "heal: all"),
     );
-    assert_eq!(said(&snapshot), Some("The end."));
-    let told = problems(&snapshot);
+    assert_eq!(sentence_of(&snapshot), Some("The end."));
+    let reported = problems(&snapshot);
     assert!(
         matches!(
-            told,
+            reported,
             [
                 ReloadProblem::StepFails { line: 10, .. },
                 ReloadProblem::ClaimFails { line: 11, .. }
             ]
         ),
-        "{told:?}"
+        "{reported:?}"
     );
 }
 
 #[test]
 fn commands_find_their_replicas_clients_and_keys_by_name() {
-    let mut laboratory = open(WORLD);
+    let mut laboratory = open(CLUSTER);
     let isolate = |node| {
-        by_hand(Command::Partition {
+        user_command(Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(node)),
         })
     };
-    let heal = by_hand(Command::Heal(HealTarget::One(PartitionId(1))));
-    let crash = by_hand(Command::Fault(NodeFault::Crash, NodeId(0)));
+    let heal = user_command(Command::Heal(HealTarget::One(PartitionId(1))));
+    let crash = user_command(Command::Fault(NodeFault::Crash, NodeId(0)));
     let faster = Request::SetSpeed(Speed::NORMAL.faster());
     let requests = [
         wait(500),
@@ -329,23 +324,25 @@ fn commands_find_their_replicas_clients_and_keys_by_name() {
         .into_iter()
         .chain([crash, wait(950), faster, Request::Play])
     {
-        ask(&mut laboratory, request);
+        handle(&mut laboratory, request);
     }
+
     let changed = "{title: T, cluster: {replicas: [cork, oslo, bern]}, clients: [{name: tom, at: bern}], data: {row: one}}";
     let snapshot = reload(&mut laboratory, changed);
     let log: Vec<_> = snapshot
         .run
         .log()
         .iter()
-        .map(|it| (millis(it.at.at), by_hand(it.command.clone())))
+        .map(|logged| (millis(logged.at.at), user_command(logged.command.clone())))
         .collect();
-    let heal = by_hand(Command::Heal(HealTarget::One(PartitionId(0))));
+    let heal = user_command(Command::Heal(HealTarget::One(PartitionId(0))));
     let expected = [
         (500, isolate(0)),
         (1_000, operation(0, 2, 0, write("two"))),
         (1_050, heal),
     ];
     assert_eq!(format!("{log:?}"), format!("{expected:?}"));
+
     let skipped = |command, at: u64| ReloadProblem::NotRepeated {
         command,
         at: SimTime(at * 1_000_000),
@@ -365,22 +362,22 @@ fn commands_find_their_replicas_clients_and_keys_by_name() {
 #[test]
 fn a_message_is_dropped_again_only_in_the_same_run() {
     for (changed, is_repeated) in [
-        (WORLD.replace("200ms", "300ms"), true),
-        (WORLD.replace("200ms", "20ms"), false),
+        (CLUSTER.replace("200ms", "300ms"), true),
+        (CLUSTER.replace("200ms", "20ms"), false),
     ] {
-        let mut laboratory = open(WORLD);
-        ask(&mut laboratory, operation(0, 0, 0, write("ida")));
-        ask(&mut laboratory, wait(100));
+        let mut laboratory = open(CLUSTER);
+        handle(&mut laboratory, operation(0, 0, 0, write("ida")));
+        handle(&mut laboratory, wait(100));
         let id = laboratory.snapshot().view.messages[0].id;
-        ask(
+        handle(
             &mut laboratory,
-            by_hand(Command::Message {
+            user_command(Command::Message {
                 id,
                 fault: MessageFault::Drop,
             }),
         );
         let snapshot = reload(&mut laboratory, &changed);
-        let is_told = matches!(
+        let is_reported = matches!(
             problems(&snapshot),
             [ReloadProblem::NotRepeated {
                 why: SkipReason::OtherRun,
@@ -388,15 +385,15 @@ fn a_message_is_dropped_again_only_in_the_same_run() {
             }]
         );
         assert_eq!(
-            (snapshot.commands.1 == 2, is_told),
+            (snapshot.commands.1 == 2, is_reported),
             (is_repeated, !is_repeated)
         );
     }
 }
 
 #[test]
-fn commands_after_the_playhead_stay_in_the_future_and_branches_are_told() {
-    let mut laboratory = open(WORLD);
+fn commands_after_the_playhead_stay_in_the_future_and_lost_branches_are_reported() {
+    let mut laboratory = open(CLUSTER);
     let back = || Request::SeekTime(SimTime(400_000_000));
     for (value, delay) in [("ida", 1_000), ("tom", 500)] {
         for request in [
@@ -405,10 +402,11 @@ fn commands_after_the_playhead_stay_in_the_future_and_branches_are_told() {
             wait(1_500),
             back(),
         ] {
-            ask(&mut laboratory, request);
+            handle(&mut laboratory, request);
         }
     }
-    let snapshot = reload(&mut laboratory, &WORLD.replace("200ms", "300ms"));
+
+    let snapshot = reload(&mut laboratory, &CLUSTER.replace("200ms", "300ms"));
     assert_eq!(
         (
             millis(snapshot.view.position.at),
@@ -422,7 +420,7 @@ fn commands_after_the_playhead_stay_in_the_future_and_branches_are_told() {
 
 #[test]
 fn after_a_switch_of_branches_the_run_has_the_commands_of_that_branch() {
-    let text = format!("{WORLD}{STORY}");
+    let text = format!("{CLUSTER}{SCRIPT}");
     let tom = || operation(1, 1, 0, write("tom"));
     let next = || Request::NextSentence;
     let back = || Request::PreviousSentence;
@@ -435,8 +433,9 @@ fn after_a_switch_of_branches_the_run_has_the_commands_of_that_branch() {
             .into_iter()
             .chain([Request::Switch(0), Request::ToEnd])
         {
-            ask(&mut laboratory, request);
+            handle(&mut laboratory, request);
         }
+
         let before = laboratory.snapshot().run;
         let after = reload(&mut laboratory, &text).run;
         assert_eq!(
@@ -450,10 +449,10 @@ fn after_a_switch_of_branches_the_run_has_the_commands_of_that_branch() {
 fn an_attempt_goes_on_with_the_changed_goal() {
     let goal = "lesson: {minutes: 1, predict: P, rule: R., goal: {say: G., actions: 2, \
                 reached: {replica: bern, key: seat, holds: ida}, solution: [write: {by: ida, key: seat, value: ida}]}}";
-    let text = format!("{WORLD}{goal}\n{}", STORY.replace("say", "note"));
+    let text = format!("{CLUSTER}{goal}\n{}", SCRIPT.replace("say", "note"));
     let mut laboratory = open(&text);
     for request in [Request::Try, operation(0, 0, 0, write("tom")), wait(1_000)] {
-        ask(&mut laboratory, request);
+        handle(&mut laboratory, request);
     }
     let progress = |snapshot: Snapshot| snapshot.goal_attempt.map(|attempt| attempt.progress());
     let more = text.replace("actions: 2", "actions: 4");
@@ -470,15 +469,16 @@ fn an_attempt_goes_on_with_the_changed_goal() {
 
 #[test]
 fn a_saved_session_keeps_its_playhead_and_its_future() {
-    let mut laboratory = open(WORLD);
+    let mut laboratory = open(CLUSTER);
     for request in [
         wait(100),
         operation(0, 0, 0, write("ida")),
         wait(900),
         operation(1, 1, 0, write("tom")),
     ] {
-        ask(&mut laboratory, request);
+        handle(&mut laboratory, request);
     }
+
     let Snapshot {
         scenario,
         seed,
@@ -488,7 +488,7 @@ fn a_saved_session_keeps_its_playhead_and_its_future() {
     } = laboratory.snapshot();
     let text = encode_session(&scenario, seed, run.log(), end).expect("a session");
     let mut laboratory = open(&text);
-    ask(&mut laboratory, Request::SeekTime(SimTime(500_000_000)));
+    handle(&mut laboratory, Request::SeekTime(SimTime(500_000_000)));
     let before = state(&laboratory.snapshot());
     assert_eq!(
         state(&reload(
@@ -501,15 +501,15 @@ fn a_saved_session_keeps_its_playhead_and_its_future() {
 
 #[test]
 fn a_challenge_holds_the_old_commands_to_its_rules() {
-    let mut laboratory = open(WORLD);
-    ask(
+    let mut laboratory = open(CLUSTER);
+    handle(
         &mut laboratory,
-        by_hand(Command::Fault(NodeFault::Crash, NodeId(0))),
+        user_command(Command::Fault(NodeFault::Crash, NodeId(0))),
     );
     let challenge = preset(&format!(
-        "{WORLD}play: {{goal: G, reached: diverged, moves: 2, actions: [write]}}\n"
+        "{CLUSTER}play: {{goal: G, reached: diverged, moves: 2, actions: [write]}}\n"
     ));
-    ask(
+    handle(
         &mut laboratory,
         Request::Reload(Arc::clone(&challenge), challenge.seed),
     );
@@ -528,13 +528,9 @@ fn a_challenge_holds_the_old_commands_to_its_rules() {
 #[test]
 fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() {
     let mut laboratory = open(&format!(
-        "{WORLD}play: {{goal: G, reached: diverged, moves: 1, actions: [write]}}\n"
+        "{CLUSTER}play: {{goal: G, reached: diverged, moves: 1, actions: [write]}}\n"
     ));
-    let action = KeyOperation::Write {
-        value: Value::text("ida"),
-        context: CausalContext::Last,
-        stamp: None,
-    };
+    let action = write_action(Value::text("ida"));
     let write = ClientOperation {
         client: ClientId(0),
         node: None,
@@ -548,13 +544,13 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
     let home = Request::Seek(RunPosition::default());
     for request in [
         Request::Try,
-        by_hand(Command::Submit(write)),
+        user_command(Command::Submit(write)),
         wait,
         home,
         Request::ToEnd,
         Request::Undo,
     ] {
-        ask(&mut laboratory, request);
+        handle(&mut laboratory, request);
         progress.extend(
             laboratory
                 .snapshot()
@@ -562,6 +558,7 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
                 .map(|attempt| attempt.progress()),
         );
     }
+
     let open = GoalProgress::ActionsLeft(1);
     let reached = GoalProgress::Reached(1);
     assert_eq!(progress, [open, reached, reached, open, reached, open]);

@@ -11,10 +11,36 @@ mod postgres;
 mod postgres_failover;
 mod support;
 
-const SYSTEMS: [(&str, &str, u32, u32); 3] = [
-    ("postgres", "PostgreSQL", 40, 37),
-    ("patroni", "Patroni", 16, 16),
-    ("mariadb", "MariaDB", 38, 32),
+/// The numbered rules of one system.
+struct RuleSet {
+    /// The beginning of the names of its tests.
+    test_prefix: &'static str,
+    /// Its name in `docs/systems.md`.
+    name: &'static str,
+    last_rule: u32,
+    /// The last rule about read replicas. The simulation does not model the later ones.
+    last_modelled_rule: u32,
+}
+
+const SYSTEMS: [RuleSet; 3] = [
+    RuleSet {
+        test_prefix: "postgres",
+        name: "PostgreSQL",
+        last_rule: 40,
+        last_modelled_rule: 37,
+    },
+    RuleSet {
+        test_prefix: "patroni",
+        name: "Patroni",
+        last_rule: 16,
+        last_modelled_rule: 16,
+    },
+    RuleSet {
+        test_prefix: "mariadb",
+        name: "MariaDB",
+        last_rule: 38,
+        last_modelled_rule: 32,
+    },
 ];
 
 /// Returns the rules that `docs/systems.md` lists as simplified, in lines that begin like
@@ -44,11 +70,12 @@ fn every_rule_has_a_test_or_is_listed_as_simplified() {
         include_str!("sql/postgres_failover.rs"),
     ];
     let mut incomplete = Vec::new();
-    for (prefix, system, last, last_modelled) in SYSTEMS {
+    for rule_set in SYSTEMS {
+        let system = rule_set.name;
         let simplified = simplified_rules(system);
-        for number in 1..=last {
-            let name = format!("#[test]\nfn {prefix}_{number:02}_");
-            if number <= last_modelled {
+        for number in 1..=rule_set.last_rule {
+            let name = format!("#[test]\nfn {}_{number:02}_", rule_set.test_prefix);
+            if number <= rule_set.last_modelled_rule {
                 assert!(
                     sources.iter().any(|source| source.contains(&name)),
                     "{system} rule {number} has no test"
@@ -60,13 +87,15 @@ fn every_rule_has_a_test_or_is_listed_as_simplified() {
                 );
             }
         }
+
         incomplete.extend(
             simplified
                 .into_iter()
-                .filter(|it| *it <= last_modelled)
-                .map(|it| (system, it)),
+                .filter(|rule| *rule <= rule_set.last_modelled_rule)
+                .map(|rule| (system, rule)),
         );
     }
+
     assert!(
         incomplete.len() <= 6,
         "too many rules lack a part: {incomplete:?}"

@@ -9,74 +9,72 @@ use laggard_lab::{
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
     CommandError, NodeId, RunPosition, Seed,
-    action::{CausalContext, ClientSpec, ConsistencyLevel, KeyOperation},
+    action::{ClientSpec, ConsistencyLevel, KeyOperation},
     data::Value,
     scenario::StepAction,
 };
 use tokio::task::JoinHandle;
 
-use crate::actor::stage::{Stage, held, scripted, three, wall_ms, write};
+use crate::{
+    actor::stage::{TestActor, held, scripted, three_replicas, wall_ms, write},
+    support::write_action,
+};
 
 type Answer = Result<RunOperation, CallError>;
 
 /// Returns a call of the presenter that uses replica `at` as its coordinator.
-fn call(at: u16, key: &str, act: KeyOperation, level: ConsistencyLevel) -> ExternalCall {
-    let client = ClientSpec::new("you", NodeId(0));
-    let at = Some(NodeId(at));
-    let level = Some(level);
-    let patience = PausedClockPolicy::Reject;
-    let cause = CommandSource::Key("GET".into());
+fn call(at: u16, key: &str, action: KeyOperation, level: ConsistencyLevel) -> ExternalCall {
     ExternalCall {
-        client,
+        client: ClientSpec::new("you", NodeId(0)),
         participant: None,
-        at,
+        at: Some(NodeId(at)),
         key: key.into(),
-        action: act,
-        level,
-        when_paused: patience,
-        cause,
+        action,
+        level: Some(level),
+        when_paused: PausedClockPolicy::Reject,
+        cause: CommandSource::Key("GET".into()),
         caller: CallerKind::Presenter,
     }
 }
 
 fn writing(value: &str) -> KeyOperation {
-    KeyOperation::Write {
-        value: Value::text(value),
-        context: CausalContext::Last,
-        stamp: None,
-    }
+    write_action(Value::text(value))
 }
 
 /// Makes the call in a task of its own, so that the test can continue while the call waits.
-fn calls(stage: &Stage, call: ExternalCall) -> JoinHandle<Answer> {
-    let handle = stage.handle.clone();
+fn spawn_call(actor: &TestActor, call: ExternalCall) -> JoinHandle<Answer> {
+    let handle = actor.handle.clone();
     tokio::spawn(async move { handle.call(call).await })
 }
 
 /// Returns the value that a read has returned.
-fn found(answer: Answer) -> String {
+fn value_read(answer: Answer) -> String {
     answer.expect("an answer").versions()[0].value.to_string()
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_answer_comes_when_the_operation_has_it() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    let at_once = calls(
-        &stage,
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    let at_once = spawn_call(
+        &actor,
         call(1, "x", KeyOperation::Read, ConsistencyLevel::One),
     )
     .await
     .expect("no panic");
-    assert_eq!((found(at_once), stage.wall_millis()), ("tea".into(), 0));
-    let all = calls(
-        &stage,
+    assert_eq!(
+        (value_read(at_once), actor.wall_millis()),
+        ("tea".into(), 0)
+    );
+
+    let all = spawn_call(
+        &actor,
         call(1, "x", KeyOperation::Read, ConsistencyLevel::All),
     )
     .await
     .expect("no panic");
     assert_eq!(
-        (found(all), stage.wall_millis()),
+        (value_read(all), actor.wall_millis()),
         ("jam".into(), 160),
         "there and back"
     );
@@ -84,33 +82,33 @@ async fn an_answer_comes_when_the_operation_has_it() {
 
 #[tokio::test(start_paused = true)]
 async fn a_call_is_a_command_of_the_log() {
-    let mut stage = Stage::new(three());
-    calls(&stage, call(0, "x", writing("jam"), ConsistencyLevel::One))
+    let mut actor = TestActor::new(three_replicas());
+    spawn_call(&actor, call(0, "x", writing("jam"), ConsistencyLevel::One))
         .await
         .expect("no panic")
         .expect("written");
-    let after = stage.handle.fresh_snapshot().await;
+    let after = actor.handle.fresh_snapshot().await;
     assert_eq!((after.run.log().len(), held(&after, 0)), (1, "jam".into()));
     let first = after.run.log().iter().next().expect("a command");
     assert_eq!(first.cause, CommandSource::Key("GET".into()));
-    let undone = stage.ask(LaboratoryRequest::Undo).await;
+    let undone = actor.request(LaboratoryRequest::Undo).await;
     assert_eq!(held(&undone, 0), "tea");
 }
 
 #[tokio::test(start_paused = true)]
-async fn while_the_clock_stands_nothing_is_asked() {
-    let mut stage = Stage::new(three());
-    stage.ask(LaboratoryRequest::Pause).await;
-    let answer = calls(&stage, call(0, "x", writing("jam"), ConsistencyLevel::One))
+async fn a_call_is_rejected_while_the_clock_is_paused() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.request(LaboratoryRequest::Pause).await;
+    let answer = spawn_call(&actor, call(0, "x", writing("jam"), ConsistencyLevel::One))
         .await
         .expect("no panic");
     assert_eq!(answer, Err(CallError::ClockPaused));
-    let after = stage.latest();
+    let after = actor.latest();
     assert_eq!((after.run.log().len(), held(&after, 0)), (0, "tea".into()));
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_waits_is_told_that_the_clock_was_stopped_or_that_the_run_went_back() {
+async fn a_pending_call_fails_when_the_clock_is_paused_or_the_run_is_rewound() {
     for (request, why) in [
         (LaboratoryRequest::Pause, CallError::PausedDuringCall),
         (LaboratoryRequest::Undo, CallError::Reverted),
@@ -119,38 +117,40 @@ async fn who_waits_is_told_that_the_clock_was_stopped_or_that_the_run_went_back(
             CallError::Reverted,
         ),
     ] {
-        let mut stage = Stage::new(three());
+        let mut actor = TestActor::new(three_replicas());
         tokio::time::sleep(wall_ms(10)).await;
-        let waits = calls(&stage, call(0, "x", writing("jam"), ConsistencyLevel::All));
+        let pending = spawn_call(&actor, call(0, "x", writing("jam"), ConsistencyLevel::All));
         tokio::time::sleep(wall_ms(10)).await;
-        assert!(!waits.is_finished());
-        stage.ask(request).await;
-        assert_eq!(waits.await.expect("no panic"), Err(why));
-        assert_eq!(stage.wall_millis(), 20, "at once");
+        assert!(!pending.is_finished());
+        actor.request(request).await;
+        assert_eq!(pending.await.expect("no panic"), Err(why));
+        assert_eq!(actor.wall_millis(), 20, "at once");
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_stays_is_answered_once_the_clock_has_run() {
-    let mut stage = Stage::new(three());
-    stage.ask(LaboratoryRequest::Pause).await;
+async fn a_call_that_may_wait_is_answered_after_the_clock_resumes() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.request(LaboratoryRequest::Pause).await;
     let patient = ExternalCall {
         when_paused: PausedClockPolicy::Wait,
         ..call(0, "x", writing("jam"), ConsistencyLevel::All)
     };
-    let waits = calls(&stage, patient);
+    let pending = spawn_call(&actor, patient);
     tokio::time::sleep(wall_ms(100)).await;
-    assert!(!waits.is_finished());
-    stage.ask(LaboratoryRequest::Play).await;
+    assert!(!pending.is_finished());
+
+    actor.request(LaboratoryRequest::Play).await;
     tokio::time::sleep(wall_ms(10)).await;
-    stage.ask(LaboratoryRequest::Pause).await;
+    actor.request(LaboratoryRequest::Pause).await;
     assert!(
-        !waits.is_finished(),
+        !pending.is_finished(),
         "that it was stopped again is no answer either"
     );
-    stage.ask(LaboratoryRequest::Play).await;
+
+    actor.request(LaboratoryRequest::Play).await;
     assert!(
-        waits
+        pending
             .await
             .expect("no panic")
             .expect("an answer")
@@ -160,11 +160,11 @@ async fn who_stays_is_answered_once_the_clock_has_run() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_asks_while_people_look_at_the_past_leaves_no_future_behind() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    stage
-        .ask(LaboratoryRequest::Seek(RunPosition::default()))
+async fn a_call_is_rejected_in_the_past_and_starts_no_branch() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    actor
+        .request(LaboratoryRequest::Seek(RunPosition::default()))
         .await;
     for when_paused in [
         PausedClockPolicy::Reject,
@@ -176,11 +176,12 @@ async fn who_asks_while_people_look_at_the_past_leaves_no_future_behind() {
             ..call(0, "x", KeyOperation::Read, ConsistencyLevel::One)
         };
         assert_eq!(
-            calls(&stage, read).await.expect("no panic"),
+            spawn_call(&actor, read).await.expect("no panic"),
             Err(CallError::InPast)
         );
     }
-    let after = stage.ask(LaboratoryRequest::ToEnd).await;
+
+    let after = actor.request(LaboratoryRequest::ToEnd).await;
     assert_eq!(
         (after.run.branches().len(), held(&after, 0)),
         (0, "jam".into())
@@ -188,24 +189,24 @@ async fn who_asks_while_people_look_at_the_past_leaves_no_future_behind() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_drives_has_only_so_much_time_pass_as_the_answer_takes() {
-    let mut stage = Stage::new(three());
-    stage.ask(LaboratoryRequest::Pause).await;
-    let asks = |act, level| ExternalCall {
+async fn a_call_that_advances_the_clock_stops_at_its_answer() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.request(LaboratoryRequest::Pause).await;
+    let advancing_call = |action, level| ExternalCall {
         when_paused: PausedClockPolicy::Advance,
-        ..call(0, "x", act, level)
+        ..call(0, "x", action, level)
     };
     for (level, passed, why) in [
         (ConsistencyLevel::One, 0, "it has its answer at once"),
         (ConsistencyLevel::All, 160, "there and back"),
     ] {
-        calls(&stage, asks(writing("jam"), level))
+        spawn_call(&actor, advancing_call(writing("jam"), level))
             .await
             .expect("no panic")
             .expect("written");
-        let now = stage.handle.fresh_snapshot().await.view.position.at;
+        let now = actor.handle.fresh_snapshot().await.view.position.at;
         assert_eq!(
-            (now.0 / 1_000_000, stage.wall_millis()),
+            (now.0 / 1_000_000, actor.wall_millis()),
             (passed, 0),
             "{why}, and nobody waits"
         );
@@ -213,10 +214,10 @@ async fn who_drives_has_only_so_much_time_pass_as_the_answer_takes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_written_first_begins_a_key_and_what_is_refused_does_not() {
-    let stage = Stage::new(three());
-    let refused = calls(
-        &stage,
+async fn only_an_accepted_write_creates_a_key() {
+    let actor = TestActor::new(three_replicas());
+    let refused = spawn_call(
+        &actor,
         call(7, "new", writing("jam"), ConsistencyLevel::One),
     )
     .await
@@ -225,107 +226,115 @@ async fn what_is_written_first_begins_a_key_and_what_is_refused_does_not() {
         refused,
         Err(CallError::Refused(CommandError::NoSuchReplica(NodeId(7))))
     );
-    let unknown = calls(
-        &stage,
+
+    let unknown = spawn_call(
+        &actor,
         call(0, "new", KeyOperation::Read, ConsistencyLevel::One),
     )
     .await
     .expect("no panic");
     assert_eq!(unknown, Err(CallError::Refused(CommandError::NoSuchKey)));
-    assert_eq!(stage.handle.fresh_snapshot().await.view.keys.len(), 1);
-    calls(
-        &stage,
+    assert_eq!(actor.handle.fresh_snapshot().await.view.keys.len(), 1);
+
+    spawn_call(
+        &actor,
         call(0, "new", writing("jam"), ConsistencyLevel::One),
     )
     .await
     .expect("no panic")
     .expect("written");
-    assert_eq!(&*stage.handle.fresh_snapshot().await.view.keys[1], "new");
+    assert_eq!(&*actor.handle.fresh_snapshot().await.view.keys[1], "new");
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_is_not_there_joins_with_the_first_request_and_leaves_with_it() {
-    let mut stage = Stage::new(three());
-    let by_ada = |act| ExternalCall {
+async fn a_new_client_joins_with_its_first_call_and_a_rewind_removes_it() {
+    let mut actor = TestActor::new(three_replicas());
+    let by_ada = |action| ExternalCall {
         client: ClientSpec::new("ada", NodeId(1)),
-        ..call(0, "x", act, ConsistencyLevel::One)
+        ..call(0, "x", action, ConsistencyLevel::One)
     };
-    for act in [writing("jam"), KeyOperation::Read] {
-        calls(&stage, by_ada(act))
+    for action in [writing("jam"), KeyOperation::Read] {
+        spawn_call(&actor, by_ada(action))
             .await
             .expect("no panic")
             .expect("an answer");
     }
-    let names = |stage: &mut Stage| {
-        let clients = stage.latest().view.clients.clone();
+
+    let names = |actor: &mut TestActor| {
+        let clients = actor.latest().view.clients.clone();
         clients
             .iter()
             .map(|client| client.name.to_string())
             .collect::<Vec<_>>()
     };
-    assert_eq!(names(&mut stage), ["you", "ada"]);
-    stage
-        .ask(LaboratoryRequest::Seek(RunPosition::default()))
+
+    assert_eq!(names(&mut actor), ["you", "ada"]);
+
+    actor
+        .request(LaboratoryRequest::Seek(RunPosition::default()))
         .await;
-    assert_eq!(names(&mut stage), ["you"]);
+    assert_eq!(names(&mut actor), ["you"]);
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_takes_a_name_is_never_taken_for_whoever_had_it() {
-    let mut stage = Stage::new(three());
+async fn a_participant_who_reuses_a_name_becomes_a_new_client() {
+    let mut actor = TestActor::new(three_replicas());
     let people: [Arc<ParticipantClients>; 2] = Default::default();
-    let asked_by = async |stage: &Stage, person: usize| {
-        let client = ClientSpec::new("@ann", NodeId(0));
-        let participant = Some(Arc::clone(&people[person]));
+    let client_id_of = async |actor: &TestActor, person: usize| {
         let read = ExternalCall {
-            client,
-            participant,
+            client: ClientSpec::new("@ann", NodeId(0)),
+            participant: Some(Arc::clone(&people[person])),
             ..call(0, "x", KeyOperation::Read, ConsistencyLevel::One)
         };
-        calls(stage, read)
+        spawn_call(actor, read)
             .await
             .expect("no panic")
             .expect("an answer")
             .client
     };
-    let first = asked_by(&stage, 0).await;
-    assert_eq!(asked_by(&stage, 0).await, first);
-    let second = asked_by(&stage, 1).await;
+
+    let first = client_id_of(&actor, 0).await;
+    assert_eq!(client_id_of(&actor, 0).await, first);
+
+    let second = client_id_of(&actor, 1).await;
     assert_ne!(second, first);
-    assert_eq!(asked_by(&stage, 1).await, second);
+    assert_eq!(client_id_of(&actor, 1).await, second);
+
     // Undo both reads of the second participant, that participant's join, and the first one's
     // leave.
     for _ in 0..4 {
-        stage.ask(LaboratoryRequest::Undo).await;
+        actor.request(LaboratoryRequest::Undo).await;
     }
-    assert_ne!(asked_by(&stage, 1).await, first);
+    assert_ne!(client_id_of(&actor, 1).await, first);
 }
 
 /// During a lesson the server sends the class's calls to a copy of the run. A call can still arrive
 /// here if the server has not yet noticed that the lesson has begun.
 #[tokio::test(start_paused = true)]
-async fn a_story_refuses_a_call_of_the_class_and_takes_the_presenters() {
-    let mut stage = Stage::new(scripted(
+async fn a_running_script_refuses_calls_of_the_class_but_not_of_the_presenter() {
+    let mut actor = TestActor::new(scripted(
         ["one", "two"].map(|text| StepAction::Say(text.into())),
     ));
-    stage.ask(LaboratoryRequest::NextSentence).await;
+    actor.request(LaboratoryRequest::NextSentence).await;
     for (caller, refusal) in [
         (CallerKind::Class, Some(CallError::StoryBegan)),
         (CallerKind::Presenter, None),
     ] {
-        let when_paused = PausedClockPolicy::Wait;
         let write = ExternalCall {
             caller,
-            when_paused,
+            when_paused: PausedClockPolicy::Wait,
             ..call(0, "x", writing("jam"), ConsistencyLevel::One)
         };
-        assert_eq!(calls(&stage, write).await.expect("no panic").err(), refusal);
+        assert_eq!(
+            spawn_call(&actor, write).await.expect("no panic").err(),
+            refusal
+        );
     }
 }
 
 /// The HTTP server also calls from another thread than the actor's.
 #[test]
-fn who_has_an_answer_on_another_thread_finds_it_in_the_picture() {
+fn a_caller_on_another_thread_finds_its_answer_in_the_snapshot() {
     let runtime = || {
         tokio::runtime::Builder::new_current_thread()
             .enable_all()
@@ -341,7 +350,7 @@ fn who_has_an_answer_on_another_thread_finds_it_in_the_picture() {
             first_stale_read: StaleReadAction::Ignore,
             clock: ClockState::Stopped,
         };
-        spawn(Arc::new(three()), start)
+        spawn(Arc::new(three_replicas()), start)
     };
     let cluster = thread::spawn(move || cluster.block_on(task));
     for number in 0..100 {
@@ -363,6 +372,7 @@ fn who_has_an_answer_on_another_thread_finds_it_in_the_picture() {
             Some(&*name)
         );
     }
+
     drop(handle);
     cluster
         .join()

@@ -7,25 +7,28 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector},
 };
 
-use crate::actor::stage::{Stage, all_held, held, latency, lines, ms, three, wall_ms, write};
+use crate::actor::stage::{
+    TestActor, all_held, event_lines, held, latency, ms, three_replicas, wall_ms, write,
+};
 
 #[tokio::test(start_paused = true)]
 async fn a_write_shows_here_at_once_and_elsewhere_when_its_message_arrives() {
-    let mut stage = Stage::new(three());
-    let first = stage.give(write(0, "jam")).await;
+    let mut actor = TestActor::new(three_replicas());
+    let first = actor.execute(write(0, "jam")).await;
     assert_eq!(
         (all_held(&first), first.view.position.at),
         ("jam tea tea".into(), ms(0))
     );
-    assert_eq!(stage.wall_millis(), 0);
-    let arrived = stage.until(|snapshot| held(snapshot, 1) == "jam").await;
+    assert_eq!(actor.wall_millis(), 0);
+
+    let arrived = actor.until(|snapshot| held(snapshot, 1) == "jam").await;
     assert_eq!(
-        (stage.wall_millis(), arrived.view.position.at),
+        (actor.wall_millis(), arrived.view.position.at),
         (80, ms(80))
     );
     assert_eq!(all_held(&arrived), "jam jam jam");
     assert_eq!(
-        lines(&arrived),
+        event_lines(&arrived),
         [
             "0s you wrote x=jam (v2) at n1",
             "80ms n2 has x=jam (v2)",
@@ -35,17 +38,17 @@ async fn a_write_shows_here_at_once_and_elsewhere_when_its_message_arrives() {
 }
 
 /// Checks that `change`, which must raise the delay from 80 to 240 ms, affects only later messages.
-async fn a_knob_moves_only_what_is_sent_afterwards(knob: Command) {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
+async fn check_only_later_messages_are_delayed(change: Command) {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
     tokio::time::sleep(wall_ms(30)).await;
-    stage.give(knob).await;
-    stage.give(write(0, "fig")).await;
-    stage.until(|snapshot| held(snapshot, 2) == "jam").await;
-    assert_eq!(stage.wall_millis(), 80, "on its way already");
-    let end = stage.until(|snapshot| held(snapshot, 2) == "fig").await;
-    assert_eq!(stage.wall_millis(), 270, "sent at 30 ms with 240 ms to go");
-    let fig = lines(&end)
+    actor.execute(change).await;
+    actor.execute(write(0, "fig")).await;
+    actor.until(|snapshot| held(snapshot, 2) == "jam").await;
+    assert_eq!(actor.wall_millis(), 80, "it was already in flight");
+    let end = actor.until(|snapshot| held(snapshot, 2) == "fig").await;
+    assert_eq!(actor.wall_millis(), 270, "sent at 30 ms with 240 ms to go");
+    let fig = event_lines(&end)
         .into_iter()
         .filter(|line| line.contains("has x=fig"))
         .collect::<Vec<_>>();
@@ -53,14 +56,14 @@ async fn a_knob_moves_only_what_is_sent_afterwards(knob: Command) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn latency_turned_up_does_not_move_a_message_on_its_way() {
-    a_knob_moves_only_what_is_sent_afterwards(latency(300)).await;
+async fn a_higher_latency_does_not_delay_a_message_in_flight() {
+    check_only_later_messages_are_delayed(latency(300)).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_links_delay_changed_does_not_move_a_message_on_its_way() {
+async fn a_longer_link_delay_does_not_delay_a_message_in_flight() {
     let change = LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(240)));
-    a_knob_moves_only_what_is_sent_afterwards(Command::SetLink {
+    check_only_later_messages_are_delayed(Command::SetLink {
         scope: LinkSelector::All,
         change,
     })
@@ -69,81 +72,84 @@ async fn a_links_delay_changed_does_not_move_a_message_on_its_way() {
 
 #[tokio::test(start_paused = true)]
 async fn one_links_delay_moves_that_link_alone() {
-    let mut stage = Stage::new(three());
+    let mut actor = TestActor::new(three_replicas());
     let scope = LinkSelector::Between(NodeId(0), NodeId(2));
     let change = LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(7)));
-    stage.give(Command::SetLink { scope, change }).await;
-    stage.give(write(0, "jam")).await;
-    let end = stage
+    actor.execute(Command::SetLink { scope, change }).await;
+    actor.execute(write(0, "jam")).await;
+    let end = actor
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
     let expected = ["7ms n3 has x=jam (v2)", "80ms n2 has x=jam (v2)"];
-    assert_eq!(lines(&end)[2..], expected);
+    assert_eq!(event_lines(&end)[2..], expected);
 }
 
 #[tokio::test(start_paused = true)]
-async fn latency_turned_while_idle_is_that_of_the_next_message() {
-    let mut stage = Stage::new(three());
-    assert_eq!(stage.published_in(wall_ms(5_000)).await, 0);
-    let turned = stage.give(latency(50)).await;
+async fn a_latency_set_while_idle_applies_to_the_next_message() {
+    let mut actor = TestActor::new(three_replicas());
+    assert_eq!(actor.published_in(wall_ms(5_000)).await, 0);
+    let changed = actor.execute(latency(50)).await;
     assert_eq!(
-        turned.view.position.at,
+        changed.view.position.at,
         ms(5_000),
         "the clock has counted on in silence"
     );
     assert_eq!(
-        stage.published_in(wall_ms(5_000)).await,
+        actor.published_in(wall_ms(5_000)).await,
         0,
-        "a knob alone wakes nobody"
+        "a changed setting schedules no event"
     );
-    stage.give(write(0, "jam")).await;
-    let arrived = stage.until(|snapshot| held(snapshot, 2) == "jam").await;
+    actor.execute(write(0, "jam")).await;
+    let arrived = actor.until(|snapshot| held(snapshot, 2) == "jam").await;
     assert_eq!(
-        (stage.wall_millis(), arrived.view.position.at),
+        (actor.wall_millis(), arrived.view.position.at),
         (10_040, ms(10_040))
     );
 }
 
 #[tokio::test(start_paused = true)]
-async fn while_paused_virtual_time_stands() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
+async fn virtual_time_does_not_pass_while_paused() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
     tokio::time::sleep(wall_ms(30)).await;
-    let paused = stage.ask(LaboratoryRequest::Pause).await;
+    let paused = actor.request(LaboratoryRequest::Pause).await;
     assert_eq!(
         (paused.clock, paused.view.position.at),
         (ClockState::Stopped, ms(30))
     );
-    let later = stage.after(3_600_000).await;
+
+    let later = actor.after(3_600_000).await;
     assert_eq!(
         (later.view.position.at, all_held(&later)),
         (ms(30), "jam tea tea".into())
     );
-    let given = stage.give(write(1, "fig")).await;
+
+    let given = actor.execute(write(1, "fig")).await;
     assert_eq!(
         (given.view.position.at, all_held(&given)),
         (ms(30), "jam fig tea".into())
     );
-    stage.ask(LaboratoryRequest::Play).await;
-    let arrived = stage.until(|snapshot| held(snapshot, 2) == "jam").await;
+
+    actor.request(LaboratoryRequest::Play).await;
+    let arrived = actor.until(|snapshot| held(snapshot, 2) == "jam").await;
     assert_eq!(
-        (stage.wall_millis(), arrived.view.position.at),
+        (actor.wall_millis(), arrived.view.position.at),
         (3_600_080, ms(80))
     );
 }
 
 #[tokio::test(start_paused = true)]
-async fn speed_changed_half_way_through_a_flight_moves_its_arrival_in_partition_time_alone() {
-    for (speed, partition) in [(Speed::NORMAL.faster(), 60), (Speed::NORMAL.slower(), 120)] {
-        let mut stage = Stage::new(three());
-        stage.give(write(0, "jam")).await;
+async fn a_change_of_speed_moves_an_arrival_only_in_wall_time() {
+    for (speed, wall_arrival) in [(Speed::NORMAL.faster(), 60), (Speed::NORMAL.slower(), 120)] {
+        let mut actor = TestActor::new(three_replicas());
+        actor.execute(write(0, "jam")).await;
         tokio::time::sleep(wall_ms(40)).await;
-        let turned = stage.ask(LaboratoryRequest::SetSpeed(speed)).await;
-        assert_eq!((turned.speed, turned.view.position.at), (speed, ms(40)));
-        let arrived = stage.until(|snapshot| held(snapshot, 1) == "jam").await;
+        let changed = actor.request(LaboratoryRequest::SetSpeed(speed)).await;
+        assert_eq!((changed.speed, changed.view.position.at), (speed, ms(40)));
+        let arrived = actor.until(|snapshot| held(snapshot, 1) == "jam").await;
         assert_eq!(
-            (stage.wall_millis(), arrived.view.position.at),
-            (partition, ms(80)),
+            (actor.wall_millis(), arrived.view.position.at),
+            (wall_arrival, ms(80)),
             "{speed}"
         );
     }
@@ -151,30 +157,30 @@ async fn speed_changed_half_way_through_a_flight_moves_its_arrival_in_partition_
 
 #[tokio::test(start_paused = true)]
 async fn speed_may_be_changed_while_paused() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::Pause).await;
-    stage
-        .ask(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    actor.request(LaboratoryRequest::Pause).await;
+    actor
+        .request(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
         .await;
-    let still = stage.after(1_000).await;
+    let still = actor.after(1_000).await;
     assert_eq!(
         (still.clock, still.view.position.at),
         (ClockState::Stopped, ms(0))
     );
-    stage.ask(LaboratoryRequest::Play).await;
-    stage.until(|snapshot| held(snapshot, 1) == "jam").await;
-    assert_eq!(stage.wall_millis(), 1_160);
+    actor.request(LaboratoryRequest::Play).await;
+    actor.until(|snapshot| held(snapshot, 1) == "jam").await;
+    assert_eq!(actor.wall_millis(), 1_160);
 }
 
 #[tokio::test(start_paused = true)]
-async fn playing_twice_is_playing() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
+async fn repeated_play_requests_change_nothing() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
     for _ in 0..7 {
         tokio::time::sleep(wall_ms(10)).await;
-        stage.ask(LaboratoryRequest::Play).await;
+        actor.request(LaboratoryRequest::Play).await;
     }
-    stage.until(|snapshot| held(snapshot, 1) == "jam").await;
-    assert_eq!(stage.wall_millis(), 80);
+    actor.until(|snapshot| held(snapshot, 1) == "jam").await;
+    assert_eq!(actor.wall_millis(), 80);
 }

@@ -8,61 +8,72 @@ use laggard_lab::{
 use laggard_run::{CannotTravel, CommandSource};
 use laggard_sim::{
     CommandError, KeyId, NodeId, RunPosition, Seed, SimTime,
-    action::{ClientSpec, Command, HealTarget, NodeFault, NodeStatus},
+    action::{
+        ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, NodeFault, NodeStatus,
+    },
+    net::PartitionShape,
     scenario::Scenario,
 };
 
 use crate::actor::stage::{
-    Stage, all_held, ask, gossiping, held, lines, ms, read, three, wall_ms, write,
+    TestActor, all_held, event_lines, gossiping, held, ms, read, submit, three_replicas, wall_ms,
+    write,
 };
 
-fn place(snapshot: &Snapshot) -> (ClockState, Playhead, SimTime) {
+fn playback_state(snapshot: &Snapshot) -> (ClockState, Playhead, SimTime) {
     (snapshot.clock, snapshot.playhead, snapshot.view.position.at)
 }
 
 /// Returns an actor one second after a write of "jam". All replicas had the write at 80 ms, and
 /// their acknowledgements arrived at 160 ms.
-async fn jammed() -> Stage {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    stage.after(1_000).await;
-    stage
+async fn after_a_write() -> TestActor {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    actor.after(1_000).await;
+    actor
 }
 
 #[tokio::test(start_paused = true)]
 async fn stepping_goes_from_one_thing_to_see_to_the_next_and_stops_the_clock() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
     for expected in ["jam jam tea", "jam jam jam"] {
-        let stepped = stage.ask(LaboratoryRequest::Step).await;
+        let stepped = actor.request(LaboratoryRequest::Step).await;
         assert_eq!(
-            (all_held(&stepped), place(&stepped).2),
+            (all_held(&stepped), stepped.view.position.at),
             (expected.into(), ms(80))
         );
         assert_eq!(stepped.clock, ClockState::Stopped);
     }
-    let step = stage.ask(LaboratoryRequest::Step).await.view.position.step;
-    let back = stage.ask(LaboratoryRequest::StepBack).await;
+    let step = actor
+        .request(LaboratoryRequest::Step)
+        .await
+        .view
+        .position
+        .step;
+    let back = actor.request(LaboratoryRequest::StepBack).await;
     assert_eq!(back.view.position.step, step - 1);
     assert_eq!(back.playhead, Playhead::InThePast);
 }
 
 #[tokio::test(start_paused = true)]
 async fn stepping_back_ends_at_the_beginning_and_says_so() {
-    let mut stage = jammed().await;
-    let mut back = stage.ask(LaboratoryRequest::StepBack).await;
+    let mut actor = after_a_write().await;
+    let mut back = actor.request(LaboratoryRequest::StepBack).await;
     while back.view.position != RunPosition::default() {
-        back = stage.ask(LaboratoryRequest::StepBack).await;
+        back = actor.request(LaboratoryRequest::StepBack).await;
     }
     assert_eq!(all_held(&back), "tea tea tea");
     assert_eq!(back.notification.message, None);
-    let again = stage.ask(LaboratoryRequest::StepBack).await;
-    assert_says!(
+
+    let again = actor.request(LaboratoryRequest::StepBack).await;
+    assert_status!(
         again,
         StatusMessage::CannotTravel(CannotTravel::AtBeginning)
     );
-    stage.ask(LaboratoryRequest::Play).await;
-    let replayed = stage
+
+    actor.request(LaboratoryRequest::Play).await;
+    let replayed = actor
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
     assert_eq!(
@@ -74,13 +85,13 @@ async fn stepping_back_ends_at_the_beginning_and_says_so() {
 
 #[tokio::test(start_paused = true)]
 async fn stepping_where_nothing_will_happen_goes_nowhere() {
-    for scenario in [three(), gossiping()] {
-        let mut stage = Stage::new(scenario);
-        stage.after(10_000).await;
-        let before = stage.latest().view.position;
-        let stepped = stage.ask(LaboratoryRequest::Step).await;
+    for scenario in [three_replicas(), gossiping()] {
+        let mut actor = TestActor::new(scenario);
+        actor.after(10_000).await;
+        let before = actor.latest().view.position;
+        let stepped = actor.request(LaboratoryRequest::Step).await;
         assert_eq!(stepped.view.position, before);
-        assert_says!(
+        assert_status!(
             stepped,
             StatusMessage::CannotTravel(CannotTravel::Quiescent)
         );
@@ -89,65 +100,68 @@ async fn stepping_where_nothing_will_happen_goes_nowhere() {
 
 #[tokio::test(start_paused = true)]
 async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
-    let mut stage = jammed().await;
-    let past = stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
+    let mut actor = after_a_write().await;
+    let past = actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
     assert_eq!(
-        place(&past),
+        playback_state(&past),
         (ClockState::Stopped, Playhead::InThePast, ms(50))
     );
     assert_eq!(all_held(&past), "jam tea tea");
     assert_eq!(past.view.messages.len(), 2);
-    let begin = stage
-        .ask(LaboratoryRequest::Seek(RunPosition::default()))
+
+    let begin = actor
+        .request(LaboratoryRequest::Seek(RunPosition::default()))
         .await;
     assert_eq!(
         (all_held(&begin), begin.commands),
         ("tea tea tea".into(), (0, 1))
     );
-    let head = stage.ask(LaboratoryRequest::ToEnd).await;
+
+    let head = actor.request(LaboratoryRequest::ToEnd).await;
     assert_eq!(
-        place(&head),
+        playback_state(&head),
         (ClockState::Stopped, Playhead::AtEnd, ms(1_000))
     );
-    stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
-    let played_at = stage.wall_millis();
-    stage.ask(LaboratoryRequest::Play).await;
-    stage.until(|snapshot| held(snapshot, 1) == "jam").await;
-    assert_eq!(stage.wall_millis() - played_at, 30);
+
+    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    let played_at = actor.wall_millis();
+    actor.request(LaboratoryRequest::Play).await;
+    actor.until(|snapshot| held(snapshot, 1) == "jam").await;
+    assert_eq!(actor.wall_millis() - played_at, 30);
 }
 
 #[tokio::test(start_paused = true)]
 async fn seeking_a_time_to_come_runs_there_at_once() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    let there = stage.ask(LaboratoryRequest::SeekTime(ms(100))).await;
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    let there = actor.request(LaboratoryRequest::SeekTime(ms(100))).await;
     assert_eq!(
-        place(&there),
+        playback_state(&there),
         (ClockState::Stopped, Playhead::AtEnd, ms(100))
     );
     assert_eq!(
-        (all_held(&there), stage.wall_millis()),
+        (all_held(&there), actor.wall_millis()),
         ("jam jam jam".into(), 0)
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
-    let mut stage = Stage::new(gossiping());
-    let far = stage
-        .ask(LaboratoryRequest::SeekTime(SimTime(u64::MAX)))
+    let mut actor = TestActor::new(gossiping());
+    let far = actor
+        .request(LaboratoryRequest::SeekTime(SimTime(u64::MAX)))
         .await;
     assert!(far.view.position.step <= 20_000);
     assert!(
-        stage.next().await.view.position.step > far.view.position.step,
+        actor.next().await.view.position.step > far.view.position.step,
         "it goes on by itself"
     );
-    let stopped = stage.ask(LaboratoryRequest::Pause).await;
+    let stopped = actor.request(LaboratoryRequest::Pause).await;
     assert!(stopped.view.position.step <= 80_000);
-    assert_eq!(stage.published_in(wall_ms(1_000)).await, 0);
+    assert_eq!(actor.published_in(wall_ms(1_000)).await, 0);
     let head = stopped.view.position;
-    let beyond = stage
-        .ask(LaboratoryRequest::Seek(RunPosition {
+    let beyond = actor
+        .request(LaboratoryRequest::Seek(RunPosition {
             step: u64::MAX,
             at: SimTime(u64::MAX),
         }))
@@ -157,26 +171,28 @@ async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
 
 #[tokio::test(start_paused = true)]
 async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
-    let mut stage = jammed().await;
-    let undone = stage.ask(LaboratoryRequest::Undo).await;
+    let mut actor = after_a_write().await;
+    let undone = actor.request(LaboratoryRequest::Undo).await;
     assert_eq!(
-        place(&undone),
+        playback_state(&undone),
         (ClockState::Running, Playhead::AtEnd, ms(1_000))
     );
     assert_eq!(
-        (all_held(&undone), lines(&undone)),
+        (all_held(&undone), event_lines(&undone)),
         ("tea tea tea".into(), vec![])
     );
-    assert_says!(undone, StatusMessage::Undone(_));
+    assert_status!(undone, StatusMessage::Undone(_));
     assert!(undone.run.can_redo());
-    let redone = stage.ask(LaboratoryRequest::Redo).await;
+
+    let redone = actor.request(LaboratoryRequest::Redo).await;
     assert_eq!(
         (all_held(&redone), redone.view.position.at),
         ("jam jam jam".into(), ms(1_000))
     );
-    assert_says!(redone, StatusMessage::DoneAgain(_));
+    assert_status!(redone, StatusMessage::DoneAgain(_));
+
     let number = redone.notification.number;
-    for (request, remark) in [
+    for (request, message) in [
         (
             LaboratoryRequest::Redo,
             StatusMessage::CannotTravel(CannotTravel::NothingToRedo),
@@ -190,39 +206,39 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
             StatusMessage::CannotTravel(CannotTravel::NothingToUndo),
         ),
     ] {
-        let snapshot = stage.ask(request).await;
-        assert_eq!(snapshot.notification.message, Some(remark));
+        let snapshot = actor.request(request).await;
+        assert_eq!(snapshot.notification.message, Some(message));
         assert!(snapshot.notification.number > number);
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn undo_while_the_message_flies_takes_it_out_of_the_air() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    let flying = stage.after(40).await;
+async fn undo_removes_the_messages_in_flight() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    let flying = actor.after(40).await;
     assert_eq!(flying.view.messages.len(), 2);
-    let undone = stage.ask(LaboratoryRequest::Undo).await;
+    let undone = actor.request(LaboratoryRequest::Undo).await;
     assert_eq!(
         (undone.view.messages.len(), undone.view.position.at),
         (0, ms(40))
     );
-    assert_eq!(stage.published_in(wall_ms(5_000)).await, 0);
+    assert_eq!(actor.published_in(wall_ms(5_000)).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_command_in_the_past_starts_a_branch_and_says_so() {
-    let mut stage = jammed().await;
-    stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
-    let branched = stage.give(write(2, "fig")).await;
-    assert_says!(branched, StatusMessage::NewBranch);
+    let mut actor = after_a_write().await;
+    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    let branched = actor.execute(write(2, "fig")).await;
+    assert_status!(branched, StatusMessage::NewBranch);
     assert_eq!(
         (branched.run.branches().len(), branched.commands),
         (1, (2, 2))
     );
     assert_eq!(branched.playhead, Playhead::AtEnd);
     assert_eq!(branched.run.branches()[0].end.at, ms(1_000));
-    let more = stage.give(write(1, "egg")).await;
+    let more = actor.execute(write(1, "egg")).await;
     assert_eq!(
         more.notification.number, branched.notification.number,
         "a branch is announced once"
@@ -231,30 +247,30 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
 
 #[tokio::test(start_paused = true)]
 async fn every_branch_is_announced_however_many_there_are() {
-    let mut stage = jammed().await;
+    let mut actor = after_a_write().await;
     for _ in 0..70 {
-        let before = stage
-            .ask(LaboratoryRequest::Seek(RunPosition {
+        let before = actor
+            .request(LaboratoryRequest::Seek(RunPosition {
                 step: 1,
                 at: ms(50),
             }))
             .await
             .notification
             .number;
-        let branched = stage
-            .give(Command::Fault(NodeFault::Freeze, NodeId(2)))
+        let branched = actor
+            .execute(Command::Fault(NodeFault::Freeze, NodeId(2)))
             .await;
-        assert_says!(branched, StatusMessage::NewBranch);
+        assert_status!(branched, StatusMessage::NewBranch);
         assert_eq!(branched.notification.number, before + 1);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_undo_in_the_past_says_that_the_future_is_kept() {
-    let mut stage = jammed().await;
-    stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
-    let undone = stage.ask(LaboratoryRequest::Undo).await;
-    assert_says!(undone, StatusMessage::UndoneInThePast(_));
+    let mut actor = after_a_write().await;
+    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    let undone = actor.request(LaboratoryRequest::Undo).await;
+    assert_status!(undone, StatusMessage::UndoneInThePast(_));
     assert_eq!(
         (all_held(&undone), undone.run.branches().len()),
         ("tea tea tea".into(), 1)
@@ -263,39 +279,39 @@ async fn an_undo_in_the_past_says_that_the_future_is_kept() {
 
 #[tokio::test(start_paused = true)]
 async fn a_switch_of_branches_brings_the_other_ones_events() {
-    let mut stage = Stage::new(three());
-    stage.ask(LaboratoryRequest::Pause).await;
-    let jam = stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::StepBack).await;
-    let fig = stage.give(write(2, "fig")).await;
+    let mut actor = TestActor::new(three_replicas());
+    actor.request(LaboratoryRequest::Pause).await;
+    let jam = actor.execute(write(0, "jam")).await;
+    actor.request(LaboratoryRequest::StepBack).await;
+    let fig = actor.execute(write(2, "fig")).await;
     assert_eq!(
         jam.view.position, fig.view.position,
         "the same step, after as many commands"
     );
-    assert_eq!(lines(&fig), ["0s you wrote x=fig (v2) at n3"]);
-    let switched = stage.ask(LaboratoryRequest::Switch(0)).await;
-    assert_eq!(lines(&switched), ["0s you wrote x=jam (v2) at n1"]);
+    assert_eq!(event_lines(&fig), ["0s you wrote x=fig (v2) at n3"]);
+    let switched = actor.request(LaboratoryRequest::Switch(0)).await;
+    assert_eq!(event_lines(&switched), ["0s you wrote x=jam (v2) at n1"]);
     assert_eq!(all_held(&switched), "jam tea tea");
-    let gone = stage.ask(LaboratoryRequest::Switch(7)).await;
-    assert_says!(
+    let gone = actor.request(LaboratoryRequest::Switch(7)).await;
+    assert_status!(
         gone,
         StatusMessage::CannotTravel(CannotTravel::NoSuchBranch)
     );
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_undo_and_a_command_in_one_breath_show_the_new_events() {
-    let mut stage = Stage::new(three());
-    stage.ask(LaboratoryRequest::Pause).await;
-    stage.give(write(0, "jam")).await;
-    stage.send(LaboratoryRequest::Undo);
-    let fig = stage.give(write(0, "fig")).await;
-    assert_eq!(lines(&fig), ["0s you wrote x=fig (v2) at n1"]);
+async fn an_undo_directly_followed_by_a_command_shows_the_new_events() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.request(LaboratoryRequest::Pause).await;
+    actor.execute(write(0, "jam")).await;
+    actor.send(LaboratoryRequest::Undo);
+    let fig = actor.execute(write(0, "fig")).await;
+    assert_eq!(event_lines(&fig), ["0s you wrote x=fig (v2) at n1"]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_refused_command_changes_nothing_and_says_why() {
-    let mut stage = jammed().await;
+    let mut actor = after_a_write().await;
     let refusals = [
         (Command::Heal(HealTarget::All), CommandError::NothingToHeal),
         (
@@ -317,8 +333,8 @@ async fn a_refused_command_changes_nothing_and_says_why() {
         ),
     ];
     for (command, why) in refusals {
-        let before = stage.ask(LaboratoryRequest::Frame).await;
-        let after = stage.give(command).await;
+        let before = actor.request(LaboratoryRequest::Frame).await;
+        let after = actor.execute(command).await;
         assert_eq!(
             after.notification.message,
             Some(StatusMessage::Refused(why))
@@ -328,8 +344,9 @@ async fn a_refused_command_changes_nothing_and_says_why() {
         assert_eq!(after.commands, before.commands);
         assert!(Arc::ptr_eq(&after.events, &before.events));
     }
-    stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
-    let refused = stage.give(Command::Heal(HealTarget::All)).await;
+
+    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    let refused = actor.execute(Command::Heal(HealTarget::All)).await;
     assert_eq!(
         (refused.run.branches().len(), refused.playhead),
         (0, Playhead::InThePast)
@@ -338,34 +355,35 @@ async fn a_refused_command_changes_nothing_and_says_why() {
 
 #[tokio::test(start_paused = true)]
 async fn a_key_in_focus_may_be_undone() {
-    let mut stage = jammed().await;
-    stage.send(LaboratoryRequest::Execute(
+    let mut actor = after_a_write().await;
+    actor.send(LaboratoryRequest::Execute(
         vec![Command::AddKey("y".into())],
         CommandSource::Program,
     ));
-    let focused = stage
-        .ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(1)))))
+    let focused = actor
+        .request(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(1)))))
         .await
         .with_focus(KeyId(1));
     assert_eq!((focused.focus, focused.convergence.copies), (KeyId(1), 3));
     assert!(!focused.explanation.lines.is_empty());
-    let undone = stage
-        .ask(LaboratoryRequest::Undo)
+
+    let undone = actor
+        .request(LaboratoryRequest::Undo)
         .await
         .with_focus(KeyId(1));
     assert_eq!(undone.focus, KeyId(0), "the preset's key in its place");
     assert!(undone.explanation.lines.is_empty());
     assert_eq!(
-        stage
-            .ask(LaboratoryRequest::Redo)
+        actor
+            .request(LaboratoryRequest::Redo)
             .await
             .with_focus(KeyId(1))
             .focus,
         KeyId(1)
     );
     assert_eq!(
-        stage
-            .ask(LaboratoryRequest::SeekTime(ms(50)))
+        actor
+            .request(LaboratoryRequest::SeekTime(ms(50)))
             .await
             .with_focus(KeyId(1))
             .focus,
@@ -379,37 +397,39 @@ async fn a_key_in_focus_may_be_undone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_story_is_told_of_whoever_was_asked_about() {
-    let mut stage = Stage::new(three());
-    stage.give(write(0, "jam")).await;
-    let behind = stage
-        .ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0)))))
+async fn the_snapshot_explains_the_requested_replica() {
+    let mut actor = TestActor::new(three_replicas());
+    actor.execute(write(0, "jam")).await;
+    let behind = actor
+        .request(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0)))))
         .await;
     assert!(behind.is_stale(NodeId(2)) && !behind.explanation.lines.is_empty());
-    let story = laggard_run::check::explain(
+
+    let explanation = laggard_run::check::explain(
         NodeId(2),
         behind.focus,
         behind.run.simulation(),
         behind.run.ledger(),
     );
-    assert_eq!((story.node, story.traces.len()), (NodeId(2), 1));
-    assert_eq!(story.traces[0].in_flight[0].1, ms(80));
-    let fresh = stage.until(|snapshot| held(snapshot, 2) == "jam").await;
+    assert_eq!((explanation.node, explanation.traces.len()), (NodeId(2), 1));
+    assert_eq!(explanation.traces[0].in_flight[0].1, ms(80));
+
+    let fresh = actor.until(|snapshot| held(snapshot, 2) == "jam").await;
     assert!(
         !fresh.is_stale(NodeId(2)) && !fresh.explanation.lines.is_empty(),
-        "it is told on"
+        "the explanation stays open"
     );
     assert!(
-        stage
-            .ask(LaboratoryRequest::Explain(Some((NodeId(3), KeyId(0)))))
+        actor
+            .request(LaboratoryRequest::Explain(Some((NodeId(3), KeyId(0)))))
             .await
             .explanation
             .lines
             .is_empty()
     );
     assert!(
-        stage
-            .ask(LaboratoryRequest::Explain(None))
+        actor
+            .request(LaboratoryRequest::Explain(None))
             .await
             .explanation
             .lines
@@ -419,15 +439,15 @@ async fn a_story_is_told_of_whoever_was_asked_about() {
 
 #[tokio::test(start_paused = true)]
 async fn loading_begins_anew() {
-    let mut stage = jammed().await;
-    stage
-        .ask(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
+    let mut actor = after_a_write().await;
+    actor
+        .request(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
         .await;
-    let before = stage.ask(LaboratoryRequest::StepBack).await;
+    let before = actor.request(LaboratoryRequest::StepBack).await;
     let mut other = Scenario::with_replicas(2);
     other.title = "Two".into();
-    let loaded = stage
-        .ask(LaboratoryRequest::Load(Arc::new(other), Seed(7)))
+    let loaded = actor
+        .request(LaboratoryRequest::Load(Arc::new(other), Seed(7)))
         .await;
     assert_eq!((&*loaded.scenario.title, loaded.seed), ("Two", Seed(7)));
     assert_eq!(
@@ -440,29 +460,32 @@ async fn loading_begins_anew() {
     );
     assert!(
         loaded.notification.number >= before.notification.number,
-        "no notice is told twice"
+        "notification numbers never go back"
     );
-    let began = stage.wall_millis();
-    stage.give(write(0, "jam")).await;
-    stage.until(|snapshot| held(snapshot, 1) == "jam").await;
-    assert_eq!(stage.wall_millis() - began, 80);
+
+    let began = actor.wall_millis();
+    actor.execute(write(0, "jam")).await;
+    actor.until(|snapshot| held(snapshot, 1) == "jam").await;
+    assert_eq!(actor.wall_millis() - began, 80);
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_first_stale_read_stops_the_clock_and_no_later_one_does() {
-    let mut stage = Stage::with(three(), StaleReadAction::Pause);
+    let mut actor = TestActor::with(three_replicas(), StaleReadAction::Pause);
     assert_eq!(
-        stage.give(read(2)).await.clock,
+        actor.execute(read(2)).await.clock,
         ClockState::Running,
         "a fresh read does not"
     );
-    stage.give(write(0, "jam")).await;
-    let stopped = stage.give(read(2)).await;
-    assert_says!(stopped, StatusMessage::StaleRead, Stopped);
-    assert_eq!(stage.published_in(wall_ms(5_000)).await, 0);
+
+    actor.execute(write(0, "jam")).await;
+    let stopped = actor.execute(read(2)).await;
+    assert_status!(stopped, StatusMessage::StaleRead, Stopped);
+    assert_eq!(actor.published_in(wall_ms(5_000)).await, 0);
+
     let number = stopped.notification.number;
-    stage.ask(LaboratoryRequest::Play).await;
-    let second = stage.give(read(1)).await;
+    actor.request(LaboratoryRequest::Play).await;
+    let second = actor.execute(read(1)).await;
     assert_eq!(
         (
             second.clock,
@@ -471,10 +494,11 @@ async fn the_first_stale_read_stops_the_clock_and_no_later_one_does() {
         ),
         (ClockState::Running, 2, number)
     );
-    stage.ask(LaboratoryRequest::Undo).await;
-    stage.ask(LaboratoryRequest::Redo).await;
+
+    actor.request(LaboratoryRequest::Undo).await;
+    actor.request(LaboratoryRequest::Redo).await;
     assert_eq!(
-        stage.ask(LaboratoryRequest::Frame).await.clock,
+        actor.request(LaboratoryRequest::Frame).await.clock,
         ClockState::Running,
         "nor the first one, seen again"
     );
@@ -482,22 +506,20 @@ async fn the_first_stale_read_stops_the_clock_and_no_later_one_does() {
 
 #[tokio::test(start_paused = true)]
 async fn a_stale_read_that_is_answered_later_stops_the_clock_at_its_answer() {
-    let mut stage = Stage::with(three(), StaleReadAction::Pause);
-    stage.give(write(0, "jam")).await;
-    let level = Some(laggard_sim::action::ConsistencyLevel::Two);
-    stage
-        .give(Command::Fault(NodeFault::Freeze, NodeId(0)))
+    let mut actor = TestActor::with(three_replicas(), StaleReadAction::Pause);
+    actor.execute(write(0, "jam")).await;
+    let level = Some(ConsistencyLevel::Two);
+    actor
+        .execute(Command::Fault(NodeFault::Freeze, NodeId(0)))
         .await;
-    stage
-        .give(ask(1, laggard_sim::action::KeyOperation::Read, level))
-        .await;
-    stage
-        .give(Command::Partition {
+    actor.execute(submit(1, KeyOperation::Read, level)).await;
+    actor
+        .execute(Command::Partition {
             name: None,
-            shape: laggard_sim::net::PartitionShape::Link(NodeId(0), NodeId(2)),
+            shape: PartitionShape::Link(NodeId(0), NodeId(2)),
         })
         .await;
-    let stopped = stage
+    let stopped = actor
         .until(|snapshot| snapshot.clock == ClockState::Stopped)
         .await;
     assert_eq!(
@@ -505,7 +527,7 @@ async fn a_stale_read_that_is_answered_later_stops_the_clock_at_its_answer() {
         ms(160),
         "n3 answers with tea, n2 has had jam for 80 ms"
     );
-    assert_says!(stopped, StatusMessage::StaleRead);
+    assert_status!(stopped, StatusMessage::StaleRead);
 }
 
 #[tokio::test(start_paused = true)]
@@ -514,12 +536,12 @@ async fn whether_a_stale_read_stops_the_clock_stays_as_it_was_chosen() {
         (StaleReadAction::Pause, ClockState::Stopped),
         (StaleReadAction::Ignore, ClockState::Running),
     ] {
-        let mut stage = Stage::with(three(), choice);
+        let mut actor = TestActor::with(three_replicas(), choice);
         for _ in 0..2 {
-            stage.give(write(0, "jam")).await;
-            assert_eq!(stage.give(read(2)).await.clock, clock, "{choice:?}");
-            stage
-                .ask(LaboratoryRequest::Load(Arc::new(three()), Seed(1)))
+            actor.execute(write(0, "jam")).await;
+            assert_eq!(actor.execute(read(2)).await.clock, clock, "{choice:?}");
+            actor
+                .request(LaboratoryRequest::Load(Arc::new(three_replicas()), Seed(1)))
                 .await;
         }
     }

@@ -11,48 +11,50 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 
-use crate::actor::stage::{Stage, X, all_held, gossiping, lines, ms, three, wall_ms, write};
+use crate::actor::stage::{
+    TestActor, X, all_held, event_lines, gossiping, ms, three_replicas, wall_ms, write,
+};
 
 const AN_HOUR: Duration = Duration::from_secs(3_600);
 
 #[tokio::test(start_paused = true)]
 async fn nothing_is_published_while_paused() {
-    let mut stage = Stage::new(gossiping());
-    stage.give(write(0, "jam")).await;
-    stage.ask(LaboratoryRequest::Pause).await;
-    assert_eq!(stage.published_in(AN_HOUR).await, 0);
+    let mut actor = TestActor::new(gossiping());
+    actor.execute(write(0, "jam")).await;
+    actor.request(LaboratoryRequest::Pause).await;
+    assert_eq!(actor.published_in(AN_HOUR).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn nothing_is_published_once_everything_is_settled() {
-    let mut stage = Stage::new(three());
-    assert_eq!(stage.published_in(AN_HOUR).await, 0, "from the start");
-    stage.give(write(0, "jam")).await;
+    let mut actor = TestActor::new(three_replicas());
+    assert_eq!(actor.published_in(AN_HOUR).await, 0, "from the start");
+    actor.execute(write(0, "jam")).await;
     assert!(
-        stage.published_in(Duration::from_secs(10)).await < 6,
+        actor.published_in(Duration::from_secs(10)).await < 6,
         "two arrivals, two acknowledgements"
     );
-    assert_eq!(stage.published_in(AN_HOUR).await, 0, "ever after");
+    assert_eq!(actor.published_in(AN_HOUR).await, 0, "ever after");
 }
 
 #[tokio::test(start_paused = true)]
 async fn gossip_among_equals_wakes_nobody() {
-    let mut stage = Stage::new(gossiping());
-    assert_eq!(stage.published_in(AN_HOUR).await, 0);
-    stage.give(write(0, "jam")).await;
-    stage
+    let mut actor = TestActor::new(gossiping());
+    assert_eq!(actor.published_in(AN_HOUR).await, 0);
+    actor.execute(write(0, "jam")).await;
+    actor
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
-    stage.published_in(Duration::from_secs(1)).await;
-    assert_eq!(stage.published_in(AN_HOUR).await, 0);
+    actor.published_in(Duration::from_secs(1)).await;
+    assert_eq!(actor.published_in(AN_HOUR).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn after_hours_of_idle_gossip_a_command_falls_where_the_clock_says() {
-    let mut stage = Stage::new(gossiping());
-    stage.give(write(0, "jam")).await;
+    let mut actor = TestActor::new(gossiping());
+    actor.execute(write(0, "jam")).await;
     tokio::time::sleep(5 * AN_HOUR).await;
-    let given = stage.give(write(1, "fig")).await;
+    let given = actor.execute(write(1, "fig")).await;
     let mut timeline = Timeline::new(Arc::new(gossiping()), Seed(42));
     timeline
         .apply(write(0, "jam"), CommandSource::Program)
@@ -67,7 +69,8 @@ async fn after_hours_of_idle_gossip_a_command_falls_where_the_clock_says() {
         "every round of gossip took place"
     );
     assert!(timeline.position().step > 200_000, "many slices of them");
-    let shown = lines(&given);
+
+    let shown = event_lines(&given);
     assert!(
         shown[0].ends_with("you wrote x=jam (v2) at n1"),
         "idle gossip pushed it out: {shown:?}"
@@ -76,44 +79,44 @@ async fn after_hours_of_idle_gossip_a_command_falls_where_the_clock_says() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn gossip_that_dies_at_a_partition_is_shown_for_as_long_as_the_partition_stands() {
-    let mut stage = Stage::new(gossiping());
-    stage
-        .give(Command::Partition {
+async fn gossip_dropped_at_a_partition_is_shown_until_the_heal() {
+    let mut actor = TestActor::new(gossiping());
+    actor
+        .execute(Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(2)),
         })
         .await;
-    stage.give(write(0, "jam")).await;
-    stage.published_in(Duration::from_secs(60)).await;
-    let killed = stage.latest().view.partitions[0].dropped;
-    assert!(stage.published_in(Duration::from_secs(60)).await > 20);
-    assert!(stage.latest().view.partitions[0].dropped > killed + 20);
-    stage.give(Command::Heal(HealTarget::All)).await;
-    stage
+    actor.execute(write(0, "jam")).await;
+    actor.published_in(Duration::from_secs(60)).await;
+    let dropped = actor.latest().view.partitions[0].dropped;
+    assert!(actor.published_in(Duration::from_secs(60)).await > 20);
+    assert!(actor.latest().view.partitions[0].dropped > dropped + 20);
+    actor.execute(Command::Heal(HealTarget::All)).await;
+    actor
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
-    stage.published_in(Duration::from_secs(1)).await;
-    assert_eq!(stage.published_in(AN_HOUR).await, 0);
+    actor.published_in(Duration::from_secs(1)).await;
+    assert_eq!(actor.published_in(AN_HOUR).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
-async fn gossip_among_equals_that_dies_at_a_partition_is_not_shown() {
-    let mut stage = Stage::new(gossiping());
-    stage
-        .give(Command::Partition {
+async fn gossip_among_equal_replicas_is_not_shown_when_a_partition_drops_it() {
+    let mut actor = TestActor::new(gossiping());
+    actor
+        .execute(Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(2)),
         })
         .await;
-    stage.published_in(Duration::from_secs(1)).await;
-    assert_eq!(stage.published_in(AN_HOUR).await, 0);
-    let later = stage.ask(LaboratoryRequest::Frame).await;
+    actor.published_in(Duration::from_secs(1)).await;
+    assert_eq!(actor.published_in(AN_HOUR).await, 0);
+    let later = actor.request(LaboratoryRequest::Frame).await;
     assert!(
         later.view.partitions[0].dropped > 7_000,
         "it is counted all the same"
     );
-    assert_eq!(lines(&later), ["0s partition 1: n3 | all others"]);
+    assert_eq!(event_lines(&later), ["0s partition 1: n3 | all others"]);
 }
 
 /// Returns five replicas with a workload that writes every `gap` on average.
@@ -131,14 +134,17 @@ fn busy(gap: SimDuration) -> Scenario {
 }
 
 #[tokio::test(start_paused = true)]
-async fn with_far_too_much_to_do_a_pause_is_heard_within_a_slice() {
-    let mut stage = Stage::new(busy(SimDuration::micros(100)));
+async fn an_overloaded_actor_pauses_within_one_slice() {
+    let mut actor = TestActor::new(busy(SimDuration::micros(100)));
     let mut speed = Speed::NORMAL;
-    (0..10).for_each(|_| speed = speed.faster());
+    for _ in 0..10 {
+        speed = speed.faster();
+    }
     assert_eq!(speed.to_string(), "×1000");
-    stage.ask(LaboratoryRequest::SetSpeed(speed)).await;
+
+    actor.request(LaboratoryRequest::SetSpeed(speed)).await;
     tokio::time::advance(wall_ms(500)).await;
-    let behind = stage.ask(LaboratoryRequest::Frame).await;
+    let behind = actor.request(LaboratoryRequest::Frame).await;
     assert!(
         behind.view.position.at < ms(100_000),
         "five hundred seconds are due"
@@ -148,36 +154,38 @@ async fn with_far_too_much_to_do_a_pause_is_heard_within_a_slice() {
         "{}",
         behind.speed_text()
     );
+
     let slice = 20_000;
-    let paused = stage.ask(LaboratoryRequest::Pause).await;
+    let paused = actor.request(LaboratoryRequest::Pause).await;
     assert_eq!(
         (paused.clock, paused.actual_speed),
         (ClockState::Stopped, None)
     );
     assert!(paused.view.position.step <= behind.view.position.step + slice);
+
     tokio::time::advance(wall_ms(1_000)).await;
-    let later = stage.ask(LaboratoryRequest::Frame).await;
+    let later = actor.request(LaboratoryRequest::Frame).await;
     assert_eq!(
         later.view.position, paused.view.position,
-        "what is left undone is not made good"
+        "the actor does not catch up while paused"
     );
 }
 
 #[tokio::test(start_paused = true)]
-async fn events_that_come_thick_and_fast_are_shown_at_most_every_four_milliseconds() {
-    let mut stage = Stage::new(busy(SimDuration::millis(1)));
-    let published = stage.published_in(Duration::from_secs(2)).await;
+async fn frequent_events_are_published_at_most_every_four_milliseconds() {
+    let mut actor = TestActor::new(busy(SimDuration::millis(1)));
+    let published = actor.published_in(Duration::from_secs(2)).await;
     assert!((300..=500).contains(&published), "{published} in 2 s");
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_busy_actor_ends_when_its_last_handle_is_dropped() {
-    for scenario in [three(), busy(SimDuration::micros(100))] {
-        let stage = Stage::new(scenario);
-        let second = stage.handle.clone();
+    for scenario in [three_replicas(), busy(SimDuration::micros(100))] {
+        let actor = TestActor::new(scenario);
+        let second = actor.handle.clone();
         tokio::time::sleep(wall_ms(10)).await;
-        let handle = stage.handle;
-        let task = stage.task;
+        let handle = actor.handle;
+        let task = actor.task;
         drop(handle);
         tokio::time::sleep(wall_ms(10)).await;
         assert!(!task.is_finished(), "one handle is left");
@@ -190,8 +198,8 @@ async fn a_busy_actor_ends_when_its_last_handle_is_dropped() {
 }
 
 /// Sends a fixed series of requests, and returns the snapshot after each as text.
-async fn a_session() -> Vec<String> {
-    let mut stage = Stage::new(gossiping());
+async fn session_snapshots() -> Vec<String> {
+    let mut actor = TestActor::new(gossiping());
     let mut seen = Vec::new();
     let requests = [
         (
@@ -230,15 +238,15 @@ async fn a_session() -> Vec<String> {
     ];
     for (millis, request) in requests {
         tokio::time::sleep(wall_ms(millis)).await;
-        seen.push(format!("{:?}", stage.ask(request).await));
+        seen.push(format!("{:?}", actor.request(request).await));
     }
     seen
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_same_requests_at_the_same_instants_give_the_same_snapshots() {
-    let first = a_session().await;
-    let second = a_session().await;
+    let first = session_snapshots().await;
+    let second = session_snapshots().await;
     for (index, (one, other)) in first.iter().zip(&second).enumerate() {
         assert!(one == other, "snapshot {index} differs");
     }

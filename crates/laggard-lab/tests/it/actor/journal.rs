@@ -9,8 +9,8 @@ use std::{
 };
 
 use laggard_lab::{
-    CallError, ExternalCall, JournalFolder, LaboratoryRequest as Request, PausedClockPolicy,
-    Snapshot, StatusMessage, class::participants::Classroom, encode_session,
+    CallError, CallerKind, ExternalCall, GoalAttempt, JournalFolder, LaboratoryRequest as Request,
+    PausedClockPolicy, Snapshot, StatusMessage, class::participants::Classroom, encode_session,
 };
 use laggard_run::{CommandSource, script::LessonPrompt};
 use laggard_sim::{
@@ -24,7 +24,10 @@ use proptest::{
     test_runner::{RngAlgorithm, TestRng},
 };
 
-use crate::actor::stage::{Stage, latency, read, write};
+use crate::{
+    actor::stage::{TestActor, latency, read, write},
+    support::built_in_preset,
+};
 
 /// Returns an empty folder for the journals of one test.
 fn folder(name: &str) -> JournalFolder {
@@ -36,42 +39,48 @@ fn folder(name: &str) -> JournalFolder {
 }
 
 fn preset(name: &str) -> Scenario {
-    laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
-        .expect("a built-in preset")
+    built_in_preset(name)
 }
 
 fn files(folder: &JournalFolder) -> Vec<PathBuf> {
-    fs::read_dir(&folder.0)
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|entry| entry.path())
-        .collect()
+    let Ok(entries) = fs::read_dir(&folder.0) else {
+        return Vec::new();
+    };
+    entries.flatten().map(|entry| entry.path()).collect()
 }
 
-async fn kill(stage: Stage) {
-    stage.task.abort();
-    drop(stage.task.await);
+async fn kill(actor: TestActor) {
+    actor.task.abort();
+    drop(actor.task.await);
 }
 
 /// Kills the actor, and resumes its journal in another one.
-async fn kill_and_resume(stage: Stage, folder: &JournalFolder, class: &Arc<Classroom>) -> Stage {
-    kill(stage).await;
+async fn kill_and_resume(
+    actor: TestActor,
+    folder: &JournalFolder,
+    class: &Arc<Classroom>,
+) -> TestActor {
+    kill(actor).await;
     let (run, file) = folder
         .last_session(None)
         .expect("a session")
         .open()
         .expect("a valid journal");
-    let mut stage = Stage::with_journal(preset("quorum"), folder, class);
-    stage.handle.resume(Arc::new(run), file);
-    stage
-        .until(|it| matches!(it.notification.message, Some(StatusMessage::Resumed(_))))
+    let mut actor = TestActor::with_journal(preset("quorum"), folder, class);
+    actor.handle.resume(Arc::new(run), file);
+    actor
+        .until(|snapshot| {
+            matches!(
+                snapshot.notification.message,
+                Some(StatusMessage::Resumed(_))
+            )
+        })
         .await;
-    stage
+    actor
 }
 
 /// Returns the log and the state of the run as text, for comparisons.
-fn run_of(snapshot: &Snapshot) -> String {
+fn describe_run(snapshot: &Snapshot) -> String {
     let log: Vec<_> = snapshot.run.log().iter().collect();
     format!(
         "{log:#?} {:?} {:?} {:?}",
@@ -84,16 +93,16 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
     for seed in 0..40 {
         let folder = folder("random");
         let class = Arc::default();
-        let mut stage = Stage::with_journal(preset("split-brain"), &folder, &class);
+        let mut actor = TestActor::with_journal(preset("split-brain"), &folder, &class);
         let mut rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
-        stage.give(latency(90)).await;
+        actor.execute(latency(90)).await;
         for _ in 0..3 {
             for number in 0..15 {
-                let give = |command| Request::Execute(vec![command], CommandSource::Program);
+                let execute = |command| Request::Execute(vec![command], CommandSource::Program);
                 let node = u16::try_from(rng.next_u32() % 3).expect("a small number");
                 let request = match rng.next_u32() % 11 {
-                    0..3 => give(write(node, &format!("v{number}"))),
-                    3 => give(read(node)),
+                    0..3 => execute(write(node, &format!("v{number}"))),
+                    3 => execute(read(node)),
                     4 => Request::Undo,
                     5 => Request::Redo,
                     6 => Request::StepBack,
@@ -101,13 +110,19 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
                     8 => Request::NextSentence,
                     _ => Request::Play,
                 };
-                stage.ask(request).await;
-                stage.after((rng.next_u32() % 300).into()).await;
+                actor.request(request).await;
+                actor.after((rng.next_u32() % 300).into()).await;
             }
-            let before = stage.ask(Request::ToEnd).await;
-            stage = kill_and_resume(stage, &folder, &class).await;
-            assert_eq!(run_of(&stage.latest()), run_of(&before), "seed {seed}");
+
+            let before = actor.request(Request::ToEnd).await;
+            actor = kill_and_resume(actor, &folder, &class).await;
+            assert_eq!(
+                describe_run(&actor.latest()),
+                describe_run(&before),
+                "seed {seed}"
+            );
         }
+
         assert_eq!(
             files(&folder).len(),
             1,
@@ -117,7 +132,7 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
 }
 
 /// Returns the progress of the script and the state of the run as text, for comparisons.
-fn story_of(snapshot: &Snapshot) -> String {
+fn describe_script(snapshot: &Snapshot) -> String {
     let script = &snapshot.script;
     let compares = snapshot.comparison.is_some();
     format!(
@@ -126,49 +141,64 @@ fn story_of(snapshot: &Snapshot) -> String {
         script.said,
         script.judged,
         script.claim_result,
-        run_of(snapshot)
+        describe_run(snapshot)
     )
 }
 
 /// Plays the script up to its next sentence.
-async fn next_sentence(stage: &mut Stage) -> Arc<Snapshot> {
-    stage.ask(Request::NextSentence).await;
-    stage
-        .until(|it| !it.is_running() && it.run_until.is_none() && it.replay_status.is_none())
+async fn next_sentence(actor: &mut TestActor) -> Arc<Snapshot> {
+    actor.request(Request::NextSentence).await;
+    actor
+        .until(|snapshot| {
+            !snapshot.is_running()
+                && snapshot.run_until.is_none()
+                && snapshot.replay_status.is_none()
+        })
         .await
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_same() {
+async fn a_lesson_resumes_correctly_after_a_kill_at_or_between_any_sentences() {
     for name in laggard_testkit::lesson_names() {
         let folder = folder("lessons");
         let class = Arc::default();
-        let mut calm = Stage::new(preset(name));
-        let mut killed = Stage::with_journal(preset(name), &folder, &class);
+        let mut uninterrupted = TestActor::new(preset(name));
+        let mut killed = TestActor::with_journal(preset(name), &folder, &class);
         loop {
-            let expected = next_sentence(&mut calm).await;
-            if killed.ask(Request::NextSentence).await.run_until.is_some()
+            let expected = next_sentence(&mut uninterrupted).await;
+            if killed
+                .request(Request::NextSentence)
+                .await
+                .run_until
+                .is_some()
                 && expected.script.next > 3
             {
                 killed = kill_and_resume(killed, &folder, &class).await;
                 next_sentence(&mut killed).await;
             }
+
             killed
-                .until(|it| !it.is_running() && it.run_until.is_none())
+                .until(|snapshot| !snapshot.is_running() && snapshot.run_until.is_none())
                 .await;
             killed = kill_and_resume(killed, &folder, &class).await;
-            let resumed = killed.until(|it| it.replay_status.is_none()).await;
-            assert_eq!(story_of(&resumed), story_of(&expected), "{name}");
+            let resumed = killed
+                .until(|snapshot| snapshot.replay_status.is_none())
+                .await;
+            assert_eq!(
+                describe_script(&resumed),
+                describe_script(&expected),
+                "{name}"
+            );
             if expected.script.next == expected.script.steps {
                 break;
             }
         }
         // The resumed session can also go back to earlier sentences.
-        let calm = calm.ask(Request::PreviousSentence).await;
-        let killed = killed.ask(Request::PreviousSentence).await;
+        let uninterrupted = uninterrupted.request(Request::PreviousSentence).await;
+        let killed = killed.request(Request::PreviousSentence).await;
         assert_eq!(
             killed.script.said.as_ref().map(LessonPrompt::text),
-            calm.script.said.as_ref().map(LessonPrompt::text)
+            uninterrupted.script.said.as_ref().map(LessonPrompt::text)
         );
     }
 }
@@ -177,22 +207,22 @@ async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_sa
 async fn an_attempt_at_a_goal_goes_on() {
     let folder = folder("attempt");
     let class = Arc::default();
-    let mut stage = Stage::with_journal(preset("lesson-quorum"), &folder, &class);
-    stage.ask(Request::Try).await;
-    let before = stage
-        .give(latency(90))
+    let mut actor = TestActor::with_journal(preset("lesson-quorum"), &folder, &class);
+    actor.request(Request::Try).await;
+    let before = actor
+        .execute(latency(90))
         .await
         .goal_attempt
         .as_ref()
         .expect("an attempt")
         .progress();
-    let mut stage = kill_and_resume(stage, &folder, &class).await;
+    let mut actor = kill_and_resume(actor, &folder, &class).await;
     assert_eq!(
-        stage
+        actor
             .latest()
             .goal_attempt
             .as_ref()
-            .map(laggard_lab::GoalAttempt::progress),
+            .map(GoalAttempt::progress),
         Some(before)
     );
 }
@@ -208,7 +238,7 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
             context: CausalContext::None,
             stamp: None,
         },
-        caller: laggard_lab::CallerKind::Presenter,
+        caller: CallerKind::Presenter,
         level: None,
         when_paused: PausedClockPolicy::Advance,
         cause: CommandSource::Program,
@@ -216,8 +246,8 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
-    let stage = Stage::new(preset("user-profile"));
+async fn every_text_that_a_call_accepts_can_be_saved_in_a_preset() {
+    let actor = TestActor::new(preset("user-profile"));
     let characters = ('\0'..='\u{a1}')
         .chain('\u{2000}'..='\u{202f}')
         .chain(['\u{feff}', '\u{fffe}', '\u{ffff}', '😀']);
@@ -229,13 +259,13 @@ async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
             call("ann", &text, Value::Tombstone),
             call(&text, "x", number),
         ] {
-            refused += usize::from(matches!(
-                stage.handle.call(call).await,
-                Err(CallError::InvalidText)
-            ));
+            if matches!(actor.handle.call(call).await, Err(CallError::InvalidText)) {
+                refused += 1;
+            }
         }
     }
-    let snapshot = stage.handle.fresh_snapshot().await;
+
+    let snapshot = actor.handle.fresh_snapshot().await;
     let log = snapshot.commands_so_far().expect("the whole log");
     assert_eq!(
         encode_session(&snapshot.scenario, Seed(42), log, snapshot.end).err(),
@@ -252,15 +282,16 @@ async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
 async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() {
     let folder = folder("torn");
     let class = Arc::default();
-    let mut stage = Stage::with_journal(preset("quorum"), &folder, &class);
+    let mut actor = TestActor::with_journal(preset("quorum"), &folder, &class);
     for value in ["a", "b", "c"] {
-        stage.give(write(0, value)).await;
+        actor.execute(write(0, value)).await;
     }
     assert!(
         folder.last_session(None).is_none(),
         "its process still writes it"
     );
-    kill(stage).await;
+
+    kill(actor).await;
     let session = folder.last_session(None).expect("a session");
     let text = fs::read_to_string(&session.path).expect("a journal");
     let commands_of = |text: &str| {
@@ -271,6 +302,7 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
             run.into_session().expect("a session").script.len() - 1,
         )
     };
+
     for length in (text.find('\n').expect("a first line") + 1..=text.len()).step_by(7) {
         let whole = text[..length]
             .split_inclusive('\n')
@@ -280,6 +312,7 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
             (false, whole.filter(|line| line.contains("Submit")).count())
         );
     }
+
     let damaged = text.replace(r#""Text":"b""#, r#""Text":"B""#);
     assert_eq!(commands_of(&damaged), (true, 1));
     assert_eq!(
@@ -289,23 +322,25 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn old_journals_make_room_and_a_running_one_stays() {
+async fn old_journals_are_deleted_but_a_running_one_stays() {
     let folder = folder("many");
     let class = Arc::default();
-    let mut running = Stage::with_journal(preset("quorum"), &folder, &class);
+    let mut running = TestActor::with_journal(preset("quorum"), &folder, &class);
     running.after(5_000).await;
     assert_eq!(
         files(&folder).len(),
         0,
         "a run without a command is no session"
     );
-    running.give(latency(90)).await;
+
+    running.execute(latency(90)).await;
     let first = files(&folder);
     for _ in 0..30 {
-        let mut stage = Stage::with_journal(preset("quorum"), &folder, &class);
-        stage.give(latency(90)).await;
-        kill(stage).await;
+        let mut actor = TestActor::with_journal(preset("quorum"), &folder, &class);
+        actor.execute(latency(90)).await;
+        kill(actor).await;
     }
+
     assert!(
         first[0].exists() && files(&folder).len() <= 22,
         "{:?}",

@@ -3,14 +3,15 @@
 use std::{sync::Arc, time::Duration};
 
 use laggard_lab::{
-    ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
-    Snapshot, StaleReadAction, class::participants::Classroom, spawn, spawn_with_journal,
+    ActorHandle, ClockState, EventLine, JournalFolder, JournalWriter, LaboratoryOptions,
+    LaboratoryRequest, Snapshot, StaleReadAction, class::participants::Classroom, spawn,
+    spawn_with_journal,
 };
 use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
+        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
         KeyOperation, SettingChange,
     },
     data::Value,
@@ -21,14 +22,16 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
+use crate::support::write_action;
+
 pub(crate) const X: KeyId = KeyId(0);
 
 /// The limit for every wait. It is far longer than any test needs, which costs nothing under a
 /// paused clock.
-const NEVER: Duration = Duration::from_secs(1_000_000);
+const WAIT_LIMIT: Duration = Duration::from_secs(1_000_000);
 
 /// A running actor, with methods that send a request and wait for the resulting snapshot.
-pub(crate) struct Stage {
+pub(crate) struct TestActor {
     pub(crate) handle: ActorHandle,
     pub(crate) task: JoinHandle<()>,
     begun: Instant,
@@ -46,11 +49,11 @@ pub(crate) fn wall_ms(millis: u64) -> Duration {
     clippy::disallowed_methods,
     reason = "the test's clock, which is paused"
 )]
-fn wall() -> Instant {
+fn wall_now() -> Instant {
     Instant::now()
 }
 
-impl Stage {
+impl TestActor {
     pub(crate) fn new(scenario: Scenario) -> Self {
         Self::with(scenario, StaleReadAction::Ignore)
     }
@@ -67,7 +70,7 @@ impl Stage {
         Self {
             handle,
             task,
-            begun: wall(),
+            begun: wall_now(),
         }
     }
 
@@ -76,11 +79,9 @@ impl Stage {
         folder: &JournalFolder,
         class: &Arc<Classroom>,
     ) -> Self {
-        let seed = Seed(42);
-        let first_stale_read = StaleReadAction::Ignore;
         let start = LaboratoryOptions {
-            seed,
-            first_stale_read,
+            seed: Seed(42),
+            first_stale_read: StaleReadAction::Ignore,
             clock: ClockState::Running,
         };
         let journal = JournalWriter::new(Some(folder.clone()), Arc::clone(class));
@@ -88,7 +89,7 @@ impl Stage {
         Self {
             handle,
             task,
-            begun: wall(),
+            begun: wall_now(),
         }
     }
 
@@ -97,14 +98,14 @@ impl Stage {
     }
 
     /// Sends a request, and returns the first snapshot after it.
-    pub(crate) async fn ask(&mut self, request: LaboratoryRequest) -> Arc<Snapshot> {
+    pub(crate) async fn request(&mut self, request: LaboratoryRequest) -> Arc<Snapshot> {
         self.handle.snapshots.mark_unchanged();
         self.send(request);
         self.next().await
     }
 
-    pub(crate) async fn give(&mut self, command: Command) -> Arc<Snapshot> {
-        self.ask(LaboratoryRequest::Execute(
+    pub(crate) async fn execute(&mut self, command: Command) -> Arc<Snapshot> {
+        self.request(LaboratoryRequest::Execute(
             vec![command],
             CommandSource::Program,
         ))
@@ -113,7 +114,7 @@ impl Stage {
 
     /// Waits for the next snapshot that the actor publishes.
     pub(crate) async fn next(&mut self) -> Arc<Snapshot> {
-        timeout(NEVER, self.handle.snapshots.changed())
+        timeout(WAIT_LIMIT, self.handle.snapshots.changed())
             .await
             .expect("a snapshot")
             .expect("an actor");
@@ -125,9 +126,9 @@ impl Stage {
     }
 
     /// Returns the first snapshot that satisfies `condition`, beginning with the latest one.
-    pub(crate) async fn until(&mut self, is: impl Fn(&Snapshot) -> bool) -> Arc<Snapshot> {
+    pub(crate) async fn until(&mut self, condition: impl Fn(&Snapshot) -> bool) -> Arc<Snapshot> {
         let mut snapshot = self.latest();
-        while !is(&snapshot) {
+        while !condition(&snapshot) {
             snapshot = self.next().await;
         }
         snapshot
@@ -136,13 +137,13 @@ impl Stage {
     /// Lets `millis` of wall time pass, and returns a fresh snapshot.
     pub(crate) async fn after(&mut self, millis: u64) -> Arc<Snapshot> {
         sleep(wall_ms(millis)).await;
-        self.ask(LaboratoryRequest::Frame).await
+        self.request(LaboratoryRequest::Frame).await
     }
 
     /// Lets `span` of wall time pass, and returns the number of snapshots published meanwhile.
     pub(crate) async fn published_in(&mut self, span: Duration) -> usize {
         self.handle.snapshots.mark_unchanged();
-        let end = wall() + span;
+        let end = wall_now() + span;
         let mut count = 0;
         while let Ok(changed) = tokio::time::timeout_at(end, self.handle.snapshots.changed()).await
         {
@@ -158,31 +159,23 @@ impl Stage {
     }
 }
 
-pub(crate) fn ask(at: u16, act: KeyOperation, level: Option<ConsistencyLevel>) -> Command {
+pub(crate) fn submit(at: u16, action: KeyOperation, level: Option<ConsistencyLevel>) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(at)),
         key: X,
-        action: act,
+        action,
         level,
         wait: None,
     })
 }
 
 pub(crate) fn write(at: u16, value: &str) -> Command {
-    ask(
-        at,
-        KeyOperation::Write {
-            value: Value::text(value),
-            context: CausalContext::Last,
-            stamp: None,
-        },
-        None,
-    )
+    submit(at, write_action(Value::text(value)), None)
 }
 
 pub(crate) fn read(at: u16) -> Command {
-    ask(at, KeyOperation::Read, None)
+    submit(at, KeyOperation::Read, None)
 }
 
 pub(crate) fn latency(percent: u32) -> Command {
@@ -190,7 +183,7 @@ pub(crate) fn latency(percent: u32) -> Command {
 }
 
 /// Returns three replicas, 80 ms apart, that hold x = "tea".
-pub(crate) fn three() -> Scenario {
+pub(crate) fn three_replicas() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(X, Value::text("tea"))];
     scenario
@@ -198,24 +191,24 @@ pub(crate) fn three() -> Scenario {
 
 /// Returns the three replicas with anti-entropy every 500 ms.
 pub(crate) fn gossiping() -> Scenario {
-    let mut scenario = three();
+    let mut scenario = three_replicas();
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
     scenario
 }
 
 /// Returns the three replicas with a script that has one step for each action.
-pub(crate) fn scripted(deeds: impl IntoIterator<Item = StepAction>) -> Scenario {
-    let mut scenario = three();
+pub(crate) fn scripted(actions: impl IntoIterator<Item = StepAction>) -> Scenario {
+    let mut scenario = three_replicas();
     scenario.script = (1..)
-        .zip(deeds)
-        .map(|(line, deed)| ScriptStep {
+        .zip(actions)
+        .map(|(line, action)| ScriptStep {
             timing: StepTiming::Next,
-            action: deed,
+            action,
             claim: None,
             note: None,
             line,
@@ -244,8 +237,7 @@ pub(crate) fn all_held(snapshot: &Snapshot) -> String {
 }
 
 /// Returns the event lines, oldest first, in the form `80ms n2 has x=jam (v2)`.
-pub(crate) fn lines(snapshot: &Snapshot) -> Vec<String> {
-    let line =
-        |event: &laggard_lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
+pub(crate) fn event_lines(snapshot: &Snapshot) -> Vec<String> {
+    let line = |event: &EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
     snapshot.events.iter().rev().map(line).collect()
 }

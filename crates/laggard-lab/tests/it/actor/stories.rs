@@ -7,56 +7,58 @@ use laggard_sim::{
     action::{Command, SettingChange},
 };
 
-use crate::actor::stage::Stage;
+use crate::actor::stage::TestActor;
 
-fn stage(preset: &str) -> Stage {
-    Stage::new(laggard_preset::parse("preset", preset.as_bytes()).expect("a preset"))
+fn start(preset: &str) -> TestActor {
+    TestActor::new(laggard_preset::parse("preset", preset.as_bytes()).expect("a preset"))
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
-    let mut stage = stage(include_str!("../../../../../tests/cases/since-a-step.yaml"));
+    let mut actor = start(include_str!("../../../../../tests/cases/since-a-step.yaml"));
+
     // A script normally restarts the run at time 0. It does not if the user has changed only
     // settings.
     let setting = Command::Set(SettingChange::LatencyPercent(100));
-    stage.send(LaboratoryRequest::Execute(
+    actor.send(LaboratoryRequest::Execute(
         vec![setting],
         CommandSource::Key("+".into()),
     ));
-    stage.after(1_400).await;
+    actor.after(1_400).await;
     let mut times = Vec::new();
     for sentence in 1..=3 {
-        stage.send(LaboratoryRequest::NextSentence);
+        actor.send(LaboratoryRequest::NextSentence);
         times.push(
-            stage
-                .until(|it| it.script.prompt_counts.0 == sentence)
+            actor
+                .until(|snapshot| snapshot.script.prompt_counts.0 == sentence)
                 .await
                 .view
                 .position
                 .at,
         );
     }
+
     assert!(times[0].0 > 0);
     assert_eq!(times[2].since(times[0]), SimDuration::millis(4_300));
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_class_is_told_the_choice_that_describes_the_write() {
+async fn the_class_sees_the_choice_that_describes_the_write() {
     for (fault, choices, right) in [
         ("pause: 0", "a: OK, b: refused", "OK"),
         ("crash: b", "a: refused, b: a timeout", "refused"),
         ("crash: b", "a: an error, b: OK", "an error"),
         ("isolate: b", "a: a timeout, b: refused", "a timeout"),
     ] {
-        let mut stage = stage(&format!(
+        let mut actor = start(&format!(
             "{{title: T, script: [{{{fault}}}, {{predict: Q, choices: {{{choices}}}}}, \
              {{write: {{key: x, value: 1, level: all}}, answer: a}}, {{say: Done.}}]}}"
         ));
-        stage.send(LaboratoryRequest::NextSentence);
-        let asked = stage.until(|it| it.script.next == 2).await;
+        actor.send(LaboratoryRequest::NextSentence);
+        let asked = actor.until(|snapshot| snapshot.script.next == 2).await;
         assert_eq!((outcome(&asked, 2), asked.hidden_replica()), (None, None));
-        stage.send(LaboratoryRequest::NextSentence);
-        let done = stage.until(|it| it.script.next == 4).await;
+        actor.send(LaboratoryRequest::NextSentence);
+        let done = actor.until(|snapshot| snapshot.script.next == 4).await;
         assert_eq!(outcome(&done, 2), Some(AnswerState::Known(right.into())));
     }
 }

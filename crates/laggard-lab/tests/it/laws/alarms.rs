@@ -4,12 +4,7 @@
 //! `RUNS=10000 cargo test -p laggard-lab --test it no_alarm` plays 10,000 runs of each setting
 //! instead of 1,000.
 
-use std::{
-    cell::{Cell, RefCell},
-    collections::BTreeSet,
-    num::NonZeroUsize,
-    sync::Arc,
-};
+use std::{collections::BTreeSet, num::NonZeroUsize, sync::Arc};
 
 use laggard_history::{History, linear, linear::Budget};
 use laggard_run::check::{
@@ -19,11 +14,10 @@ use laggard_run::check::{
 use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientSpec, Command,
-        ConsistencyLevel, CoordinatorRule, DigestKind, FailoverMode, HealTarget, HintHolder,
-        HintRules, KeyOperation, LeaderlessPolicy, MonitorRules, NodeFault, PrimaryPolicy,
-        Protocol, ReadPreference, ReadRepair, ReadTargets, ReplicaWait, SessionGuarantee,
-        SettingChange, SpeculationDelay,
+        AntiEntropy, AntiEntropyMode, ClientOperation, ClientSpec, Command, ConsistencyLevel,
+        CoordinatorRule, DigestKind, FailoverMode, HealTarget, HintHolder, HintRules, KeyOperation,
+        LeaderlessPolicy, MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadPreference,
+        ReadRepair, ReadTargets, ReplicaWait, SessionGuarantee, SettingChange, SpeculationDelay,
     },
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
@@ -32,19 +26,22 @@ use laggard_sim::{
 use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Dice, Move, Plan, any_delay, for_draws, for_plans, run},
-    linearizable::majorities,
+use crate::{
+    laws::{
+        generate::{Dice, Move, Plan, any_delay, for_draws, for_plans, run},
+        linearizable::majorities,
+    },
+    support::write_action,
 };
 
 /// A finished run, with what the checkers need to judge it.
-struct Played {
+struct FinishedRun {
     history: RunHistory,
     ledger: Ledger,
     end: Simulation,
 }
 
-fn played(plan: &Plan) -> Played {
+fn finish(plan: &Plan) -> FinishedRun {
     let mut ledger = Ledger::new(&Simulation::new(Arc::new(plan.scenario.clone()), plan.seed));
     let mut recorder = Recorder::default();
     let end = run(plan, |simulation, facts| {
@@ -53,19 +50,27 @@ fn played(plan: &Plan) -> Played {
             recorder.observe(fact, simulation, &ledger);
         }
     });
-    Played {
+    FinishedRun {
         history: recorder.finish(),
         ledger,
         end,
     }
 }
 
-impl Played {
+#[derive(Default)]
+struct Linearizability {
+    /// Why the history is not linearizable, or `None` if it is.
+    violation: Option<String>,
+    /// The number of operations that succeeded.
+    answered: usize,
+}
+
+impl FinishedRun {
     /// Checks whether the clients' history is linearizable.
-    fn not_linearizable(&self) -> (Option<String>, usize) {
+    fn check_linearizability(&self) -> Linearizability {
         let modelled = match self.history.modelled(None, &self.end) {
             Ok(modelled) => modelled,
-            Err(Unmodelled::Nothing) => return (None, 0),
+            Err(Unmodelled::Nothing) => return Linearizability::default(),
             Err(why) => panic!("{why}"),
         };
         let history = History::new(
@@ -75,7 +80,7 @@ impl Played {
         )
         .expect("a register");
         let judged = linear::judge(&history, Budget::default(), NonZeroUsize::MIN);
-        let shown = judged.verdicts.iter().find_map(|verdict| match verdict {
+        let violation = judged.verdicts.iter().find_map(|verdict| match verdict {
             linear::ObjectVerdict::Violated(Some(witness)) => Some(witness.explanation.join("\n")),
             linear::ObjectVerdict::Violated(None) => Some("violated".to_owned()),
             linear::ObjectVerdict::Exhausted(spent) => panic!("{spent:?}"),
@@ -83,7 +88,10 @@ impl Played {
             | linear::ObjectVerdict::Abandoned
             | linear::ObjectVerdict::NothingObserved => None,
         });
-        (shown, history.counts.ok)
+        Linearizability {
+            violation,
+            answered: history.counts.ok,
+        }
     }
 
     /// Returns the description of a logged anomaly of one of these kinds, if there is any.
@@ -102,49 +110,49 @@ impl Played {
 
 /// Totals over many runs, which show that the runs were not trivial.
 #[derive(Default)]
-struct Sum {
-    runs: Cell<u32>,
+struct Totals {
+    runs: usize,
     /// The number of operations that succeeded.
-    answered: Cell<usize>,
-    faults: Cell<usize>,
+    answered: usize,
+    faults: usize,
 }
 
-impl Sum {
+impl Totals {
     /// Plays the plan and counts it. Fails if it is not linearizable or has an anomaly of a
     /// `forbidden` kind.
-    fn silent(&self, plan: &Plan, never: &[AnomalyKind]) -> Result<(), TestCaseError> {
-        let played = played(plan);
-        let (shown, answered) = played.not_linearizable();
-        prop_assert!(shown.is_none(), "{}", shown.unwrap_or_default());
-        let logged = played.logged(never);
+    fn check_no_alarm(
+        &mut self,
+        plan: &Plan,
+        forbidden: &[AnomalyKind],
+    ) -> Result<(), TestCaseError> {
+        let played = finish(plan);
+        let Linearizability {
+            violation,
+            answered,
+        } = played.check_linearizability();
+        prop_assert!(violation.is_none(), "{}", violation.unwrap_or_default());
+        let logged = played.logged(forbidden);
         prop_assert!(logged.is_none(), "{}", logged.unwrap_or_default());
-        self.runs.set(self.runs.get() + 1);
-        self.answered.set(self.answered.get() + answered);
-        self.faults.set(self.faults.get() + played.faults());
+
+        self.runs += 1;
+        self.answered += answered;
+        self.faults += played.faults();
         Ok(())
     }
 
-    #[expect(
-        clippy::print_stderr,
-        reason = "what ten thousand runs amount to is written down by who ran them"
-    )]
-    /// Asserts that the average run had more than these numbers of answers and faults, and prints
-    /// the totals.
-    fn told(&self, answers: usize, faults: usize) {
-        let runs = self.runs.get();
-        let answered = self.answered.get();
-        let befell = self.faults.get();
+    #[expect(clippy::print_stderr, reason = "the documentation quotes these totals")]
+    fn assert_average_above(&self, min_answers: usize, min_faults: usize) {
+        let Self {
+            runs,
+            answered,
+            faults,
+        } = *self;
         assert!(
-            answered > answers * runs as usize,
+            answered > min_answers * runs,
             "{answered} answers in {runs} runs"
         );
-        assert!(
-            befell > faults * runs as usize,
-            "{befell} faults in {runs} runs"
-        );
-        eprintln!(
-            "{runs} runs, {answered} operations answered, {befell} faults and turned knobs: no alarm"
-        );
+        assert!(faults > min_faults * runs, "{faults} faults in {runs} runs");
+        eprintln!("{runs} runs, {answered} operations answered, {faults} faults: no alarm");
     }
 }
 
@@ -152,38 +160,38 @@ impl Sum {
 ///
 /// Monotonic writes and writes-follow-reads are judged at each replica (Terry et al. 1994), and a
 /// quorum cannot make every single replica keep them.
-const OF_READS: [AnomalyKind; 2] = [
+const READ_GUARANTEES: [AnomalyKind; 2] = [
     AnomalyKind::Broken(SessionGuarantee::ReadYourWrites),
     AnomalyKind::Broken(SessionGuarantee::MonotonicReads),
 ];
 
 #[test]
 fn no_alarm_under_majorities_with_blocking_repair_and_exact_clocks() {
-    let sum = Sum::default();
+    let mut totals = Totals::default();
     let half = runs(1_000, 1_000) / 2;
     for_plans(half, 1_060, 60, |plan| {
-        sum.silent(&majorities(plan, ReadRepair::Blocking), &OF_READS)
+        totals.check_no_alarm(&majorities(plan, ReadRepair::Blocking), &READ_GUARANTEES)
     });
     for_draws(half, 1_064, &draws(60), |(scenario, moves)| {
-        sum.silent(&busy_majorities(&scenario, &moves), &OF_READS)
+        totals.check_no_alarm(&busy_majorities(&scenario, &moves), &READ_GUARANTEES)
     });
-    sum.told(6, 5);
+    totals.assert_average_above(6, 5);
 }
 
 #[test]
 fn no_alarm_where_one_primary_serves_all_reads_and_never_fails_over() {
-    let never: Vec<AnomalyKind> = AnomalyKind::ALL
+    let forbidden: Vec<AnomalyKind> = AnomalyKind::ALL
         .into_iter()
         .filter(|kind| *kind != AnomalyKind::Unavailable)
         .collect();
-    let sum = Sum::default();
+    let mut totals = Totals::default();
     for_draws(
         runs(1_000, 1_000),
         1_061,
         &draws(60),
-        |(scenario, moves)| sum.silent(&one_primary(&scenario, &moves), &never),
+        |(scenario, moves)| totals.check_no_alarm(&one_primary(&scenario, &moves), &forbidden),
     );
-    sum.told(5, 5);
+    totals.assert_average_above(5, 5);
 }
 
 /// Returns a strategy that draws the numbers for one scenario and up to `moves` moves.
@@ -196,7 +204,7 @@ fn draws(moves: usize) -> impl Strategy<Value = (Vec<u16>, Vec<Vec<u16>>)> {
 
 /// Returns a plan without moves: two to five replicas, two clients, two keys, and links with a
 /// random delay that may lose messages.
-fn plain(dice: &mut Dice<'_>) -> Plan {
+fn base_plan(dice: &mut Dice<'_>) -> Plan {
     let mut scenario = Scenario::with_replicas(2 + dice.below(4));
     scenario.keys = ["a", "b"].map(Into::into).to_vec();
     scenario.initial = vec![(KeyId(0), Value::Number(0))];
@@ -213,6 +221,7 @@ fn plain(dice: &mut Dice<'_>) -> Plan {
             &LinkChange::Loss(Probability::percent(10)),
         );
     }
+
     Plan {
         scenario,
         seed: Seed(dice.below(50_000) as u64),
@@ -223,14 +232,14 @@ fn plain(dice: &mut Dice<'_>) -> Plan {
 /// Returns a plan with random faults in which one primary serves all reads and never fails over.
 fn one_primary(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut dice = Dice::new(scenario);
-    let mut plan = plain(&mut dice);
+    let mut plan = base_plan(&mut dice);
     let mut policy = PrimaryPolicy::of(plan.scenario.replicas.len());
     policy.reads_from = ReadPreference::Primary;
     plan.scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     plan.scenario.settings.conflicts = ConflictResolution::LogOrder;
     plan.scenario.settings.write_level =
         [ConsistencyLevel::One, ConsistencyLevel::Quorum][dice.below(2)];
-    befall(&mut plan, moves, Faults::Any);
+    add_random_moves(&mut plan, moves, Faults::Any);
     plan
 }
 
@@ -238,12 +247,14 @@ fn one_primary(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
 /// are each enabled at random.
 fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut dice = Dice::new(scenario);
-    let mut plan = plain(&mut dice);
+    let mut plan = base_plan(&mut dice);
     let count = plan.scenario.replicas.len();
     let settings = &mut plan.scenario.settings;
     settings.write_level = ConsistencyLevel::Quorum;
     settings.read_level = ConsistencyLevel::Quorum;
-    settings.copies = u16::try_from(1 + dice.below(count)).expect("few").max(2);
+    settings.copies = u16::try_from(1 + dice.below(count))
+        .expect("a small number")
+        .max(2);
     settings.anti_entropy = (dice.below(3) == 0).then_some(GOSSIP);
     let hints = HintRules {
         window: SimDuration::secs(60),
@@ -260,7 +271,7 @@ fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
         hints: (dice.below(3) == 0).then_some(hints),
         ..LeaderlessPolicy::default()
     });
-    befall(&mut plan, moves, Faults::Any);
+    add_random_moves(&mut plan, moves, Faults::Any);
     plan
 }
 
@@ -278,14 +289,14 @@ enum Faults {
 }
 
 /// Adds a random pause and a random command to the plan for each list of draws.
-fn befall(plan: &mut Plan, moves: &[Vec<u16>], faults: Faults) {
+fn add_random_moves(plan: &mut Plan, moves: &[Vec<u16>], faults: Faults) {
     for draws in moves {
         let mut dice = Dice::new(draws);
         plan.moves.push(Move::Advance(SimDuration::millis(
             [1, 30, 300, 2_000][dice.below(4)],
         )));
         let command = any_command(&mut dice, &plan.scenario, faults);
-        plan.moves.push(Move::Give(command));
+        plan.moves.push(Move::Apply(command));
     }
 }
 
@@ -295,43 +306,37 @@ fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Comm
     let count = scenario.replicas.len();
     let node = NodeId::at(dice.below(count));
     let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
-    let client = ClientId(u16::from(dice.below(2) == 1));
-    let key = KeyId(u32::from(dice.below(2) == 1));
+    let client = ClientId::at(dice.below(2));
+    let key = KeyId::at(dice.below(2));
     let at = (dice.below(3) > 0).then_some(node);
-    let replicas = u16::try_from(1 + dice.below(count - 1)).expect("few");
+    let replicas = u16::try_from(1 + dice.below(count - 1)).expect("a small number");
     let waits = dice.below(4) == 0 && scenario.settings.primary().is_some();
     let wait = waits.then_some(ReplicaWait {
         replicas,
         timeout: SimDuration::millis(500),
     });
-    let ask = |act, wait| {
+    let submit = |action, wait| {
         Command::Submit(ClientOperation {
             client,
             node: at,
             key,
-            action: act,
+            action,
             level: None,
             wait,
         })
     };
+
     let value = match dice.below(20) {
         0 => Value::Tombstone,
-        _ => Value::Number(i64::try_from(dice.below(1_000)).expect("small")),
+        _ => Value::Number(i64::try_from(dice.below(1_000)).expect("a small number")),
     };
     let kinds = match faults {
         Faults::Partitions => 12,
         Faults::Any => 16,
     };
     match dice.below(kinds) {
-        0..4 => ask(KeyOperation::Read, None),
-        4..8 => ask(
-            KeyOperation::Write {
-                value,
-                context: CausalContext::Last,
-                stamp: None,
-            },
-            wait,
-        ),
+        0..4 => submit(KeyOperation::Read, None),
+        4..8 => submit(write_action(value), wait),
         8 => Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(node),
@@ -357,21 +362,21 @@ fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Comm
 
 /// Returns a leaderless plan with R = W = 1 and partitions. It ends with a heal, and half of the
 /// plans then enable gossip.
-fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
+fn weak_leaderless(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut dice = Dice::new(scenario);
-    let mut plan = plain(&mut dice);
+    let mut plan = base_plan(&mut dice);
     let count = plan.scenario.replicas.len();
     let settings = &mut plan.scenario.settings;
     settings.write_level = ConsistencyLevel::One;
     settings.read_level = ConsistencyLevel::One;
     // With a small N the coordinator may hold no copy, so that a partition can make an operation
     // fail.
-    settings.copies = u16::try_from(1 + dice.below(count)).expect("few");
-    befall(&mut plan, moves, Faults::Partitions);
-    plan.moves.push(Move::Give(Command::Heal(HealTarget::All)));
+    settings.copies = u16::try_from(1 + dice.below(count)).expect("a small number");
+    add_random_moves(&mut plan, moves, Faults::Partitions);
+    plan.moves.push(Move::Apply(Command::Heal(HealTarget::All)));
     if dice.below(2) == 0 {
         plan.moves
-            .push(Move::Give(Command::Set(SettingChange::AntiEntropy(Some(
+            .push(Move::Apply(Command::Set(SettingChange::AntiEntropy(Some(
                 GOSSIP,
             )))));
     }
@@ -381,12 +386,12 @@ fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
 
 /// Returns a plan with partitions in which the primary alone acknowledges writes, any replica
 /// serves reads, and monitors fail over.
-fn one_acknowledges(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
+fn weak_primary(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut plan = one_primary(scenario, &[]);
     let count = plan.scenario.replicas.len();
     let mut policy = PrimaryPolicy::of(count);
     let places: Vec<NodeId> = (0..count).map(NodeId::at).collect();
-    let quorum = u16::try_from(count / 2 + 1).expect("few");
+    let quorum = u16::try_from(count / 2 + 1).expect("a small number");
     policy.failover = FailoverMode::Monitors(MonitorRules {
         down_after: SimDuration::millis(500),
         quorum,
@@ -395,14 +400,14 @@ fn one_acknowledges(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     policy.reads_from = ReadPreference::Any;
     plan.scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     plan.scenario.settings.write_level = ConsistencyLevel::One;
-    befall(&mut plan, moves, Faults::Partitions);
-    plan.moves.push(Move::Give(Command::Heal(HealTarget::All)));
+    add_random_moves(&mut plan, moves, Faults::Partitions);
+    plan.moves.push(Move::Apply(Command::Heal(HealTarget::All)));
     plan.moves.push(Move::Advance(SimDuration::secs(30)));
     plan
 }
 
 /// Returns the name under which these tests list a verdict.
-fn subject(subject: VerdictSubject) -> &'static str {
+fn subject_name(subject: VerdictSubject) -> &'static str {
     match subject {
         VerdictSubject::Guarantee(guarantee) => guarantee.name(),
         VerdictSubject::StaleReads => "stale reads",
@@ -418,19 +423,23 @@ fn subject(subject: VerdictSubject) -> &'static str {
 }
 
 /// Plays 200 plans, and returns the names of all violated verdicts and logged anomalies.
-fn seen(seed: u64, plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan) -> BTreeSet<&'static str> {
-    let all = RefCell::new(BTreeSet::new());
+fn violations_seen(
+    seed: u64,
+    plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan,
+) -> BTreeSet<&'static str> {
+    let mut all = BTreeSet::new();
     for_draws(200, seed, &draws(60), |(scenario, moves)| {
-        let played = played(&plan(&scenario, &moves));
-        let mut all = all.borrow_mut();
-        if played.not_linearizable().0.is_some() {
+        let played = finish(&plan(&scenario, &moves));
+
+        if played.check_linearizability().violation.is_some() {
             all.insert("linearizable");
         }
         for judged in played.ledger.verdicts(&played.end) {
             if let Verdict::Violated(_) = judged.verdict {
-                all.insert(subject(judged.subject));
+                all.insert(subject_name(judged.subject));
             }
         }
+
         let log = played.ledger.anomalies();
         all.extend(
             AnomalyKind::ALL
@@ -440,13 +449,13 @@ fn seen(seed: u64, plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan) -> BTreeSet<&'sta
         );
         Ok(())
     });
-    all.into_inner()
+    all
 }
 
 #[test]
-fn one_and_one_under_partitions_show_every_anomaly_there_is() {
-    let leaderless = seen(1_062, ones);
-    let primary = seen(1_063, one_acknowledges);
+fn the_weakest_levels_show_every_anomaly_under_partitions() {
+    let leaderless = violations_seen(1_062, weak_leaderless);
+    let primary = violations_seen(1_063, weak_primary);
     let subjects = [
         "linearizable",
         "stale reads",
@@ -463,16 +472,21 @@ fn one_and_one_under_partitions_show_every_anomaly_there_is() {
             "leaderless: no violation of {what} in {leaderless:?}"
         );
     }
+
     for kind in AnomalyKind::ALL {
         // Only a cluster with a primary can have a split brain.
-        let leaders = kind == AnomalyKind::SplitBrain;
-        let found = if leaders { &primary } else { &leaderless };
+        let found = if kind == AnomalyKind::SplitBrain {
+            &primary
+        } else {
+            &leaderless
+        };
         assert!(
             found.contains(kind.name()),
             "no {} in {found:?}",
             kind.name()
         );
     }
+
     for what in [
         "linearizable",
         "stale reads",

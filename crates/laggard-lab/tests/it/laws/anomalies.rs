@@ -9,8 +9,7 @@ use laggard_sim::{
     Probability, SimDuration, SimTime, Simulation, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel, DigestKind, HealTarget,
-        HintHolder, HintRules, KeyOperation, MessageFault, ReplicationFactor, SessionGuarantee,
-        TombstoneRules,
+        HintHolder, HintRules, MessageFault, ReplicationFactor, SessionGuarantee, TombstoneRules,
     },
     data::{KeyState, Version},
     net::PartitionShape,
@@ -20,68 +19,60 @@ use laggard_testkit::runs;
 use proptest::prelude::*;
 
 use crate::laws::{
-    generate::{Move, Plan, calm, durable, for_plans, meets, run_on},
-    schedule::{crash, millis, owners, plan_of, restart, rules, write},
+    generate::{Move, Plan, durable, for_plans, min_coverage, quiesce_with_gossip, run_moves},
+    schedule::{crash, leaderless_policy, owners, plan_of, restart, wait_ms, write},
 };
 
 /// What the naive observer knows about a write.
 #[derive(Debug)]
-struct Told {
+struct ObservedWrite {
     version: Arc<Version>,
     asked: SimTime,
     acked: Option<SimTime>,
-    written_upon: bool,
+}
+
+/// What the naive observer knows about an operation.
+#[derive(Debug, Clone, Copy)]
+struct Request {
+    key: KeyId,
+    began: SimTime,
 }
 
 #[derive(Debug, Default)]
-struct Reader {
-    asked: BTreeMap<OperationId, (ClientId, KeyId, SimTime, bool)>,
-    writes: BTreeMap<WriteId, Told>,
+struct NaiveObserver {
+    asked: BTreeMap<OperationId, Request>,
+    writes: BTreeMap<WriteId, ObservedWrite>,
     /// For each key, the largest k that any read needed (k-atomicity), computed from all writes.
     k: BTreeMap<KeyId, u64>,
     /// True if a write was accepted while two members both acted as the primary.
-    rivals: bool,
+    had_two_primaries: bool,
 }
 
 /// Returns true if any replica holds `version`.
-fn holds(simulation: &Simulation, version: &Version) -> bool {
-    let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
+fn is_held(simulation: &Simulation, version: &Version) -> bool {
+    let mut nodes = simulation.node_ids();
     nodes.any(|node| simulation.held(node, version.key).contains(version))
 }
 
-impl Reader {
-    fn read(&mut self, simulation: &Simulation, new: &[Fact]) {
+impl NaiveObserver {
+    fn observe(&mut self, simulation: &Simulation, new: &[Fact]) {
         for fact in new {
             match &fact.kind {
-                EventKind::Asked {
-                    op,
-                    client,
-                    key,
-                    action: act,
-                    ..
-                } => {
-                    self.asked.insert(
-                        *op,
-                        (*client, *key, fact.at.at, **act == KeyOperation::Read),
-                    );
+                EventKind::Asked { op, key, .. } => {
+                    let request = Request {
+                        key: *key,
+                        began: fact.at.at,
+                    };
+                    self.asked.insert(*op, request);
                 }
                 EventKind::Accepted { op, version, .. } => {
-                    for known in self
-                        .writes
-                        .values_mut()
-                        .filter(|known| known.version.key == version.key)
-                    {
-                        known.written_upon |= version.context.covers(known.version.dot);
-                    }
-                    let asked = self.asked[op].2;
-                    let told = Told {
+                    let write = ObservedWrite {
                         version: Arc::clone(version),
-                        asked,
+                        asked: self.asked[op].began,
                         acked: None,
-                        written_upon: false,
                     };
-                    self.writes.insert(version.id, told);
-                    self.rivals |= simulation.primaries().count() > 1;
+                    self.writes.insert(version.id, write);
+                    self.had_two_primaries |= simulation.primaries().count() > 1;
                 }
                 EventKind::Answered {
                     outcome:
@@ -94,114 +85,125 @@ impl Reader {
                     op,
                     outcome: OperationOutcome::Found(held @ (KeyState::One(_) | KeyState::Empty)),
                 } => {
-                    let (_, key, begun, _) = self.asked[op];
-                    let found = held.versions().first();
-                    let known = found.and_then(|found| self.writes.get(&found.id));
-                    let over = known.map_or(Some(None), |known| known.acked.map(Some));
-                    let Some(after) = over else { continue };
-                    let between = |told: &&Told| {
-                        told.version.key == key
-                            && found.is_none_or(|found| told.version.id != found.id)
-                            && told.acked.is_some_and(|acked| acked < begun)
-                            && after.is_none_or(|after| told.asked > after)
-                    };
-                    let k = self.writes.values().filter(between).count() as u64 + 1;
-                    let known = self.k.entry(key).or_default();
-                    *known = k.max(*known);
+                    self.observe_read(self.asked[op], held);
                 }
                 _ => {}
             }
         }
     }
+
+    /// Raises the key's k to what this read needs: one more than the number of writes that lie
+    /// entirely between the write that it returned and the read.
+    fn observe_read(&mut self, read: Request, held: &KeyState) {
+        let found = held.versions().first();
+        let found_write = found.and_then(|found| self.writes.get(&found.id));
+        if found_write.is_some_and(|write| write.acked.is_none()) {
+            return;
+        }
+
+        let found_acked = found_write.and_then(|write| write.acked);
+        let is_between = |write: &&ObservedWrite| {
+            write.version.key == read.key
+                && found.is_none_or(|found| write.version.id != found.id)
+                && write.acked.is_some_and(|acked| acked < read.began)
+                && found_acked.is_none_or(|acked| write.asked > acked)
+        };
+        let k = self.writes.values().filter(is_between).count() as u64 + 1;
+        let largest = self.k.entry(read.key).or_default();
+        *largest = k.max(*largest);
+    }
 }
 
 /// A simulation whose anomaly log is checked after every step.
-struct Watched {
+struct CheckedRun {
     simulation: Simulation,
     ledger: Ledger,
-    reader: Reader,
+    observer: NaiveObserver,
     /// The writes that the log has reported as lost. They must never reappear.
     lost: Vec<WriteId>,
     mistakes: Vec<String>,
 }
 
-impl Watched {
+impl CheckedRun {
     fn new(plan: &Plan) -> Self {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
         Self {
             simulation,
             ledger,
-            reader: Reader::default(),
+            observer: NaiveObserver::default(),
             lost: Vec::new(),
             mistakes: Vec::new(),
         }
     }
 
-    fn make(&mut self, moves: &[Move]) {
+    fn play(&mut self, moves: &[Move]) {
         let Self {
             ledger,
-            reader,
+            observer,
             lost,
             mistakes,
             ..
         } = self;
-        run_on(&mut self.simulation, moves, |simulation, new| {
+        run_moves(&mut self.simulation, moves, |simulation, new| {
             let before = ledger.anomalies().count();
             ledger.observe_all(new, simulation);
-            reader.read(simulation, new);
+            observer.observe(simulation, new);
             for anomaly in ledger
                 .anomalies()
                 .iter()
                 .rev()
                 .take_while(|anomaly| anomaly.number > before)
             {
-                let told = anomaly.write.and_then(|write| reader.writes.get(&write));
+                let write = anomaly.write.and_then(|write| observer.writes.get(&write));
                 let here = simulation.position();
                 if anomaly.at != here || anomaly.evidence.iter().any(|evidence| evidence.at > here)
                 {
-                    mistakes.push(format!("told at {here:?}: {anomaly:?}"));
+                    mistakes.push(format!("logged at {here:?}: {anomaly:?}"));
                 }
                 match anomaly.kind {
                     AnomalyKind::LostWrite => {
-                        let really = told.is_some_and(|told| {
-                            told.acked.is_some() && !holds(simulation, &told.version)
+                        let is_lost = write.is_some_and(|write| {
+                            write.acked.is_some() && !is_held(simulation, &write.version)
                         });
-                        if !really {
-                            mistakes.push(format!("not lost: {anomaly:?} {told:?}"));
+                        if !is_lost {
+                            mistakes.push(format!("not lost: {anomaly:?} {write:?}"));
                         }
                         lost.extend(anomaly.write);
                     }
                     AnomalyKind::StaleRead => {
                         // The missed write is the initial value, or was acknowledged before the
                         // read began.
-                        let begun = anomaly.op.map(|op| reader.asked[&op].2);
+                        let begun = anomaly.op.map(|op| observer.asked[&op].began);
                         let initial = simulation
                             .scenario()
                             .initial
                             .iter()
-                            .position(|it| it.0 == anomaly.key);
-                        let really = told.and_then(|told| told.acked) <= begun && told.is_some()
-                            || initial.is_some() && initial == anomaly.write.map(WriteId::index);
-                        if !really {
-                            mistakes.push(format!("not missed: {anomaly:?} {told:?}"));
+                            .position(|(key, _)| *key == anomaly.key);
+                        let missed_write = write.is_some_and(|write| write.acked <= begun);
+                        let missed_initial =
+                            initial.is_some() && initial == anomaly.write.map(WriteId::index);
+                        if !missed_write && !missed_initial {
+                            mistakes.push(format!("not missed: {anomaly:?} {write:?}"));
                         }
                     }
-                    AnomalyKind::SplitBrain if !reader.rivals => {
+                    AnomalyKind::SplitBrain if !observer.had_two_primaries => {
                         mistakes.push(format!("one primary only: {anomaly:?}"));
                     }
                     AnomalyKind::SplitBrain | AnomalyKind::Broken(_) | AnomalyKind::Unavailable => {
                     }
                 }
             }
+
             lost.retain(|write| {
-                let back = holds(simulation, &reader.writes[write].version);
+                let back = is_held(simulation, &observer.writes[write].version);
                 if back {
                     mistakes.push(format!(
                         "{write} was lost, and is back at {}",
                         simulation.position()
                     ));
                 }
+
                 !back
             });
         });
@@ -210,23 +212,24 @@ impl Watched {
 
 #[test]
 fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
-    let seen = std::cell::RefCell::new(BTreeMap::<AnomalyKind, u64>::new());
+    let mut seen = BTreeMap::<AnomalyKind, u64>::new();
     for_plans(300, 91, 70, |plan| {
         let plan = durable(plan);
-        let mut watched = Watched::new(&plan);
-        watched.make(&plan.moves);
-        prop_assert!(watched.mistakes.is_empty(), "{:#?}", watched.mistakes);
+        let mut checked = CheckedRun::new(&plan);
+        checked.play(&plan.moves);
+        prop_assert!(checked.mistakes.is_empty(), "{:#?}", checked.mistakes);
+
         for kind in AnomalyKind::ALL {
-            let count = watched
+            let count = checked
                 .ledger
                 .anomalies()
                 .of(kind)
                 .map_or(0, |anomalies| anomalies.count);
-            *seen.borrow_mut().entry(kind).or_default() += count;
+            *seen.entry(kind).or_default() += count;
         }
         Ok(())
     });
-    let seen = seen.into_inner();
+
     // A split brain needs a primary, and these plans are leaderless.
     let all = seen
         .iter()
@@ -237,51 +240,58 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
 /// A message that the user holds may still be delivered, so the write that it carries is not lost.
 /// It must not arrive before the user releases it.
 #[test]
-fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
-    let held = std::cell::Cell::new(0_u32);
-    let quiet = std::cell::Cell::new(0_u32);
+fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
+    let mut held = 0_u32;
+    let mut quiet = 0_u32;
     let cases = runs(40, 200);
+
     for_plans(cases, 417, 50, |plan| {
         let plan = durable(plan);
-        let mut watched = Watched::new(&plan);
+        let mut checked = CheckedRun::new(&plan);
         for (index, step) in plan.moves.iter().enumerate() {
-            watched.make(std::slice::from_ref(step));
-            let holds = index % 3 != 2;
-            let of_these = |message: &MessageView| message.held_since().is_some() != holds;
-            let first = watched
+            checked.play(std::slice::from_ref(step));
+
+            // Hold a message after two of three moves, and release one after the third.
+            let should_hold = index % 3 != 2;
+            let is_candidate =
+                |message: &MessageView| message.held_since().is_some() != should_hold;
+            let first = checked
                 .simulation
                 .messages()
-                .filter(of_these)
+                .filter(is_candidate)
                 .map(|message| message.id)
                 .min();
-            let fault = if holds {
+            let fault = if should_hold {
                 MessageFault::Hold
             } else {
                 MessageFault::Deliver
             };
             if let Some(id) = first {
-                watched.make(&[Move::Give(Command::Message { id, fault })]);
+                checked.play(&[Move::Apply(Command::Message { id, fault })]);
             }
-            let in_hand = watched
+            let held_messages = checked
                 .simulation
                 .messages()
                 .filter(|m| m.held_since().is_some())
                 .count();
-            held.set(held.get() + u32::from(in_hand > 0));
-            if in_hand > 0
-                && watched.simulation.settled()
-                && watched.simulation.open_operations() == 0
+            if held_messages > 0 {
+                held += 1;
+            }
+            if held_messages > 0
+                && checked.simulation.settled()
+                && checked.simulation.open_operations() == 0
             {
-                quiet.set(quiet.get() + 1);
-                let mut copy = watched.simulation.clone();
+                quiet += 1;
+                let mut copy = checked.simulation.clone();
                 let mut facts = Vec::new();
                 copy.advance_to(copy.position().at + SimDuration::secs(60), &mut facts);
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
                 prop_assert!(changed.is_none(), "settled, yet: {changed:?}");
             }
         }
-        let in_hand: Vec<MessageView> = watched.simulation.messages().collect();
-        for message in in_hand
+
+        let held_messages: Vec<MessageView> = checked.simulation.messages().collect();
+        for message in held_messages
             .iter()
             .filter(|message| message.held_since().is_some())
         {
@@ -289,14 +299,16 @@ fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
                 id: message.id,
                 fault: MessageFault::Deliver,
             };
-            watched.make(&[Move::Give(deliver)]);
+            checked.play(&[Move::Apply(deliver)]);
         }
-        watched.make(&[Move::Advance(SimDuration::secs(60))]);
-        prop_assert!(watched.mistakes.is_empty(), "{:#?}", watched.mistakes);
+
+        checked.play(&[Move::Advance(SimDuration::secs(60))]);
+        prop_assert!(checked.mistakes.is_empty(), "{:#?}", checked.mistakes);
         Ok(())
     });
+
     assert!(
-        held.get() > 5 * cases && quiet.get() > 10,
+        held > 5 * cases && quiet > 10,
         "held {held:?}, quiet with something held {quiet:?}"
     );
 }
@@ -306,56 +318,61 @@ fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
 #[test]
 fn what_is_still_sent_again_is_not_lost() {
     let mut scenario = Scenario::with_replicas(3);
-    rules(&mut scenario).retransmit = Some(SimDuration::secs(1));
-    let mut watched = Watched::new(&plan_of(scenario, Vec::new()));
+    leaderless_policy(&mut scenario).retransmit = Some(SimDuration::secs(1));
+    let mut checked = CheckedRun::new(&plan_of(scenario, Vec::new()));
     let name = |a: u16, b: u16| format!("{a} from {b}").into();
     let partition = |a, b| {
-        Move::Give(Command::Partition {
+        Move::Apply(Command::Partition {
             name: Some(name(a, b)),
             shape: PartitionShape::Link(NodeId(a), NodeId(b)),
         })
     };
-    let heal = |a, b| Move::Give(Command::Heal(HealTarget::Named(name(a, b))));
-    watched.make(&[partition(0, 1), partition(0, 2), partition(1, 2)]);
-    watched.make(&[
-        Move::Give(write(0, "first", ConsistencyLevel::One)),
-        millis(10),
+    let heal = |a, b| Move::Apply(Command::Heal(HealTarget::Named(name(a, b))));
+    checked.play(&[partition(0, 1), partition(0, 2), partition(1, 2)]);
+    checked.play(&[
+        Move::Apply(write(0, "first", ConsistencyLevel::One)),
+        wait_ms(10),
     ]);
-    watched.make(&[
-        Move::Give(write(1, "second", ConsistencyLevel::One)),
-        millis(500),
+    checked.play(&[
+        Move::Apply(write(1, "second", ConsistencyLevel::One)),
+        wait_ms(500),
         heal(0, 1),
-        millis(2_000),
+        wait_ms(2_000),
     ]);
-    let first = watched
-        .reader
+    let first = checked
+        .observer
         .writes
         .values()
         .next()
         .expect("written")
         .version
         .clone();
-    assert!(!holds(&watched.simulation, &first), "both have the second");
+    assert!(
+        !is_held(&checked.simulation, &first),
+        "both have the second"
+    );
     assert_eq!(
-        watched
+        checked
             .ledger
             .anomalies()
             .of(AnomalyKind::LostWrite)
             .map(|lost| lost.count),
         None
     );
-    watched.make(&[heal(0, 2), millis(2_000)]);
-    assert!(holds(&watched.simulation, &first), "and there it is");
-    watched.make(&[heal(1, 2), millis(2_000)]);
+
+    checked.play(&[heal(0, 2), wait_ms(2_000)]);
+    assert!(is_held(&checked.simulation, &first), "and there it is");
+
+    checked.play(&[heal(1, 2), wait_ms(2_000)]);
     assert_eq!(
-        watched
+        checked
             .ledger
             .anomalies()
             .of(AnomalyKind::LostWrite)
             .map(|lost| lost.count),
         Some(1)
     );
-    assert_eq!(watched.mistakes, [""; 0]);
+    assert_eq!(checked.mistakes, [""; 0]);
 }
 
 /// The write is acknowledged at level ANY and exists only as a hint, which expires before its
@@ -364,80 +381,77 @@ fn what_is_still_sent_again_is_not_lost() {
 fn what_only_an_expired_hint_had_is_lost() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.set_copies(&ReplicationFactor::InAll(2));
-    let window = SimDuration::secs(600);
-    let holder = HintHolder::Coordinator;
-    let replay_every = SimDuration::millis(500);
-    rules(&mut scenario).hints = Some(HintRules {
-        window,
-        holder,
-        replay_every,
+    leaderless_policy(&mut scenario).hints = Some(HintRules {
+        window: SimDuration::secs(600),
+        holder: HintHolder::Coordinator,
+        replay_every: SimDuration::millis(500),
     });
-    let gc_grace = SimDuration::secs(2);
-    let compact_every = SimDuration::secs(1);
-    rules(&mut scenario).tombstones = Some(TombstoneRules {
-        gc_grace,
-        compact_every,
+    leaderless_policy(&mut scenario).tombstones = Some(TombstoneRules {
+        gc_grace: SimDuration::secs(2),
+        compact_every: SimDuration::secs(1),
     });
     let (owners, others) = owners(&scenario);
-    let mut watched = Watched::new(&plan_of(scenario, Vec::new()));
-    watched.make(&[crash(owners[0]), crash(owners[1])]);
-    watched.make(&[
-        Move::Give(write(others[0], "kept", ConsistencyLevel::Any)),
-        millis(1_000),
+    let mut checked = CheckedRun::new(&plan_of(scenario, Vec::new()));
+    checked.play(&[crash(owners[0]), crash(owners[1])]);
+    checked.play(&[
+        Move::Apply(write(others[0], "kept", ConsistencyLevel::Any)),
+        wait_ms(1_000),
     ]);
-    let lost = |watched: &Watched| {
-        watched
+    let lost = |checked: &CheckedRun| {
+        checked
             .ledger
             .anomalies()
             .of(AnomalyKind::LostWrite)
             .map(|lost| lost.count)
     };
-    assert_eq!(lost(&watched), None, "it is kept");
-    watched.make(&[
-        millis(4_000),
+
+    assert_eq!(lost(&checked), None, "it is kept");
+
+    checked.play(&[
+        wait_ms(4_000),
         restart(owners[0]),
         restart(owners[1]),
-        millis(5_000),
+        wait_ms(5_000),
     ]);
-    assert_eq!(lost(&watched), Some(1));
-    assert_eq!(watched.mistakes, [""; 0]);
+    assert_eq!(lost(&checked), Some(1));
+    assert_eq!(checked.mistakes, [""; 0]);
 }
 
 #[test]
-fn every_stale_read_and_every_broken_promise_is_in_the_log_once() {
+fn every_stale_read_and_every_broken_guarantee_is_logged_once() {
     for_plans(200, 92, 70, |plan| {
-        let mut watched = Watched::new(&plan);
-        watched.make(&plan.moves);
-        let log = watched.ledger.anomalies();
+        let mut checked = CheckedRun::new(&plan);
+        checked.play(&plan.moves);
+        let log = checked.ledger.anomalies();
         let stale = log
             .of(AnomalyKind::StaleRead)
             .map_or(0, |anomalies| anomalies.count);
-        prop_assert_eq!(stale, watched.ledger.tally.stale_reads);
-        let of_promise = |client, guarantee| {
+        prop_assert_eq!(stale, checked.ledger.tally.stale_reads);
+
+        let count_broken = |client, guarantee| {
             let kind = AnomalyKind::Broken(guarantee);
             log.iter()
                 .filter(|anomaly| anomaly.kind == kind && anomaly.client == Some(client))
                 .count() as u64
         };
-        for client in
-            (0..plan.scenario.clients.len()).map(|i| ClientId(u16::try_from(i).expect("few")))
-        {
+        for client in (0..plan.scenario.clients.len()).map(ClientId::at) {
             for guarantee in [
                 SessionGuarantee::ReadYourWrites,
                 SessionGuarantee::MonotonicReads,
             ] {
-                let logged = of_promise(client, guarantee);
-                let (times, broken) = watched.ledger.observed(client, guarantee);
+                let logged = count_broken(client, guarantee);
+                let (times, broken) = checked.ledger.observed(client, guarantee);
                 prop_assert_eq!(logged, broken);
                 prop_assert!(broken <= times);
             }
+
             for guarantee in [
                 SessionGuarantee::MonotonicWrites,
                 SessionGuarantee::WritesFollowReads,
             ] {
                 // A write counts once, however many replicas show it too early.
-                let (times, broken) = watched.ledger.observed(client, guarantee);
-                prop_assert_eq!(of_promise(client, guarantee), broken);
+                let (times, broken) = checked.ledger.observed(client, guarantee);
+                prop_assert_eq!(count_broken(client, guarantee), broken);
                 prop_assert!(broken <= times, "{broken} of {times}");
             }
         }
@@ -447,58 +461,62 @@ fn every_stale_read_and_every_broken_promise_is_in_the_log_once() {
 
 #[test]
 fn every_write_that_is_lost_when_all_is_quiet_is_in_the_log() {
-    let known = std::cell::Cell::new(0);
+    let mut known = 0;
     for_plans(150, 93, 60, |plan| {
-        let mut watched = Watched::new(&plan);
-        watched.make(&plan.moves);
-        let every = SimDuration::millis(100);
-        let style = AntiEntropyMode::PushPull;
+        let mut checked = CheckedRun::new(&plan);
+        checked.play(&plan.moves);
         let gossip = AntiEntropy {
-            every,
-            style,
+            every: SimDuration::millis(100),
+            style: AntiEntropyMode::PushPull,
             fan_out: 2,
             digest: DigestKind::Full,
         };
-        watched.make(&calm(&plan.scenario, gossip, Probability::NEVER));
-        watched.make(&[Move::Advance(SimDuration::secs(30))]);
-        for loss in watched.ledger.losses(&watched.simulation) {
-            known.set(known.get() + 1);
-            let mut logged = watched.ledger.anomalies().iter();
+        checked.play(&quiesce_with_gossip(
+            &plan.scenario,
+            gossip,
+            Probability::NEVER,
+        ));
+        checked.play(&[Move::Advance(SimDuration::secs(30))]);
+        for loss in checked.ledger.losses(&checked.simulation) {
+            known += 1;
+            let mut logged = checked.ledger.anomalies().iter();
             let logged =
                 logged.any(|a| a.kind == AnomalyKind::LostWrite && a.write == Some(loss.write));
             prop_assert!(logged, "{loss:?} is lost, and the log does not know");
         }
         Ok(())
     });
-    assert!(known.get() > meets(30, 10), "{}", known.get());
+    assert!(known > min_coverage(30, 10), "{known}");
 }
 
 #[test]
-fn no_read_is_said_to_need_a_larger_k_than_all_that_happened_tells() {
-    let larger = std::cell::Cell::new(0);
+fn the_reported_k_never_exceeds_that_of_a_naive_observer() {
+    let mut larger = 0;
     for_plans(200, 94, 70, |plan| {
         // After a purge, an empty result could stand for a delete or for no write at all. The naive
         // observer cannot tell which, so these plans purge nothing.
         let plan = durable(plan);
-        let mut watched = Watched::new(&plan);
-        watched.make(&plan.moves);
-        for (key, k) in &watched.reader.k {
-            let said = watched.ledger.atomicity(*key);
-            prop_assert!(said.k <= *k, "{said:?}, but {k} of {key}");
-            let few = watched
-                .reader
+        let mut checked = CheckedRun::new(&plan);
+        checked.play(&plan.moves);
+        for (key, k) in &checked.observer.k {
+            let reported = checked.ledger.atomicity(*key);
+            prop_assert!(reported.k <= *k, "{reported:?}, but {k} of {key}");
+            let few = checked
+                .observer
                 .writes
                 .values()
-                .filter(|told| told.version.key == *key)
+                .filter(|write| write.version.key == *key)
                 .count()
                 <= 16;
             prop_assert!(
-                !few || said.unjudged > 0 || said.k == *k,
-                "{said:?}, not {k} of {key}"
+                !few || reported.unjudged > 0 || reported.k == *k,
+                "{reported:?}, not {k} of {key}"
             );
-            larger.set(larger.get() + u64::from(said.k > 1));
+            if reported.k > 1 {
+                larger += 1;
+            }
         }
         Ok(())
     });
-    assert!(larger.get() > meets(20, 5), "{}", larger.get());
+    assert!(larger > min_coverage(20, 5), "{larger}");
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    KeyId, Probability, Seed, SimDuration, SimTime,
-    action::ClientSpec,
+    KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
+    action::{AntiEntropy, AntiEntropyMode, ClientSpec, ConsistencyLevel, DigestKind},
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
@@ -25,16 +25,16 @@ fn steady(conflicts: ConflictResolution) -> Scenario {
     scenario.network = Network::new(3, profile);
     scenario.settings.conflicts = conflicts;
     scenario.settings.timeout = SimDuration::millis(50);
-    scenario.settings.read_level = laggard_sim::action::ConsistencyLevel::Quorum;
-    scenario.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
+    scenario.settings.read_level = ConsistencyLevel::Quorum;
+    scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::millis(100),
-        style: laggard_sim::action::AntiEntropyMode::PushPull,
+        style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
     scenario.keys = ["x", "y"].map(Into::into).into();
     scenario.clients = (0..2)
-        .map(|i| ClientSpec::new(&format!("c{i}"), laggard_sim::NodeId(i)))
+        .map(|i| ClientSpec::new(&format!("c{i}"), NodeId(i)))
         .collect();
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
@@ -48,17 +48,26 @@ fn steady(conflicts: ConflictResolution) -> Scenario {
 }
 
 /// Runs up to step `steps`, and measures the sizes of the simulation and the ledger.
-fn sizes(timeline: &mut Timeline, steps: u64) -> (usize, usize) {
-    let mut largest = (0, 0);
+fn sizes(timeline: &mut Timeline, steps: u64) -> Sizes {
+    let mut largest = Sizes::default();
     // The size varies with the load, so take the largest of ten samples.
     for sample in 0..10 {
         while timeline.position().step < steps + sample * 20
             && timeline.step_within(SimTime(u64::MAX))
         {}
-        largest.0 = largest.0.max(format!("{:?}", timeline.simulation()).len());
-        largest.1 = largest.1.max(format!("{:?}", timeline.ledger()).len());
+        let simulation = format!("{:?}", timeline.simulation()).len();
+        let ledger = format!("{:?}", timeline.ledger()).len();
+        largest.simulation = largest.simulation.max(simulation);
+        largest.ledger = largest.ledger.max(ledger);
     }
     largest
+}
+
+/// The lengths of the `Debug` texts, which stand in for the sizes in memory.
+#[derive(Default)]
+struct Sizes {
+    simulation: usize,
+    ledger: usize,
 }
 
 /// Asserts that the state is about as large after 100,000 steps as after 1,000.
@@ -68,19 +77,19 @@ fn check_flat(conflicts: ConflictResolution) {
     let late = sizes(&mut timeline, 100_000);
     // The factor of two allows for numbers that have more digits later in the run.
     assert!(
-        late.0 < early.0 * 2,
+        late.simulation < early.simulation * 2,
         "{conflicts:?}: a clone of {} became one of {}",
-        early.0,
-        late.0
+        early.simulation,
+        late.simulation
     );
     // The ledger keeps the latest 4,096 times to consistency, 16,384 version names and 2,048
     // anomalies. This is the length of those lists when they are full.
     let full = 4_096 * 20 + 16_384 * 46 + 2_048 * 800;
     assert!(
-        late.1 < early.1 * 2 + full,
+        late.ledger < early.ledger * 2 + full,
         "{conflicts:?}: a ledger of {} became one of {}",
-        early.1,
-        late.1
+        early.ledger,
+        late.ledger
     );
 }
 
@@ -107,16 +116,20 @@ fn a_long_run_keeps_the_timeline_bounded() {
         (40_960..82_500).contains(&largest),
         "the journal is a window of {largest} facts, and it was full"
     );
+
     let size = |timeline: &mut Timeline, step: u64| {
-        timeline.seek(laggard_sim::RunPosition {
+        timeline.seek(RunPosition {
             step,
             at: SimTime::ZERO,
         });
         assert_eq!(timeline.position().step, step);
+
         format!("{timeline:?}").len()
     };
+
     let late = size(&mut timeline, full);
     let early = size(&mut timeline, full / 2);
+
     // The text covers the current state, at most 49 keyframes, the journal and an empty log.
     assert!(
         late < early + early / 2,

@@ -13,23 +13,27 @@ use laggard_lab::why_never;
 use laggard_preset::systems::PROFILES;
 use laggard_run::Timeline;
 use laggard_sim::{
-    ClientId, KeyId, NodeId, Probability, SimDuration, Simulation,
+    ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClusterSettings, Command,
-        Condition, DigestKind, Durability, HealTarget, KeyOperation, NodeFault, PromotionMethod,
+        AntiEntropy, AntiEntropyMode, ClientOperation, ClusterSettings, Command, Condition,
+        DigestKind, Durability, HealTarget, KeyOperation, NodeFault, PromotionMethod,
         SessionGuarantee, SettingChange, WorkloadSwitch, WritePropagation,
     },
     data::{ConflictResolution, Value, ValueKind},
     net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network, PartitionShape},
-    scenario::Scenario,
+    scenario::{Scenario, WorkloadSpec},
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::laws::{
-    crdt::update,
-    generate::{
-        Dice, Move, Plan, calm, for_draws, for_plans, make, on_every_replica, play, run, run_on,
+use crate::{
+    laws::{
+        crdt::update,
+        generate::{
+            Dice, Move, Plan, for_draws, for_plans, fully_replicated, play, play_move,
+            quiesce_with_gossip, run, run_moves,
+        },
     },
+    support::write_action,
 };
 
 const CONVERGED: Condition = Condition::Converged { within: None };
@@ -41,28 +45,39 @@ const STYLES: [AntiEntropyMode; 3] = [
 const DIGESTS: [DigestKind; 3] = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
 
 /// Every way to merge the versions of a key. Each register has another policy than its cluster.
-const POLICIES: [(ConflictResolution, ValueKind); 9] = [
-    (ConflictResolution::LastWriteWins, ValueKind::Value),
-    (ConflictResolution::Siblings, ValueKind::Value),
-    (ConflictResolution::VectorSiblings, ValueKind::Value),
-    (ConflictResolution::Winner, ValueKind::Value),
-    (
-        ConflictResolution::LastWriteWins,
-        ValueKind::Register(ConflictResolution::Siblings),
-    ),
-    (
-        ConflictResolution::Siblings,
-        ValueKind::Register(ConflictResolution::LastWriteWins),
-    ),
-    (ConflictResolution::LastWriteWins, ValueKind::GrowCounter),
-    (ConflictResolution::Siblings, ValueKind::Counter),
-    (ConflictResolution::LastWriteWins, ValueKind::Set),
-];
+const POLICIES: [MergePolicy; 9] = {
+    use ConflictResolution::{LastWriteWins, Siblings, VectorSiblings, Winner};
+    [
+        MergePolicy::new(LastWriteWins, ValueKind::Value),
+        MergePolicy::new(Siblings, ValueKind::Value),
+        MergePolicy::new(VectorSiblings, ValueKind::Value),
+        MergePolicy::new(Winner, ValueKind::Value),
+        MergePolicy::new(LastWriteWins, ValueKind::Register(Siblings)),
+        MergePolicy::new(Siblings, ValueKind::Register(LastWriteWins)),
+        MergePolicy::new(LastWriteWins, ValueKind::GrowCounter),
+        MergePolicy::new(Siblings, ValueKind::Counter),
+        MergePolicy::new(LastWriteWins, ValueKind::Set),
+    ]
+};
+
+/// The conflict resolution of a cluster, together with the kind of its keys.
+#[derive(Debug, Clone, Copy)]
+struct MergePolicy {
+    conflicts: ConflictResolution,
+    kind: ValueKind,
+}
+
+impl MergePolicy {
+    const fn new(conflicts: ConflictResolution, kind: ValueKind) -> Self {
+        Self { conflicts, kind }
+    }
+}
 
 /// Returns the plan with all keys changed to `policy`, and with operations that fit it.
-fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan {
+fn with_policy(policy: MergePolicy, plan: Plan) -> Plan {
+    let MergePolicy { conflicts, kind } = policy;
     let mut plan = if kind.is_crdt() {
-        on_every_replica(plan)
+        fully_replicated(plan)
     } else {
         plan
     };
@@ -73,20 +88,16 @@ fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan
         plan.scenario.initial.clear();
     }
     for (index, step) in plan.moves.iter_mut().enumerate() {
-        let Move::Give(Command::Submit(ask)) = step else {
+        let Move::Apply(Command::Submit(operation)) = step else {
             continue;
         };
-        match &ask.action {
-            KeyOperation::Write { .. } if kind.is_crdt() && ask.key.index() < keys => {
-                ask.action = update(kind, index, &ask.action);
+        match &operation.action {
+            KeyOperation::Write { .. } if kind.is_crdt() && operation.key.index() < keys => {
+                operation.action = update(kind, index, &operation.action);
             }
             KeyOperation::Update(_) if !kind.is_crdt() => {
-                let value = Value::Number(i64::try_from(index).expect("few"));
-                ask.action = KeyOperation::Write {
-                    value,
-                    context: CausalContext::Last,
-                    stamp: None,
-                };
+                let value = Value::Number(i64::try_from(index).expect("a small number"));
+                operation.action = write_action(value);
             }
             KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_) => {}
         }
@@ -121,29 +132,28 @@ fn preset(system: &str) -> Scenario {
 /// Returns the settings of a leaderless system, with N limited to the plan's number of replicas.
 fn settings_of(system: &Scenario, plan: &Plan) -> ClusterSettings {
     let mut settings = system.settings.clone();
-    let count = u16::try_from(plan.scenario.replicas.len()).expect("few");
+    let count = u16::try_from(plan.scenario.replicas.len()).expect("a small number");
     settings.copies = settings.copies.min(count);
     settings
 }
 
 /// Returns moves that stop the workload, end all faults and set the loss of all links. They change
 /// no setting of the cluster.
-fn quiet(scenario: &Scenario, loss: Probability) -> Vec<Move> {
+fn quiesce(scenario: &Scenario, loss: Probability) -> Vec<Move> {
     let gossip = AntiEntropy {
         every: SimDuration::secs(1),
         style: AntiEntropyMode::Push,
         fan_out: 1,
         digest: DigestKind::Full,
     };
-    let mut moves = calm(scenario, gossip, loss);
-    moves.retain(|step| !matches!(step, Move::Give(Command::Set(_))));
+    let mut moves = quiesce_with_gossip(scenario, gossip, loss);
+    moves.retain(|step| !matches!(step, Move::Apply(Command::Set(_))));
     moves
 }
 
 /// Compares the replicas of every key directly, without relying on `Simulation::converged`.
 fn all_hold_the_same(simulation: &Simulation) -> bool {
-    let keys = (0..simulation.keys().len()).map(|index| KeyId(u32::try_from(index).expect("few")));
-    keys.into_iter().all(|key| {
+    simulation.key_ids().all(|key| {
         let mut held = simulation
             .owners(key)
             .map(|node| simulation.held(node, key));
@@ -156,26 +166,27 @@ fn all_hold_the_same(simulation: &Simulation) -> bool {
 ///
 /// If a write depends on one that is lost, no replica that missed the lost write may ever show it.
 /// Such a cluster cannot converge.
-pub(crate) fn nothing_ordered_is_forgotten(mut plan: Plan) -> Plan {
-    let orders = |guarantees: &mut Vec<SessionGuarantee>| {
-        guarantees.retain(|g| {
+pub(crate) fn without_ordering_if_data_is_lost(mut plan: Plan) -> Plan {
+    let keep_read_guarantees = |guarantees: &mut Vec<SessionGuarantee>| {
+        guarantees.retain(|guarantee| {
             matches!(
-                g,
+                guarantee,
                 SessionGuarantee::ReadYourWrites | SessionGuarantee::MonotonicReads
             )
         });
     };
-    let forgets = |step: &Move| matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _)));
+
+    let forgets = |step: &Move| matches!(step, Move::Apply(Command::Fault(NodeFault::Destroy, _)));
     let rules = plan.scenario.settings.leaderless();
     let volatile = rules
         .is_some_and(|rules| rules.tombstones.is_some() || rules.durability != Durability::Journal);
     if volatile || plan.moves.iter().any(forgets) {
         for client in &mut plan.scenario.clients {
-            orders(&mut client.policy.guarantees);
+            keep_read_guarantees(&mut client.policy.guarantees);
         }
         for step in &mut plan.moves {
-            if let Move::Give(Command::SetClient { change, .. }) = step {
-                change.guarantees.iter_mut().for_each(orders);
+            if let Move::Apply(Command::SetClient { change, .. }) = step {
+                change.guarantees.iter_mut().for_each(keep_read_guarantees);
             }
         }
     }
@@ -183,35 +194,35 @@ pub(crate) fn nothing_ordered_is_forgotten(mut plan: Plan) -> Plan {
 }
 
 /// Runs until the replicas have converged and settled. Fails if that takes more than `seconds`.
-fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestCaseError> {
+fn check_converges_within(simulation: &mut Simulation, seconds: u64) -> Result<(), TestCaseError> {
     for _ in 0..seconds {
-        run_on(
+        run_moves(
             simulation,
             &[Move::Advance(SimDuration::secs(1))],
             |_, _| (),
         );
+
         // A cluster with a pending purge has not settled, because the deleted value may come back.
         // It is enough that the replicas agree now.
-        let for_now = simulation.will_purge();
-        if simulation.converged() && (simulation.settled() || for_now) {
+        let will_purge = simulation.will_purge();
+        if simulation.converged() && (simulation.settled() || will_purge) {
             prop_assert!(all_hold_the_same(simulation), "said to have converged");
             return Ok(());
         }
     }
+
     let converged = simulation.converged();
     let settled = simulation.settled();
     let replicas: Vec<_> = simulation
         .view()
         .replicas
         .into_iter()
-        .map(|r| (r.held, r.held_back))
+        .map(|replica| (replica.held, replica.held_back))
         .collect();
     let settings = simulation.settings();
-    prop_assert!(
-        false,
-        "after {seconds} s of quiet: converged {converged}, settled {settled}; {settings:?} {replicas:#?}"
-    );
-    Ok(())
+    Err(TestCaseError::fail(format!(
+        "after {seconds} s: converged {converged}, settled {settled}; {settings:?} {replicas:#?}"
+    )))
 }
 
 /// Checks every combination of system, conflict policy, anti-entropy style and digest.
@@ -220,17 +231,17 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
     let systems: Vec<Option<Scenario>> = [None, Some("dynamo"), Some("cassandra"), Some("riak")]
         .map(|name| name.map(preset))
         .into();
-    let mut cell = 0;
+    let mut combination = 0;
     for system in &systems {
         for policy in POLICIES {
             for style in STYLES {
                 for digest in DIGESTS {
-                    cell += 1;
-                    for_plans(6, 7_000 + cell, 40, |mut plan| {
+                    combination += 1;
+                    for_plans(6, 7_000 + combination, 40, |mut plan| {
                         if let Some(system) = system {
                             plan.scenario.settings = settings_of(system, &plan);
                         }
-                        let plan = nothing_ordered_is_forgotten(under(policy, plan));
+                        let plan = without_ordering_if_data_is_lost(with_policy(policy, plan));
                         let gossip = AntiEntropy {
                             every: SimDuration::millis(200),
                             style,
@@ -239,18 +250,18 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
                         };
                         let mut simulation = run(&plan, |_, _| ());
                         let loss = Probability::percent(20);
-                        run_on(
+                        run_moves(
                             &mut simulation,
-                            &calm(&plan.scenario, gossip, loss),
+                            &quiesce_with_gossip(&plan.scenario, gossip, loss),
                             |_, _| (),
                         );
-                        comes_to_agree(&mut simulation, 200)
+                        check_converges_within(&mut simulation, 200)
                     });
                 }
             }
         }
     }
-    assert_eq!(cell, 4 * 9 * 9);
+    assert_eq!(combination, 4 * 9 * 9);
 }
 
 /// Each system uses only its own repair mechanisms. Cassandra has no automatic anti-entropy, so it
@@ -259,55 +270,53 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
 fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
     for name in ["dynamo", "cassandra", "riak", "couchdb"] {
         let system = preset(name);
-        let diverged = std::cell::Cell::new(0);
+        let mut diverged = 0;
         for_plans(120, 7_400, 50, |mut plan| {
             plan.scenario.settings = settings_of(&system, &plan);
             plan.moves
-                .retain(|step| !matches!(step, Move::Give(Command::Set(_) | Command::Repair(_))));
+                .retain(|step| !matches!(step, Move::Apply(Command::Set(_) | Command::Repair(_))));
             plan.scenario.workload = None;
-            let plan = nothing_ordered_is_forgotten(plan);
+            let plan = without_ordering_if_data_is_lost(plan);
             let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
             play(&mut timeline, &plan.moves);
-            play(&mut timeline, &quiet(&plan.scenario, Probability::NEVER));
+            play(&mut timeline, &quiesce(&plan.scenario, Probability::NEVER));
             for _ in 0..120 {
                 if timeline.simulation().settled() && timeline.simulation().open_operations() == 0 {
                     break;
                 }
-                make(&mut timeline, &Move::Advance(SimDuration::secs(5)));
+                play_move(&mut timeline, &Move::Advance(SimDuration::secs(5)));
             }
+
             prop_assert!(timeline.simulation().settled());
             if plan.scenario.settings.anti_entropy.is_some() {
                 prop_assert!(all_hold_the_same(timeline.simulation()), "{name}");
                 return Ok(());
             }
             if !all_hold_the_same(timeline.simulation()) {
-                diverged.set(diverged.get() + 1);
+                diverged += 1;
                 let forgets = timeline.simulation().will_purge();
                 prop_assert!(
                     forgets || why_never(&CONVERGED, &timeline).is_some(),
                     "no law without repair"
                 );
             }
-            make(&mut timeline, &Move::Give(Command::Repair(None)));
-            make(&mut timeline, &Move::Advance(SimDuration::secs(10)));
+
+            play_move(&mut timeline, &Move::Apply(Command::Repair(None)));
+            play_move(&mut timeline, &Move::Advance(SimDuration::secs(10)));
             prop_assert!(
                 all_hold_the_same(timeline.simulation()),
                 "{name} after repair"
             );
             Ok(())
         });
+
         let automatic = system.settings.anti_entropy.is_some();
-        assert_eq!(
-            diverged.get() > 0,
-            !automatic,
-            "{name}: {} diverged",
-            diverged.get()
-        );
+        assert_eq!(diverged > 0, !automatic, "{name}: {diverged} diverged");
     }
 }
 
 /// Returns a random pause and a random write or fault for a replica set.
-fn any_deed(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
+fn any_action(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
     let count = scenario.replicas.len();
     let pause = Move::Advance(SimDuration::millis(
         [1, 30, 300, 2_000, 9_000][dice.below(5)],
@@ -334,46 +343,41 @@ fn any_deed(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
             offset: [-3_000_000_000, 7_000_000_000][dice.below(2)],
         },
         _ => {
-            let value = Value::Number(i64::try_from(dice.below(1_000)).expect("small"));
-            let act = KeyOperation::Write {
-                value,
-                context: CausalContext::Last,
-                stamp: None,
-            };
-            let key = KeyId(u32::try_from(dice.below(scenario.keys.len())).expect("few"));
-            let client = ClientId(u16::try_from(dice.below(scenario.clients.len())).expect("few"));
+            let value = Value::Number(i64::try_from(dice.below(1_000)).expect("a small number"));
+            let key = KeyId::at(dice.below(scenario.keys.len()));
+            let client = ClientId::at(dice.below(scenario.clients.len()));
             Command::Submit(ClientOperation {
                 client,
                 node: Some(node),
                 key,
-                action: act,
+                action: write_action(value),
                 level: None,
                 wait: None,
             })
         }
     };
-    vec![pause, Move::Give(command)]
+    vec![pause, Move::Apply(command)]
 }
 
 /// Checks `property` on `cases` random plans for a replica set. `scenario` draws the cluster.
-fn for_deeds(
+fn for_replica_set_plans(
     cases: u32,
     seed: u64,
-    deeds: usize,
+    actions: usize,
     scenario: impl Fn(&mut Dice<'_>) -> Scenario,
-    property: impl Fn(Plan) -> Result<(), TestCaseError>,
+    property: impl FnMut(Plan) -> Result<(), TestCaseError>,
 ) {
     let draws = (
         prop::collection::vec(any::<u16>(), 24),
-        prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 0..deeds),
+        prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 0..actions),
     );
-    let plans = draws.prop_map(|(first, deeds)| {
+    let plans = draws.prop_map(|(first, actions)| {
         let mut dice = Dice::new(&first);
-        let seed = laggard_sim::Seed(dice.below(50_000) as u64);
+        let seed = Seed(dice.below(50_000) as u64);
         let scenario = scenario(&mut dice);
-        let moves = deeds
+        let moves = actions
             .iter()
-            .flat_map(|draws| any_deed(&mut Dice::new(draws), &scenario))
+            .flat_map(|draws| any_action(&mut Dice::new(draws), &scenario))
             .collect();
         Plan {
             scenario,
@@ -406,23 +410,28 @@ fn every_system_with_a_primary_converges_by_its_own_rules_once_quiet() {
                     &LinkChange::Loss(Probability::percent(10)),
                 );
             }
+
             scenario
         };
-        for_deeds(30, 7_500 + tried, 40, scenario, |plan| {
+
+        for_replica_set_plans(30, 7_500 + tried, 40, scenario, |plan| {
             let mut simulation = run(&plan, |_, _| ());
-            run_on(
+            run_moves(
                 &mut simulation,
-                &quiet(&plan.scenario, Probability::NEVER),
+                &quiesce(&plan.scenario, Probability::NEVER),
                 |_, _| (),
             );
-            run_on(
+
+            run_moves(
                 &mut simulation,
                 &[Move::Advance(SimDuration::secs(40))],
                 |_, _| (),
             );
-            comes_to_agree(&mut simulation, 200)
+
+            check_converges_within(&mut simulation, 200)
         });
     }
+
     assert_eq!(
         tried, 8,
         "every system is tried, here or with its anti-entropy"
@@ -443,12 +452,12 @@ fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
             plan.scenario.settings.propagation = WritePropagation::Gossip;
             plan.scenario.settings.anti_entropy = Some(gossip);
             let mut simulation = run(&plan, |_, _| ());
-            run_on(
+            run_moves(
                 &mut simulation,
-                &calm(&plan.scenario, gossip, Probability::percent(40)),
+                &quiesce_with_gossip(&plan.scenario, gossip, Probability::percent(40)),
                 |_, _| (),
             );
-            comes_to_agree(&mut simulation, 200)
+            check_converges_within(&mut simulation, 200)
         });
     }
 }
@@ -472,35 +481,28 @@ fn writes_that_wait_for_each_other_come_together() {
         SessionGuarantee::WritesFollowReads,
     ];
     let write = |key, value| {
-        let act = KeyOperation::Write {
-            value: Value::Number(value),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let at = Some(NodeId(0));
-        let ask = ClientOperation {
+        let operation = ClientOperation {
             client: ClientId(0),
-            node: at,
+            node: Some(NodeId(0)),
             key: KeyId(key),
-            action: act,
+            action: write_action(Value::Number(value)),
             level: None,
             wait: None,
         };
         [
-            Move::Give(Command::Submit(ask)),
+            Move::Apply(Command::Submit(operation)),
             Move::Advance(SimDuration::millis(500)),
         ]
     };
+
     let mut moves = vec![crate::laws::schedule::isolate(2)];
-    moves.extend(
-        [write(1, 1), write(0, 2), write(1, 3)]
-            .into_iter()
-            .flatten(),
-    );
+    moves.extend(write(1, 1));
+    moves.extend(write(0, 2));
+    moves.extend(write(1, 3));
     let mut simulation = run(
         &Plan {
             scenario,
-            seed: laggard_sim::Seed(5),
+            seed: Seed(5),
             moves,
         },
         |_, _| (),
@@ -509,20 +511,22 @@ fn writes_that_wait_for_each_other_come_together() {
         simulation.settled() && !simulation.converged(),
         "a partition stands"
     );
-    run_on(
+
+    run_moves(
         &mut simulation,
-        &[Move::Give(Command::Heal(HealTarget::All))],
+        &[Move::Apply(Command::Heal(HealTarget::All))],
         |_, _| (),
     );
+
     assert!(!simulation.settled(), "gossip may bring it all");
-    comes_to_agree(&mut simulation, 20).expect("together");
+    check_converges_within(&mut simulation, 20).expect("together");
 }
 
 /// Convergence is promised only after the writes have stopped.
 #[test]
 fn while_clients_write_replicas_need_not_agree() {
     let mut scenario = crate::laws::randomness::random_links();
-    scenario.workload = Some(laggard_sim::scenario::WorkloadSpec {
+    scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::millis(20),
         reads: Probability::NEVER,
@@ -537,31 +541,39 @@ fn while_clients_write_replicas_need_not_agree() {
         digest: DigestKind::Full,
     };
     scenario.settings.anti_entropy = Some(gossip);
-    let mut simulation = Simulation::new(Arc::new(scenario), laggard_sim::Seed(1));
-    let mut apart = 0;
+    let mut simulation = Simulation::new(Arc::new(scenario), Seed(1));
+    let mut diverged_samples = 0;
     for _ in 0..50 {
-        run_on(
+        run_moves(
             &mut simulation,
             &[Move::Advance(SimDuration::millis(137))],
             |_, _| (),
         );
-        apart += u32::from(!all_hold_the_same(&simulation));
+
+        if !all_hold_the_same(&simulation) {
+            diverged_samples += 1;
+        }
     }
-    assert!(apart > 20, "apart only {apart} times of 50");
-    run_on(
+
+    assert!(
+        diverged_samples > 20,
+        "apart only {diverged_samples} times of 50"
+    );
+
+    run_moves(
         &mut simulation,
-        &[Move::Give(Command::Workload(WorkloadSwitch::Stop))],
+        &[Move::Apply(Command::Workload(WorkloadSwitch::Stop))],
         |_, _| (),
     );
-    comes_to_agree(&mut simulation, 10).expect("once they stop");
+    check_converges_within(&mut simulation, 10).expect("once they stop");
 }
 
 /// Removes the commands that start a repair or change how the cluster repairs.
-fn without_knobs_of_repair(plan: &mut Plan) {
-    let knob = |step: &Move| {
+fn remove_repair_commands(plan: &mut Plan) {
+    let affects_repair = |step: &Move| {
         matches!(
             step,
-            Move::Give(
+            Move::Apply(
                 Command::Repair(_)
                     | Command::Set(
                         SettingChange::AntiEntropy(_)
@@ -572,5 +584,5 @@ fn without_knobs_of_repair(plan: &mut Plan) {
             )
         )
     };
-    plan.moves.retain(|step| !knob(step));
+    plan.moves.retain(|step| !affects_repair(step));
 }

@@ -9,24 +9,27 @@ use std::{
 };
 
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, NodeId, Probability, SimDuration, Simulation,
+    ClientId, EventKind, Fact, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, KeyOperation,
-        NodeFault,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
+        DigestKind, KeyOperation, NodeFault,
     },
     data::{
         ConflictResolution, CrdtUpdate, Dot, KeyState, MergeOutcome, Value, ValueKind, Version,
     },
+    scenario::Scenario,
 };
 use proptest::prelude::*;
 
-use crate::laws::generate::{Move, Plan, calm, durable, for_plans, on_every_replica, run, run_on};
+use crate::laws::generate::{
+    Move, Plan, durable, for_plans, fully_replicated, quiesce_with_gossip, run, run_moves,
+};
 
 const KEY: KeyId = KeyId(0);
 
 /// Returns the plan reduced to one key of this kind. Every write becomes an update.
-fn only(kind: ValueKind, plan: Plan) -> Plan {
-    let mut plan = on_every_replica(durable(plan));
+fn with_one_key(kind: ValueKind, plan: Plan) -> Plan {
+    let mut plan = fully_replicated(durable(plan));
     let settings = &mut plan.scenario.settings;
     settings.kinds = [kind].into();
     plan.scenario.keys.truncate(1);
@@ -45,20 +48,20 @@ fn only(kind: ValueKind, plan: Plan) -> Plan {
         workload.keys = vec![KEY];
     }
     for (index, step) in plan.moves.iter_mut().enumerate() {
-        let Move::Give(Command::Submit(ask)) = step else {
+        let Move::Apply(Command::Submit(operation)) = step else {
             continue;
         };
-        ask.key = KEY;
-        if !matches!(ask.action, KeyOperation::Read) {
-            ask.action = update(kind, index, &ask.action);
+        operation.key = KEY;
+        if !matches!(operation.action, KeyOperation::Read) {
+            operation.action = update(kind, index, &operation.action);
         }
     }
     plan
 }
 
 /// Returns an update that fits `kind`. It is derived from a hash of `index` and `action`.
-pub(crate) fn update(kind: ValueKind, index: usize, act: &KeyOperation) -> KeyOperation {
-    let seed = format!("{index} {act:?}")
+pub(crate) fn update(kind: ValueKind, index: usize, action: &KeyOperation) -> KeyOperation {
+    let seed = format!("{index} {action:?}")
         .bytes()
         .fold(0_u32, |sum, byte| sum * 31 % 9_973 + u32::from(byte));
     let element = Value::Number(i64::from(seed % 4));
@@ -80,7 +83,7 @@ fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState
 }
 
 /// Plays the plan, and returns every distinct state of the key that any replica stores.
-fn holdings(plan: &Plan) -> Vec<KeyState> {
+fn stored_states(plan: &Plan) -> Vec<KeyState> {
     let mut holdings = vec![KeyState::Empty];
     run(plan, |simulation, new| {
         for fact in new {
@@ -100,42 +103,44 @@ fn same(a: &KeyState, b: &KeyState) -> bool {
     let value = |held: &KeyState| {
         held.versions()
             .iter()
-            .map(|v| v.value.clone())
+            .map(|version| version.value.clone())
             .collect::<Vec<_>>()
     };
     a == b && value(a) == value(b) && a.digest() == b.digest()
 }
 
 /// Checks that merging is idempotent, commutative and associative for this kind of key.
-fn try_the_laws(kind: ValueKind, seed: u64) {
+fn check_merge_laws(kind: ValueKind, seed: u64) {
     for_plans(80, seed, 60, |plan| {
-        let all = holdings(&only(kind, plan));
-        let any = ConflictResolution::LastWriteWins;
+        let all = stored_states(&with_one_key(kind, plan));
+
+        // A CRDT ignores the conflict policy.
+        let policy = ConflictResolution::LastWriteWins;
         for a in all.iter().take(20) {
-            prop_assert!(same(&merged(a, a, any), a), "idempotent: {:?}", a);
-            prop_assert!(same(&merged(&KeyState::Empty, a, any), a));
+            prop_assert!(same(&merged(a, a, policy), a), "idempotent: {:?}", a);
+            prop_assert!(same(&merged(&KeyState::Empty, a, policy), a));
             for b in all.iter().take(20) {
-                let ab = merged(a, b, any);
+                let ab = merged(a, b, policy);
                 prop_assert!(
-                    same(&ab, &merged(b, a, any)),
+                    same(&ab, &merged(b, a, policy)),
                     "commutative: {:?} and {:?}",
                     a,
                     b
                 );
                 prop_assert!(
-                    same(&merged(&ab, b, any), &ab),
+                    same(&merged(&ab, b, policy), &ab),
                     "absorbing: {:?} and {:?}",
                     a,
                     b
                 );
-                let stored = matches!(a.clone().merge(b, any), MergeOutcome::Stored { .. });
+                let stored = matches!(a.clone().merge(b, policy), MergeOutcome::Stored { .. });
                 prop_assert_eq!(stored, ab != *a, "a change is what is called stored");
                 prop_assert!(
                     ab.history().includes(&a.history()) && ab.history().includes(&b.history())
                 );
                 for c in all.iter().take(20).step_by(3) {
-                    let left = merged(&ab, c, any);
-                    let right = merged(a, &merged(b, c, any), any);
+                    let left = merged(&ab, c, policy);
+                    let right = merged(a, &merged(b, c, policy), policy);
                     prop_assert!(
                         same(&left, &right),
                         "associative: {:?}, {:?} and {:?}",
@@ -151,14 +156,14 @@ fn try_the_laws(kind: ValueKind, seed: u64) {
 }
 
 #[test]
-fn counters_merge_by_the_laws_of_joining() {
-    try_the_laws(ValueKind::Counter, 90);
-    try_the_laws(ValueKind::GrowCounter, 91);
+fn merging_counters_is_commutative_associative_and_idempotent() {
+    check_merge_laws(ValueKind::Counter, 90);
+    check_merge_laws(ValueKind::GrowCounter, 91);
 }
 
 #[test]
-fn sets_merge_by_the_laws_of_joining() {
-    try_the_laws(ValueKind::Set, 92);
+fn merging_sets_is_commutative_associative_and_idempotent() {
+    check_merge_laws(ValueKind::Set, 92);
 }
 
 /// Returns the updates that a run has accepted, in order.
@@ -176,18 +181,18 @@ fn updates(facts: &[Fact]) -> Vec<(CrdtUpdate, Arc<Version>)> {
 
 /// Plays the plan, ends all faults, and lets anti-entropy run for a minute. Returns the final state
 /// and all facts.
-fn come_to_rest(plan: &Plan) -> (Simulation, Vec<Fact>) {
+fn run_until_quiet(plan: &Plan) -> (Simulation, Vec<Fact>) {
     let mut facts = Vec::new();
     let mut simulation = run(plan, |_, new| facts.extend_from_slice(new));
     let gossip = AntiEntropy {
         every: SimDuration::millis(100),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     };
-    let mut rest = calm(&plan.scenario, gossip, Probability::NEVER);
+    let mut rest = quiesce_with_gossip(&plan.scenario, gossip, Probability::NEVER);
     rest.push(Move::Advance(SimDuration::secs(60)));
-    run_on(&mut simulation, &rest, |_, new| {
+    run_moves(&mut simulation, &rest, |_, new| {
         facts.extend_from_slice(new);
     });
     (simulation, facts)
@@ -198,8 +203,8 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
     for (kind, seed) in [(ValueKind::Counter, 93), (ValueKind::GrowCounter, 94)] {
         for_plans(60, seed, 70, |plan| {
             // A destroyed disk could lose updates, so these plans destroy none.
-            let plan = only(kind, durable(plan));
-            let (simulation, facts) = come_to_rest(&plan);
+            let plan = with_one_key(kind, durable(plan));
+            let (simulation, facts) = run_until_quiet(&plan);
             prop_assert!(simulation.converged(), "all replicas agree");
             let change = |update: &CrdtUpdate| match update {
                 CrdtUpdate::Increment(amount) => i64::from(*amount),
@@ -219,13 +224,12 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
             });
             let mut sum = 7;
             for (update, version) in updates(&facts) {
-                prop_assert!(
-                    destroyed || seen(&version),
-                    "{:?} was never heard of",
-                    version
-                );
-                sum += if seen(&version) { change(&update) } else { 0 };
+                prop_assert!(destroyed || seen(&version), "{:?} never arrived", version);
+                if seen(&version) {
+                    sum += change(&update);
+                }
             }
+
             // If disks were destroyed, the initial value or the whole counter may be gone.
             let value = held.versions().first().map(|version| version.value.clone());
             let but_the_start = destroyed && value == Some(Value::Number(sum - 7));
@@ -243,7 +247,7 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
 
 /// Computes the set from the definition of an observed-remove set: it contains an element if the
 /// replica has seen an add of it that no remove has seen.
-fn by_the_book(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTreeSet<Value> {
+fn expected_elements(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTreeSet<Value> {
     let seen: Vec<&(CrdtUpdate, Arc<Version>)> = updates
         .iter()
         .filter(|(_, version)| held.history().covers(version.dot))
@@ -275,9 +279,9 @@ fn by_the_book(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTree
 fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
     let mut concurrent_adds_won = 0;
     let mut compared = 0;
-    let counts = std::cell::RefCell::new((&mut concurrent_adds_won, &mut compared));
+
     for_plans(80, 95, 60, |plan| {
-        let plan = only(ValueKind::Set, durable(plan));
+        let plan = with_one_key(ValueKind::Set, durable(plan));
         let mut facts = Vec::new();
         let mut wrong = None;
         run(&plan, |simulation, new| {
@@ -288,22 +292,25 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
             });
             for node in stored {
                 let held = simulation.held(node, KEY);
-                let said: BTreeSet<Value> = held.versions()[0]
+                let actual: BTreeSet<Value> = held.versions()[0]
                     .value
                     .elements()
                     .iter()
                     .cloned()
                     .collect();
-                let expected = by_the_book(held, &updates(&facts));
-                *counts.borrow_mut().1 += 1;
-                if said != expected {
-                    wrong = Some(format!("{said:?} at {node}, by the book {expected:?}"));
+                let expected = expected_elements(held, &updates(&facts));
+                compared += 1;
+                if actual != expected {
+                    wrong = Some(format!("{actual:?} at {node}, by the book {expected:?}"));
                 }
             }
         });
+
         prop_assert!(wrong.is_none(), "{}", wrong.unwrap_or_default());
-        let (simulation, facts) = come_to_rest(&plan);
+
+        let (simulation, facts) = run_until_quiet(&plan);
         prop_assert!(simulation.converged());
+
         let all = updates(&facts);
         let end = simulation.held(NodeId(0), KEY);
         for (add, added) in &all {
@@ -312,23 +319,25 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
             };
             let removes = || {
                 all.iter()
-                    .filter(|(u, _)| matches!(u, CrdtUpdate::Remove(e) if e == element))
+                    .filter(|(update, _)| matches!(update, CrdtUpdate::Remove(removed) if removed == element))
             };
-            let concurrent =
-                |v: &Version| !v.context.covers(added.dot) && !added.context.covers(v.dot);
-            let all_concurrent = removes().all(|(_, v)| !v.context.covers(added.dot));
+            let concurrent = |version: &Version| {
+                !version.context.covers(added.dot) && !added.context.covers(version.dot)
+            };
+            let all_concurrent = removes().all(|(_, version)| !version.context.covers(added.dot));
             if all_concurrent {
                 prop_assert!(
                     end.versions()[0].value.elements().contains(element),
                     "an unseen add stays"
                 );
-                if removes().any(|(_, v)| concurrent(v)) {
-                    *counts.borrow_mut().0 += 1;
+                if removes().any(|(_, version)| concurrent(version)) {
+                    concurrent_adds_won += 1;
                 }
             }
         }
         Ok(())
     });
+
     assert!(compared > 500, "compared only {compared} times");
     assert!(
         concurrent_adds_won > 10,
@@ -341,33 +350,33 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
 #[test]
 fn a_lost_disk_costs_nothing_that_another_replica_has() {
     let check = |kind: ValueKind, start: Value, [first, second]: [CrdtUpdate; 2], end: Value| {
-        let mut scenario = laggard_sim::scenario::Scenario::with_replicas(3);
+        let mut scenario = Scenario::with_replicas(3);
         scenario.settings.kinds = [kind].into();
         scenario.initial = vec![(KEY, start)];
         let at_first = |update: &CrdtUpdate| {
-            let act = KeyOperation::Update(update.clone());
-            let client = ClientId(0);
-            Move::Give(Command::Submit(ClientOperation {
-                client,
+            let action = KeyOperation::Update(update.clone());
+            Move::Apply(Command::Submit(ClientOperation {
+                client: ClientId(0),
                 node: None,
                 key: KEY,
-                action: act,
+                action,
                 level: None,
                 wait: None,
             }))
         };
+
         let pause = Move::Advance(SimDuration::secs(1));
         let lose_disk = [
             Command::Fault(NodeFault::Destroy, NodeId(0)),
             Command::Fault(NodeFault::Restart, NodeId(0)),
         ]
-        .map(Move::Give);
+        .map(Move::Apply);
         let mut moves = vec![at_first(&first), at_first(&first), pause.clone()];
         moves.extend(lose_disk);
         moves.extend([at_first(&second), pause]);
-        let (simulation, _) = come_to_rest(&Plan {
+        let (simulation, _) = run_until_quiet(&Plan {
             scenario,
-            seed: laggard_sim::Seed(5),
+            seed: Seed(5),
             moves,
         });
         for node in (0..3).map(NodeId) {
@@ -378,6 +387,7 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
             );
         }
     };
+
     let [two, five] = [2, 5].map(CrdtUpdate::Increment);
     check(
         ValueKind::Counter,
@@ -400,7 +410,7 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
 fn states_that_have_seen_the_same_are_the_same() {
     for (kind, seed) in [(ValueKind::Counter, 96), (ValueKind::Set, 97)] {
         for_plans(60, seed, 60, |plan| {
-            let plan = only(kind, plan);
+            let plan = with_one_key(kind, plan);
             let mut values: BTreeMap<String, String> = BTreeMap::new();
             let mut wrong = None;
             run(&plan, |simulation, _| {
@@ -419,6 +429,7 @@ fn states_that_have_seen_the_same_are_the_same() {
                     }
                 }
             });
+
             prop_assert!(wrong.is_none(), "{}", wrong.unwrap_or_default());
             Ok(())
         });
@@ -431,26 +442,27 @@ fn states_that_have_seen_the_same_are_the_same() {
 fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
     let by_vector = ConflictResolution::VectorSiblings;
     let mut dependent = 0;
-    let count = std::cell::RefCell::new(&mut dependent);
+
     for_plans(120, 98, 60, |plan| {
-        let mut plan = only(ValueKind::Register(by_vector), plan);
+        let mut plan = with_one_key(ValueKind::Register(by_vector), plan);
         for (index, step) in plan.moves.iter_mut().enumerate() {
-            if let Move::Give(Command::Submit(ClientOperation {
-                action: act @ KeyOperation::Update(_),
+            if let Move::Apply(Command::Submit(ClientOperation {
+                action: action @ KeyOperation::Update(_),
                 ..
             })) = step
             {
-                let context = laggard_sim::action::CausalContext::Last;
-                let value = Value::Number(i64::try_from(index).expect("few"));
-                *act = KeyOperation::Write {
+                let context = CausalContext::Last;
+                let value = Value::Number(i64::try_from(index).expect("a small number"));
+                *action = KeyOperation::Write {
                     value,
                     context,
                     stamp: None,
                 };
             }
         }
+
         plan.scenario.settings.truncate_at = None;
-        let all = holdings(&plan);
+        let all = stored_states(&plan);
         for a in all.iter().take(16) {
             prop_assert_eq!(&merged(a, a, by_vector), a);
             for b in all.iter().take(16) {
@@ -459,13 +471,15 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
                 prop_assert_eq!(&merged(&ab, b, by_vector), &ab);
                 for c in all.iter().take(16) {
                     let right = merged(a, &merged(b, c, by_vector), by_vector);
-                    **count.borrow_mut() += u32::from(merged(&ab, c, by_vector) != right);
+                    if merged(&ab, c, by_vector) != right {
+                        dependent += 1;
+                    }
                 }
             }
         }
         Ok(())
     });
-    assert!(dependent > 0, "the flaw that dots cure was not shown");
+    assert!(dependent > 0, "no merge depended on the order");
 }
 
 #[test]
@@ -483,7 +497,7 @@ fn a_key_takes_only_what_its_kind_can_do() {
         let mut simulation = Simulation::new(Arc::new(scenario), Seed(1));
         let write = KeyOperation::Write {
             value: Value::Number(1),
-            context: laggard_sim::action::CausalContext::None,
+            context: CausalContext::None,
             stamp: None,
         };
         let acts = updates
@@ -491,21 +505,25 @@ fn a_key_takes_only_what_its_kind_can_do() {
             .cloned()
             .map(KeyOperation::Update)
             .chain([write]);
-        for (act, expected) in acts.zip(expected) {
-            let ask = ClientOperation {
+        for (action, expected) in acts.zip(expected) {
+            let operation = ClientOperation {
                 client: ClientId(0),
                 node: None,
                 key: KEY,
-                action: act,
+                action,
                 level: Some(ConsistencyLevel::One),
                 wait: None,
             };
             let before = format!("{simulation:?}");
             let mut facts = Vec::new();
-            match simulation.apply(&Command::Submit(ask.clone()), &mut facts) {
-                Ok(()) => assert!(expected, "{kind:?} took {:?}", ask.action),
+            match simulation.apply(&Command::Submit(operation.clone()), &mut facts) {
+                Ok(()) => assert!(expected, "{kind:?} took {:?}", operation.action),
                 Err(CommandError::UnsupportedUpdate(k) | CommandError::NotWritable(k)) => {
-                    assert!(!expected && k == kind, "{kind:?} refused {:?}", ask.action);
+                    assert!(
+                        !expected && k == kind,
+                        "{kind:?} refused {:?}",
+                        operation.action
+                    );
                     assert_eq!(
                         format!("{simulation:?}"),
                         before,
@@ -516,6 +534,7 @@ fn a_key_takes_only_what_its_kind_can_do() {
             }
         }
     };
+
     check(ValueKind::Counter, [true, true, false, false, false]);
     check(ValueKind::GrowCounter, [true, false, false, false, false]);
     check(ValueKind::Set, [false, false, true, true, false]);
@@ -530,9 +549,8 @@ fn a_key_takes_only_what_its_kind_can_do() {
 #[test]
 fn random_plans_have_keys_of_every_kind() {
     let mut kinds = BTreeSet::new();
-    let seen = std::cell::RefCell::new(&mut kinds);
     for_plans(200, 99, 1, |plan| {
-        seen.borrow_mut().extend(
+        kinds.extend(
             plan.scenario
                 .settings
                 .kinds

@@ -7,8 +7,8 @@ use laggard_sim::{
 use proptest::prelude::*;
 
 use crate::laws::{
-    convergence::nothing_ordered_is_forgotten,
-    generate::{Move, calm, for_plans, run, run_on},
+    convergence::without_ordering_if_data_is_lost,
+    generate::{Move, for_plans, quiesce_with_gossip, run, run_moves},
 };
 
 /// Returns the digest of each key at each of its replicas.
@@ -34,7 +34,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
             plan.moves.retain(|step| {
                 !matches!(
                     step,
-                    Move::Give(Command::Set(SettingChange::AntiEntropy(_)))
+                    Move::Apply(Command::Set(SettingChange::AntiEntropy(_)))
                 )
             });
             if plan
@@ -46,7 +46,8 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
                 // With purged tombstones, the final state depends on the timing.
                 return Ok(());
             }
-            let plan = nothing_ordered_is_forgotten(plan);
+
+            let plan = without_ordering_if_data_is_lost(plan);
             let before = run(&plan, |_, _| ());
             let mut ends = Vec::new();
             for digest in [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle] {
@@ -57,9 +58,9 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
                     digest,
                 };
                 let mut simulation = before.clone();
-                run_on(
+                run_moves(
                     &mut simulation,
-                    &calm(&plan.scenario, gossip, Probability::percent(30)),
+                    &quiesce_with_gossip(&plan.scenario, gossip, Probability::percent(30)),
                     |_, _| (),
                 );
                 let mut seconds = 0;
@@ -69,7 +70,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
                         seconds < 120,
                         "{digest:?} is not done after two minutes of quiet"
                     );
-                    run_on(
+                    run_moves(
                         &mut simulation,
                         &[Move::Advance(SimDuration::secs(1))],
                         |_, _| (),
@@ -77,6 +78,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
                 }
                 ends.push(contents(&simulation, 16));
             }
+
             prop_assert_eq!(&ends[0], &ends[1]);
             prop_assert_eq!(&ends[0], &ends[2]);
             Ok(())
@@ -85,22 +87,22 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
 }
 
 #[test]
-fn equal_replicas_compare_in_silence() {
+fn gossip_between_equal_replicas_is_not_shown() {
     for digest in [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle] {
         for_plans(15, 78, 40, |plan| {
-            let style = AntiEntropyMode::PushPull;
             let gossip = AntiEntropy {
                 every: SimDuration::millis(100),
-                style,
+                style: AntiEntropyMode::PushPull,
                 fan_out: 1,
                 digest,
             };
             let mut simulation = run(&plan, |_, _| ());
-            run_on(
+            run_moves(
                 &mut simulation,
-                &calm(&plan.scenario, gossip, Probability::NEVER),
+                &quiesce_with_gossip(&plan.scenario, gossip, Probability::NEVER),
                 |_, _| (),
             );
+
             let mut seconds = 0;
             while !(simulation.converged()
                 && simulation.settled()
@@ -111,15 +113,16 @@ fn equal_replicas_compare_in_silence() {
                     seconds < 120,
                     "{digest:?} is not done after two minutes of quiet"
                 );
-                run_on(
+                run_moves(
                     &mut simulation,
                     &[Move::Advance(SimDuration::secs(1))],
                     |_, _| (),
                 );
             }
+
             let mut shown = 0;
             for _ in 0..40 {
-                run_on(
+                run_moves(
                     &mut simulation,
                     &[Move::Advance(SimDuration::millis(50))],
                     |_, _| (),
@@ -129,7 +132,8 @@ fn equal_replicas_compare_in_silence() {
                     .filter(|message| message.kind.is_gossip())
                     .count();
             }
-            prop_assert_eq!(shown, 0, "{:?} shows what teaches nobody anything", digest);
+
+            prop_assert_eq!(shown, 0, "{:?} shows gossip between equal replicas", digest);
             Ok(())
         });
     }

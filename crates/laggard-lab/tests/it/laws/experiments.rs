@@ -4,7 +4,6 @@
 //! anomaly must prevent it when the run is replayed.
 
 use std::{
-    cell::RefCell,
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
@@ -19,7 +18,7 @@ use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
     SimDuration, Simulation, WriteId,
     action::{
-        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
+        ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation, NodeFault,
         WorkloadSwitch,
     },
     net::{LinkChange, LinkSelector, PartitionShape},
@@ -28,74 +27,63 @@ use laggard_sim::{
 use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{
-        Dice, Move, any_move, any_value, durable, for_draws, for_plans, make, meets, node, play,
+use crate::{
+    laws::{
+        generate::{
+            Dice, Move, any_move, any_value, durable, for_draws, for_plans, min_coverage, node,
+            play, play_move,
+        },
+        schedule::{isolate, wait_ms, write},
     },
-    schedule::{isolate, millis, write},
+    support::{built_in_preset, write_action},
 };
 
+/// The key that these tests diagnose.
+const KEY: KeyId = KeyId(0);
+
 /// A copy of a timeline's current state that runs on independently, without the workload.
-struct Apart {
+struct Fork {
     simulation: Simulation,
     ledger: Ledger,
 }
 
-impl Apart {
+impl Fork {
     fn of(timeline: &Timeline) -> Self {
         let simulation = timeline.simulation().clone();
         let ledger = timeline.ledger().clone();
-        let mut apart = Self { simulation, ledger };
-        if apart.simulation.workload_running() {
-            apart.give(&Command::Workload(WorkloadSwitch::Stop));
+        let mut fork = Self { simulation, ledger };
+        if fork.simulation.workload_running() {
+            fork.apply(&Command::Workload(WorkloadSwitch::Stop));
         }
-        apart
+        fork
     }
 
-    fn give(&mut self, command: &Command) {
+    fn apply(&mut self, command: &Command) {
         let mut facts = Vec::new();
         // A refused command changes nothing.
         let _ = self.simulation.apply(command, &mut facts);
         self.ledger.observe_all(&facts, &self.simulation);
     }
 
-    fn give_all(&mut self, commands: &[Command]) {
+    fn apply_all(&mut self, commands: &[Command]) {
         for command in commands {
-            self.give(command);
+            self.apply(command);
         }
     }
 
     /// Returns true if `node` is no longer stale in [`KEY`] within this time, and has all `missing`
     /// writes.
-    fn catches_up(
-        &mut self,
-        (node, key): (NodeId, KeyId),
-        missing: &[WriteId],
-        within: SimDuration,
-    ) -> bool {
+    fn catches_up(&mut self, node: NodeId, missing: &[WriteId], within: SimDuration) -> bool {
         let until = self.simulation.position().at + within;
         // Only a step that changes data counts. A replica has not caught up if the write that it
         // lacks merely became unreachable.
-        let mut learned = true;
+        let mut data_changed = true;
         loop {
             let fresh = self
                 .ledger
-                .staleness(key, self.simulation.held(node, key), &self.simulation)
+                .staleness(KEY, self.simulation.held(node, KEY), &self.simulation)
                 .is_none();
-            let has = |write: &_| match self.ledger.record(key, *write) {
-                Some(record) => {
-                    let conflicts = self.simulation.settings().conflict_resolution(key);
-                    record.reflected(node).is_some()
-                        || self
-                            .simulation
-                            .held(node, key)
-                            .reflects(&record.version, conflicts)
-                }
-                None => !self.ledger.anomalies().iter().any(|wrong| {
-                    wrong.kind == AnomalyKind::LostWrite && wrong.write == Some(*write)
-                }),
-            };
-            if learned && fresh && missing.iter().all(has) {
+            if data_changed && fresh && missing.iter().all(|write| self.has_write(node, *write)) {
                 return true;
             }
             if self.simulation.next_at().is_none_or(|at| at > until) {
@@ -104,14 +92,28 @@ impl Apart {
             let mut facts = Vec::new();
             self.simulation.step(&mut facts);
             self.ledger.observe_all(&facts, &self.simulation);
-            learned = facts.iter().any(|fact| fact.kind.changes_data());
+            data_changed = facts.iter().any(|fact| fact.kind.changes_data());
         }
+    }
+
+    /// Returns true if `node` reflects `write`. A write that the ledger no longer tracks counts
+    /// unless it was lost.
+    fn has_write(&self, node: NodeId, write: WriteId) -> bool {
+        let Some(record) = self.ledger.record(KEY, write) else {
+            let mut anomalies = self.ledger.anomalies().iter();
+            return !anomalies.any(|anomaly| {
+                anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write)
+            });
+        };
+        let conflicts = self.simulation.settings().conflict_resolution(KEY);
+        let held = self.simulation.held(node, KEY);
+        record.reflected(node).is_some() || held.reflects(&record.version, conflicts)
     }
 }
 
 /// Returns commands that undo every kind of fault and then start a repair.
-pub(crate) fn everything(simulation: &Simulation) -> Vec<Command> {
-    let nodes = || (0..simulation.scenario().replicas.len()).map(NodeId::at);
+pub(crate) fn all_fixes(simulation: &Simulation) -> Vec<Command> {
+    let nodes = || simulation.node_ids();
     let mut all = vec![Command::Heal(HealTarget::All)];
     all.extend(nodes().flat_map(|node| {
         [
@@ -128,27 +130,23 @@ pub(crate) fn everything(simulation: &Simulation) -> Vec<Command> {
 }
 
 fn remedy(timeline: &Timeline, node: NodeId) -> Option<RepairPlan> {
-    Diagnosis::new(timeline, &DiagnosisSubject::Replica(node, KeyId(0)))
+    Diagnosis::new(timeline, &DiagnosisSubject::Replica(node, KEY))
         .finish()
         .repair
 }
 
 /// Returns true if the replicas `a` and `b` hold the same after the plan's commands and time.
-fn is_right_about_conflict(
-    timeline: &Timeline,
-    (a, b): (NodeId, NodeId),
-    plan: &RepairPlan,
-) -> bool {
+fn is_right_about_conflict(timeline: &Timeline, a: NodeId, b: NodeId, plan: &RepairPlan) -> bool {
     let (commands, after) = match plan {
         RepairPlan::ByItself(after) => (&[][..], *after),
         RepairPlan::Commands(commands, after) => (&commands[..], *after),
         RepairPlan::Nothing => return true,
     };
-    let mut apart = Apart::of(timeline);
-    apart.give_all(commands);
-    let simulation = &mut apart.simulation;
+    let mut fork = Fork::of(timeline);
+    fork.apply_all(commands);
+    let simulation = &mut fork.simulation;
     let until = simulation.position().at + after;
-    while simulation.held(a, KeyId(0)) != simulation.held(b, KeyId(0)) {
+    while simulation.held(a, KEY) != simulation.held(b, KEY) {
         if simulation.next_at().is_none_or(|at| at > until) {
             return false;
         }
@@ -158,81 +156,79 @@ fn is_right_about_conflict(
 }
 
 #[test]
-fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
-    let told: RefCell<BTreeMap<&'static str, u32>> = RefCell::default();
+fn a_suggested_repair_is_sufficient_and_necessary() {
+    let mut advice_counts: BTreeMap<&str, u32> = BTreeMap::new();
     for_plans(runs(300, 2_000), 7_830, 40, |plan| {
         let mut plan = durable(plan);
         plan.scenario.workload = None;
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         for moves in plan.moves.chunks(20) {
             play(&mut timeline, moves);
-            for node in timeline.simulation().owners(KeyId(0)).collect::<Vec<_>>() {
+            for node in timeline.simulation().owners(KEY).collect::<Vec<_>>() {
                 let findings =
-                    Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KeyId(0))).finish();
+                    Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KEY)).finish();
                 if let Some(other) = findings.conflict_with {
-                    let plan = findings
-                        .repair
-                        .expect("every conflict is told what ends it");
+                    let plan = findings.repair.expect("every conflict has a repair plan");
                     prop_assert!(
-                        is_right_about_conflict(&timeline, (node, other), &plan),
+                        is_right_about_conflict(&timeline, node, other, &plan),
                         "{}: {:?}",
                         node,
                         plan
                     );
-                    *told.borrow_mut().entry("a conflict").or_default() += 1;
+                    *advice_counts.entry("a conflict").or_default() += 1;
                     continue;
                 }
                 let Some(remedy) = findings.repair else {
                     continue;
                 };
-                let mut apart = Apart::of(&timeline);
-                let about = (node, KeyId(0));
-                let held = apart.simulation.held(node, KeyId(0));
-                let simulation = &apart.simulation;
-                let behind = apart
+                let mut fork = Fork::of(&timeline);
+
+                let held = fork.simulation.held(node, KEY);
+                let simulation = &fork.simulation;
+                let behind = fork
                     .ledger
-                    .staleness(KeyId(0), held, simulation)
+                    .staleness(KEY, held, simulation)
                     .expect("it asks for a remedy");
                 let missing = behind.missing;
                 let (name, right) = match &remedy {
                     RepairPlan::ByItself(after) => {
-                        ("by itself", apart.catches_up(about, &missing, *after))
+                        ("by itself", fork.catches_up(node, &missing, *after))
                     }
-                    RepairPlan::Commands(hands, after) => {
-                        let alone = apart.catches_up(about, &missing, SimDuration::secs(60));
-                        let mut apart = Apart::of(&timeline);
-                        apart.give_all(hands);
+                    RepairPlan::Commands(commands, after) => {
+                        let alone = fork.catches_up(node, &missing, SimDuration::secs(60));
+                        let mut fork = Fork::of(&timeline);
+                        fork.apply_all(commands);
                         prop_assert!(
                             !alone,
-                            "{} catches up by itself, and was told {:?}",
+                            "{} catches up by itself, but the advice was {:?}",
                             node,
                             remedy
                         );
-                        ("a hand", apart.catches_up(about, &missing, *after))
+                        ("commands", fork.catches_up(node, &missing, *after))
                     }
                     RepairPlan::Nothing => {
-                        apart.give_all(&everything(timeline.simulation()));
+                        fork.apply_all(&all_fixes(timeline.simulation()));
                         (
                             "nothing",
-                            !apart.catches_up(about, &missing, SimDuration::secs(100)),
+                            !fork.catches_up(node, &missing, SimDuration::secs(100)),
                         )
                     }
                 };
-                *told.borrow_mut().entry(name).or_default() += 1;
-                prop_assert!(right, "{} was told {:?}", node, remedy);
+                *advice_counts.entry(name).or_default() += 1;
+                prop_assert!(right, "wrong advice for {}: {:?}", node, remedy);
             }
         }
         Ok(())
     });
-    let told = told.into_inner();
+
     assert!(
-        told.len() >= meets(2, 2) && told.values().sum::<u32>() > 50,
-        "{told:#?}"
+        advice_counts.len() >= min_coverage(2, 2) && advice_counts.values().sum::<u32>() > 50,
+        "{advice_counts:#?}"
     );
 }
 
 #[test]
-fn gossip_goes_round_a_partition_and_a_partition_alone_needs_a_hand() {
+fn gossip_bypasses_a_cut_link_but_an_isolated_replica_needs_a_heal() {
     let text = "
 title: Round a partition
 cluster: {replication: {leaderless: {anti_entropy: {every: 500ms}}}}
@@ -241,26 +237,31 @@ data: {x: 0}
     let scenario = Arc::new(laggard_preset::parse("test", text.as_bytes()).expect("a preset"));
     let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(1));
     let shape = PartitionShape::Link(NodeId(0), NodeId(2));
-    let one = laggard_sim::action::ConsistencyLevel::One;
+    let one = ConsistencyLevel::One;
     let moves = [
-        Move::Give(Command::Partition { name: None, shape }),
-        Move::Give(write(0, "jam", one)),
-        millis(1),
+        Move::Apply(Command::Partition { name: None, shape }),
+        Move::Apply(write(0, "jam", one)),
+        wait_ms(1),
     ];
     play(&mut timeline, &moves);
     assert!(matches!(
         remedy(&timeline, NodeId(2)),
         Some(RepairPlan::ByItself(_))
     ));
+
     let mut timeline = Timeline::new(scenario, Seed(1));
     play(
         &mut timeline,
-        &[isolate(2), Move::Give(write(0, "jam", one)), millis(2_000)],
+        &[
+            isolate(2),
+            Move::Apply(write(0, "jam", one)),
+            wait_ms(2_000),
+        ],
     );
-    let Some(RepairPlan::Commands(hands, _)) = remedy(&timeline, NodeId(2)) else {
-        panic!("a hand")
+    let Some(RepairPlan::Commands(commands, _)) = remedy(&timeline, NodeId(2)) else {
+        panic!("expected a plan with commands")
     };
-    assert_eq!(hands, [Command::Heal(HealTarget::All)]);
+    assert_eq!(commands, [Command::Heal(HealTarget::All)]);
 }
 
 /// Returns the outcome of an operation, or `None` if it has no answer yet.
@@ -288,7 +289,7 @@ fn written(outcome: &OperationOutcome) -> Option<WriteId> {
 /// again. Returns `None` if the affected operation does not succeed in the replay.
 fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -> Option<bool> {
     let scenario = timeline.simulation().scenario().with_changes(&change.set);
-    let mut again = Timeline::new(
+    let mut replay = Timeline::new(
         Arc::new(scenario.expect("what was tried can be set")),
         timeline.seed(),
     );
@@ -296,11 +297,11 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
         outcome(timeline, *op).and_then(|outcome| written(&outcome)) == anomaly.write
     };
     let asked = || timeline.log().iter().map(|logged| logged.op);
-    let about = anomaly
+    let affected_op = anomaly
         .op
         .or_else(|| asked().find(wrote))
         .expect("nobody writes but us");
-    let mut op = about;
+    let mut op = affected_op;
     for logged in timeline
         .log()
         .iter()
@@ -308,30 +309,33 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
     {
         // The replay may be late because an earlier command had to wait. Then the next command
         // follows at once, before any other event.
-        if again.position().at <= logged.at.at {
-            again.advance_to(logged.at.at);
+        if replay.position().at <= logged.at.at {
+            replay.advance_to(logged.at.at);
         }
-        if let Command::Submit(ask) = &logged.command {
-            let limit = again.position().at + SimDuration::secs(60);
+        if let Command::Submit(operation) = &logged.command {
+            let limit = replay.position().at + SimDuration::secs(60);
             while !logged.overlaps
-                && again.simulation().is_waiting(ask.client)
-                && again.step_within(limit)
+                && replay.simulation().is_waiting(operation.client)
+                && replay.step_within(limit)
             {}
-            if logged.op == about {
-                op = again.simulation().next_op();
+            if logged.op == affected_op {
+                op = replay.simulation().next_op();
             }
         }
+
         let Some(command) = change.applied_to(&logged.command, timeline.simulation().scenario())
         else {
             continue;
         };
-        let _ = again.apply(command, logged.cause.clone());
+        let _ = replay.apply(command, logged.cause.clone());
     }
-    let until = anomaly.at.at.max(again.position().at) + SimDuration::secs(120);
+
+    let until = anomaly.at.at.max(replay.position().at) + SimDuration::secs(120);
     let lost = anomaly.kind == AnomalyKind::LostWrite;
-    while (lost || outcome(&again, op).is_none()) && again.step_within(until) {}
+    while (lost || outcome(&replay, op).is_none()) && replay.step_within(until) {}
+
     // An operation that failed can neither be stale nor be lost.
-    let outcome = outcome(&again, op).filter(OperationOutcome::is_ok)?;
+    let outcome = outcome(&replay, op).filter(OperationOutcome::is_ok)?;
     let same = |other: &Arc<Anomaly>| {
         other.kind == anomaly.kind
             && if lost {
@@ -340,16 +344,16 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
                 other.op == Some(op)
             }
     };
-    Some(again.ledger().anomalies().iter().any(same))
+    Some(replay.ledger().anomalies().iter().any(same))
 }
 
-fn ask(dice: &mut Dice<'_>, scenario: &Scenario, act: KeyOperation) -> Command {
-    let client = ClientId(u16::try_from(dice.below(scenario.clients.len())).expect("few"));
+fn submit_anywhere(dice: &mut Dice<'_>, scenario: &Scenario, action: KeyOperation) -> Command {
+    let client = ClientId::at(dice.below(scenario.clients.len()));
     Command::Submit(ClientOperation {
         client,
         node: Some(node(dice, scenario)),
-        key: KeyId(0),
-        action: act,
+        key: KEY,
+        action,
         level: None,
         wait: None,
     })
@@ -357,33 +361,41 @@ fn ask(dice: &mut Dice<'_>, scenario: &Scenario, act: KeyOperation) -> Command {
 
 fn write_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     let value = any_value(dice);
-    ask(
-        dice,
-        scenario,
-        KeyOperation::Write {
-            value,
-            context: CausalContext::Last,
-            stamp: None,
-        },
-    )
+    submit_anywhere(dice, scenario, write_action(value))
+}
+
+/// Returns the first anomaly of each kind that concerns a single operation or write.
+fn first_anomaly_of_each_kind(timeline: &Timeline) -> Vec<Arc<Anomaly>> {
+    let mut kinds = BTreeSet::new();
+    let mut anomalies = Vec::new();
+    for anomaly in timeline.ledger().anomalies().iter() {
+        let concerns_cluster = matches!(
+            anomaly.kind,
+            AnomalyKind::SplitBrain | AnomalyKind::Unavailable
+        );
+        if !concerns_cluster && kinds.insert(anomaly.kind) {
+            anomalies.push(Arc::clone(anomaly));
+        }
+    }
+    anomalies
 }
 
 fn read_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
-    ask(dice, scenario, KeyOperation::Read)
+    submit_anywhere(dice, scenario, KeyOperation::Read)
 }
 
 #[test]
-fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() {
-    let told = RefCell::new([0_u32; 3]);
+fn a_replay_confirms_which_changes_prevent_an_anomaly() {
+    let mut unchanged = 0;
+    let mut prevented = 0;
+    let mut refused = 0;
     let draws = (
         any::<u16>(),
         prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 8..=40),
     );
     for name in laggard_testkit::preset_names() {
-        let scenario = Arc::new(
-            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
-                .expect("built in"),
-        );
+        let scenario = Arc::new(built_in_preset(name));
+
         // Presets with a workload or with many replicas would take too long.
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {
             continue;
@@ -394,52 +406,45 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
                 let mut dice = Dice::new(draws);
                 let step = match dice.below(4) {
                     0 => any_move(&mut dice, &scenario),
-                    1 => Move::Give(write_anywhere(&mut dice, &scenario)),
-                    2 => Move::Give(read_anywhere(&mut dice, &scenario)),
-                    _ => millis(dice.below(400) as u64),
+                    1 => Move::Apply(write_anywhere(&mut dice, &scenario)),
+                    2 => Move::Apply(read_anywhere(&mut dice, &scenario)),
+                    _ => wait_ms(dice.below(400) as u64),
                 };
                 // Skip the commands that could override the changed setting.
                 if !matches!(
                     step,
-                    Move::Give(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
+                    Move::Apply(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
                 ) {
                     // `happens_with` applies each command after all events of its instant, so do
                     // the same here.
                     timeline.advance_to(timeline.position().at);
-                    make(&mut timeline, &step);
+                    play_move(&mut timeline, &step);
                 }
             }
-            let wrong = timeline.ledger().anomalies();
-            let mut kinds = BTreeSet::new();
-            let asked = |anomaly: &&Arc<Anomaly>| {
-                let kind = format!("{:?}", anomaly.kind);
-                let of_one = !matches!(
-                    anomaly.kind,
-                    AnomalyKind::SplitBrain | AnomalyKind::Unavailable
-                );
-                of_one && kinds.insert(kind)
-            };
-            for anomaly in wrong.iter().filter(asked).cloned().collect::<Vec<_>>() {
+
+            for anomaly in first_anomaly_of_each_kind(&timeline) {
                 let findings =
                     Diagnosis::new(&timeline, &DiagnosisSubject::Anomaly(Arc::clone(&anomaly)))
                         .finish();
                 for tried in &findings.tried {
                     let happens = happens_with(&tried.change, &timeline, &anomaly);
-                    let (place, wanted) = match tried.result {
-                        ChangeResult::Same => (0, Some(true)),
-                        ChangeResult::Prevented(_) => (1, Some(false)),
-                        ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => (2, None),
+                    let (count, wanted) = match tried.result {
+                        ChangeResult::Same => (&mut unchanged, Some(true)),
+                        ChangeResult::Prevented(_) => (&mut prevented, Some(false)),
+                        ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => {
+                            (&mut refused, None)
+                        }
                     };
-                    told.borrow_mut()[place] += 1;
+                    *count += 1;
                     prop_assert_eq!(wanted, happens, "{}: {:?} of {:?}", name, tried, anomaly);
                 }
             }
             Ok(())
         });
     }
-    let told = told.into_inner();
+
     assert!(
-        told.iter().all(|count| *count > 10),
-        "the same, prevented, refused: {told:?}"
+        unchanged > 10 && prevented > 10 && refused > 10,
+        "{unchanged} unchanged, {prevented} prevented, {refused} refused"
     );
 }

@@ -7,7 +7,7 @@
 mod command;
 mod scenario;
 
-use std::{fmt::Debug, sync::Arc};
+use std::{cell::RefCell, fmt::Debug, sync::Arc};
 
 pub(crate) use command::{any_command, any_move, any_value};
 use laggard_run::{CommandSource, Timeline};
@@ -24,7 +24,7 @@ use proptest::{
     prelude::*,
     test_runner::{Config, RngSeed, TestCaseError, TestRunner},
 };
-pub(crate) use scenario::{any_delay, any_scenario, guest};
+pub(crate) use scenario::{any_delay, any_guest, any_scenario};
 
 /// A source of random choices that reads a list of drawn numbers in order. After the end of the
 /// list, every draw is 0.
@@ -54,8 +54,8 @@ impl<'a> Dice<'a> {
         self.below(chances) == chances - 1
     }
 
-    fn pick<T: Clone>(&mut self, of: &[T]) -> T {
-        of[self.below(of.len())].clone()
+    fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
+        choices[self.below(choices.len())].clone()
     }
 
     fn small(&mut self, bound: u16) -> u16 {
@@ -64,7 +64,7 @@ impl<'a> Dice<'a> {
 
     /// Returns a positive or negative number whose magnitude is below `bound`.
     fn signed(&mut self, bound: u64) -> i64 {
-        let size = i64::try_from(self.below_u64(bound)).expect("small");
+        let size = i64::try_from(self.below_u64(bound)).expect("a small number");
         if self.one_in(2) { -size } else { size }
     }
 }
@@ -72,11 +72,14 @@ impl<'a> Dice<'a> {
 /// One action of a test on a simulation.
 #[derive(Debug, Clone)]
 pub(crate) enum Move {
+    /// Lets this much virtual time pass.
     Advance(SimDuration),
     /// Performs this many single events, so that a command can come between two events of one
     /// instant.
     Steps(u64),
-    Give(Command),
+
+    /// Applies a command, which may be refused.
+    Apply(Command),
 }
 
 /// A complete test run: a scenario, a seed, and the moves to play.
@@ -89,11 +92,23 @@ pub(crate) struct Plan {
 
 impl Debug for Plan {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let s = &self.scenario;
-        writeln!(f, "{} replicas, {:?}", s.replicas.len(), self.seed)?;
-        writeln!(f, "{:?}\n{:?}\n{:?}", s.settings, s.network, s.workload)?;
-        let clocks: Vec<_> = s.replicas.iter().map(|r| (r.skew, r.drift)).collect();
-        writeln!(f, "{clocks:?} {:?} {:?} {:?}", s.clients, s.keys, s.initial)?;
+        let scenario = &self.scenario;
+        writeln!(f, "{} replicas, {:?}", scenario.replicas.len(), self.seed)?;
+        writeln!(
+            f,
+            "{:?}\n{:?}\n{:?}",
+            scenario.settings, scenario.network, scenario.workload
+        )?;
+        let clocks: Vec<_> = scenario
+            .replicas
+            .iter()
+            .map(|replica| (replica.skew, replica.drift))
+            .collect();
+        writeln!(
+            f,
+            "{clocks:?} {:?} {:?} {:?}",
+            scenario.clients, scenario.keys, scenario.initial
+        )?;
         self.moves
             .iter()
             .try_for_each(|step| writeln!(f, "  {step:?}"))
@@ -105,7 +120,7 @@ pub(crate) fn for_plans(
     cases: u32,
     seed: u64,
     moves: usize,
-    property: impl Fn(Plan) -> Result<(), TestCaseError>,
+    property: impl FnMut(Plan) -> Result<(), TestCaseError>,
 ) {
     let draws = (
         prop::collection::vec(any::<u16>(), 112),
@@ -129,7 +144,7 @@ pub(crate) fn for_plans(
 }
 
 /// Returns the value of `LAWS_SEED`, or 0 for the usual cases.
-fn other_plans() -> u64 {
+fn laws_seed() -> u64 {
     std::env::var("LAWS_SEED")
         .ok()
         .and_then(|seed| seed.parse().ok())
@@ -138,11 +153,11 @@ fn other_plans() -> u64 {
 
 /// Returns how often the random plans must have hit a rare situation: `usual` for the usual cases,
 /// and the lower bound `with_other_seed` if `LAWS_SEED` selects others.
-pub(crate) fn meets<N>(every_day: N, at_least: N) -> N {
-    if other_plans() == 0 {
-        every_day
+pub(crate) fn min_coverage<N>(usual: N, with_other_seed: N) -> N {
+    if laws_seed() == 0 {
+        usual
     } else {
-        at_least
+        with_other_seed
     }
 }
 
@@ -153,9 +168,9 @@ pub(crate) fn for_draws<S: Strategy>(
     cases: u32,
     seed: u64,
     strategy: &S,
-    property: impl Fn(S::Value) -> Result<(), TestCaseError>,
+    property: impl FnMut(S::Value) -> Result<(), TestCaseError>,
 ) {
-    let other = other_plans();
+    let other = laws_seed();
     let config = Config {
         cases,
         rng_seed: RngSeed::Fixed(seed + other * 1000),
@@ -163,7 +178,11 @@ pub(crate) fn for_draws<S: Strategy>(
         max_shrink_iters: 400,
         ..Config::default()
     };
-    if let Err(failure) = TestRunner::new(config).run(strategy, property) {
+
+    // The runner accepts only `Fn`.
+    let property = RefCell::new(property);
+    let result = TestRunner::new(config).run(strategy, |value| property.borrow_mut()(value));
+    if let Err(failure) = result {
         panic!("{failure}");
     }
 }
@@ -186,12 +205,12 @@ fn two_nodes(dice: &mut Dice<'_>, scenario: &Scenario) -> (NodeId, NodeId) {
 /// Plays the moves on a timeline. Refused commands are skipped.
 pub(crate) fn play(timeline: &mut Timeline, moves: &[Move]) {
     for step in moves {
-        make(timeline, step);
+        play_move(timeline, step);
     }
 }
 
 /// Plays one move on a timeline, and asserts that a refused command takes no step.
-pub(crate) fn make(timeline: &mut Timeline, step: &Move) {
+pub(crate) fn play_move(timeline: &mut Timeline, step: &Move) {
     match step {
         Move::Advance(span) => {
             let until = timeline.position().at + *span;
@@ -203,17 +222,12 @@ pub(crate) fn make(timeline: &mut Timeline, step: &Move) {
                 timeline.step_within(within);
             }
         }
-        Move::Give(command) => {
-            let before = format!("{:?}", timeline.simulation().position());
-            if timeline
-                .apply(command.clone(), CommandSource::Program)
-                .is_err()
-            {
-                assert_eq!(
-                    before,
-                    format!("{:?}", timeline.simulation().position()),
-                    "refused, yet a step"
-                );
+        Move::Apply(command) => {
+            let before = timeline.simulation().position();
+            let result = timeline.apply(command.clone(), CommandSource::Program);
+            if result.is_err() {
+                let after = timeline.simulation().position();
+                assert_eq!(before, after, "a refused command took a step");
             }
         }
     }
@@ -223,12 +237,12 @@ pub(crate) fn make(timeline: &mut Timeline, step: &Move) {
 /// every step.
 pub(crate) fn run(plan: &Plan, after: impl FnMut(&Simulation, &[Fact])) -> Simulation {
     let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
-    run_on(&mut simulation, &plan.moves, after);
+    run_moves(&mut simulation, &plan.moves, after);
     simulation
 }
 
 /// Plays more moves on an existing simulation, like [`run`].
-pub(crate) fn run_on(
+pub(crate) fn run_moves(
     simulation: &mut Simulation,
     moves: &[Move],
     mut after: impl FnMut(&Simulation, &[Fact]),
@@ -238,7 +252,7 @@ pub(crate) fn run_on(
         let (limit, count) = match step {
             Move::Advance(span) => (simulation.position().at + *span, u64::MAX),
             Move::Steps(count) => (simulation.position().at + SimDuration::secs(5), *count),
-            Move::Give(command) => {
+            Move::Apply(command) => {
                 if simulation.apply(command, &mut facts).is_ok() {
                     after(simulation, &facts);
                     facts.clear();
@@ -253,6 +267,7 @@ pub(crate) fn run_on(
             facts.clear();
             left -= 1;
         }
+
         if matches!(step, Move::Advance(_)) {
             simulation.advance_clock(limit);
         }
@@ -267,7 +282,7 @@ pub(crate) fn durable(mut plan: Plan) -> Plan {
         rules.durability = Durability::Journal;
     }
     plan.moves
-        .retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _))));
+        .retain(|step| !matches!(step, Move::Apply(Command::Fault(NodeFault::Destroy, _))));
     plan
 }
 
@@ -275,15 +290,15 @@ pub(crate) fn durable(mut plan: Plan) -> Plan {
 ///
 /// Otherwise last-write-wins can drop a client's later write in favour of its earlier one, which no
 /// session guarantee prevents (`docs/rules.md#session-guarantees`).
-pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
+pub(crate) fn with_exact_clocks(mut plan: Plan) -> Plan {
     for replica in &mut plan.scenario.replicas {
         replica.skew = 0;
         replica.drift = 0;
     }
     plan.moves
-        .retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));
+        .retain(|step| !matches!(step, Move::Apply(Command::Skew { .. })));
     for step in &mut plan.moves {
-        if let Move::Give(Command::Submit(ClientOperation {
+        if let Move::Apply(Command::Submit(ClientOperation {
             action: KeyOperation::Write { stamp, .. },
             ..
         })) = step
@@ -295,19 +310,23 @@ pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
 }
 
 /// Returns the plan with a copy of every key on every replica, and without changes of N.
-pub(crate) fn on_every_replica(mut plan: Plan) -> Plan {
-    let copies = u16::try_from(plan.scenario.replicas.len()).expect("few");
+pub(crate) fn fully_replicated(mut plan: Plan) -> Plan {
+    let copies = u16::try_from(plan.scenario.replicas.len()).expect("a small number");
     plan.scenario
         .settings
         .set_copies(&ReplicationFactor::InAll(copies));
     plan.moves
-        .retain(|step| !matches!(step, Move::Give(Command::Set(SettingChange::Copies(_)))));
+        .retain(|step| !matches!(step, Move::Apply(Command::Set(SettingChange::Copies(_)))));
     plan
 }
 
 /// Returns moves that stop the workload, end all faults, set the loss of all links, and enable
 /// `anti_entropy`.
-pub(crate) fn calm(scenario: &Scenario, anti_entropy: AntiEntropy, loss: Probability) -> Vec<Move> {
+pub(crate) fn quiesce_with_gossip(
+    scenario: &Scenario,
+    anti_entropy: AntiEntropy,
+    loss: Probability,
+) -> Vec<Move> {
     let mut commands = vec![
         Command::Workload(WorkloadSwitch::Stop),
         Command::Heal(HealTarget::All),
@@ -321,5 +340,5 @@ pub(crate) fn calm(scenario: &Scenario, anti_entropy: AntiEntropy, loss: Probabi
         change: LinkChange::Loss(loss),
     });
     commands.push(Command::Set(SettingChange::AntiEntropy(Some(anti_entropy))));
-    commands.into_iter().map(Move::Give).collect()
+    commands.into_iter().map(Move::Apply).collect()
 }

@@ -1,13 +1,13 @@
 //! Compares the verdict "linearizable" with a search through all orders, for operations that happen
 //! at the same instant.
 
-use std::{cell::Cell, sync::Arc};
+use std::sync::Arc;
 
 use laggard_run::check::{ConsistencyChecker, Verdict, VerdictSubject};
 use laggard_sim::{OperationOutcome, Seed};
 use proptest::prelude::*;
 
-use crate::laws::generate::{for_draws, meets};
+use crate::laws::generate::{for_draws, min_coverage};
 
 /// An operation of a script. It takes no time.
 #[derive(Debug, Clone, Copy)]
@@ -41,7 +41,10 @@ fn has_order(all: &[ScriptedOperation], left: &[usize], value: usize) -> bool {
 #[test]
 fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_is_not() {
     // Each of these three cases must occur.
-    let seen = Cell::new([0; 3]);
+    let mut violated = 0;
+    let mut holds = 0;
+    let mut holds_by_concurrency = 0;
+
     for_draws(
         1_500,
         94,
@@ -71,6 +74,7 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
                     is_write,
                 });
             }
+
             let yaml = format!(
                 "title: T\nclients: [{{name: c0, at: a}}, {{name: c1, at: b}}, {{name: c2, at: c}}]\ndata: {{x: 0}}\nscript: [{}]",
                 script.join(", ")
@@ -86,6 +90,7 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
                         .expect("a number");
                 }
             }
+
             let judged = ConsistencyChecker::default().verdicts(
                 (run.history(), run.generation()),
                 run.ledger(),
@@ -98,23 +103,27 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
                 linearizable.any(|judged| matches!(judged.verdict, Verdict::Violated(_)));
             let left: Vec<usize> = (0..all.len()).collect();
             prop_assert_eq!(is_violated, !has_order(&all, &left, 0), "{}", yaml);
-            let in_turn: Vec<_> = all
+            let by_one_client: Vec<_> = all
                 .iter()
-                .map(|it| ScriptedOperation { client: 0, ..*it })
+                .map(|operation| ScriptedOperation {
+                    client: 0,
+                    ..*operation
+                })
                 .collect();
-            let mut counts = seen.get();
-            counts[if is_violated {
-                0
+            if is_violated {
+                violated += 1;
+            } else if has_order(&by_one_client, &left, 0) {
+                holds += 1;
             } else {
-                1 + usize::from(!has_order(&in_turn, &left, 0))
-            }] += 1;
-            seen.set(counts);
+                holds_by_concurrency += 1;
+            }
             Ok(())
         },
     );
+
+    let counts = [violated, holds, holds_by_concurrency];
     assert!(
-        seen.get().iter().all(|count| *count >= meets(20, 1)),
-        "{:?}",
-        seen.get()
+        counts.iter().all(|count| *count >= min_coverage(20, 1)),
+        "{counts:?}"
     );
 }

@@ -4,7 +4,7 @@
 use laggard_sim::{EventKind, Fact, SimTime, action::Command};
 use proptest::prelude::*;
 
-use crate::laws::generate::{Dice, Move, Plan, for_plans, guest, run};
+use crate::laws::generate::{Dice, Move, Plan, any_guest, for_plans, run};
 
 /// Plays the plan. Returns all events except joins with their times, and the number of joins. Step
 /// numbers are left out, because a join takes a step.
@@ -17,7 +17,7 @@ fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {
                 EventKind::ConfigChanged(command) if matches!(**command, Command::Join(_)) => {
                     joined += 1;
                 }
-                what => all.push((fact.at.at, what.clone())),
+                kind => all.push((fact.at.at, kind.clone())),
             }
         }
     });
@@ -25,25 +25,30 @@ fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {
 }
 
 #[test]
-fn who_joins_changes_nothing_for_the_others() {
-    let joined = std::cell::Cell::new(0);
+fn a_joining_client_changes_nothing_for_the_others() {
+    let mut joined = 0;
     for_plans(150, 16, 40, |plan| {
-        let mut with = plan.clone();
-        with.moves.clear();
+        let mut with_guests = plan.clone();
+        with_guests.moves.clear();
         for (turn, step) in plan.moves.iter().enumerate() {
             if turn % 5 == 0 {
-                let draws = [u16::try_from(turn).expect("few").wrapping_mul(9_973); 12];
-                with.moves.push(Move::Give(Command::Join(guest(
+                let draws = [u16::try_from(turn)
+                    .expect("a small number")
+                    .wrapping_mul(9_973); 12];
+                with_guests.moves.push(Move::Apply(Command::Join(any_guest(
                     &mut Dice::new(&draws),
                     &plan.scenario,
                 ))));
             }
-            with.moves.push(step.clone());
+
+            with_guests.moves.push(step.clone());
         }
-        let ((alone, _), (together, came)) = (happened(&plan), happened(&with));
-        joined.set(joined.get() + came);
+
+        let (alone, _) = happened(&plan);
+        let (together, joins) = happened(&with_guests);
+        joined += joins;
         prop_assert_eq!(alone, together);
         Ok(())
     });
-    assert!(joined.get() > 100, "only {} joined", joined.get());
+    assert!(joined > 100, "only {joined} joined");
 }

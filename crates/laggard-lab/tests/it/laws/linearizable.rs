@@ -4,14 +4,14 @@
 //! Small histories are judged by a search for a valid order (Wing and Gong), which uses no
 //! timestamps or logs. Larger ones are checked against the order of last-write-wins.
 
-use std::{cell::Cell, cmp::Ordering, collections::BTreeSet, sync::Arc};
+use std::{cmp::Ordering, collections::BTreeSet, sync::Arc};
 
 use laggard_sim::{
     Fact, KeyId, NodeId, SimDuration, WriteId,
     action::{
-        Command, ConsistencyLevel, Durability, FailoverMode, HealTarget, MonitorRules, NodeFault,
-        PrimaryPolicy, PromotionMethod, Protocol, Quorum, ReadPreference, ReadRepair,
-        SettingChange,
+        Command, ConsistencyLevel, Durability, FailoverMode, HealTarget, KeyOperation,
+        MonitorRules, NodeFault, PrimaryPolicy, PromotionMethod, Protocol, Quorum, ReadPreference,
+        ReadRepair, SettingChange,
     },
     data::{ConflictResolution, Value, Version},
     net::{LatencyDistribution, LinkChange, LinkSelector},
@@ -20,11 +20,11 @@ use laggard_sim::{
 use proptest::prelude::*;
 
 use crate::laws::{
-    generate::{Dice, Move, Plan, durable, for_draws, for_plans, meets},
-    overlap::exact,
+    generate::{Dice, Move, Plan, durable, for_draws, for_plans, min_coverage},
+    overlap::with_strict_quorums_and_exact_clocks,
     schedule::{
-        Operation, all_facts, as_set, crash, found, isolate, millis, operations, plan_of, read,
-        restart, rules, write,
+        Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
+        plan_of, read, restart, values_read, wait_ms, write,
     },
 };
 
@@ -35,11 +35,11 @@ struct Interval {
     /// `None` if there was no answer. The operation may then take effect at any later time, or
     /// never.
     returned: Option<u64>,
-    deed: Deed,
+    action: RegisterAction,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Deed {
+enum RegisterAction {
     Write(WriteId),
     /// A read that returned this write, or the initial value for `None`.
     Read(Option<WriteId>),
@@ -50,12 +50,12 @@ fn history(facts: &[Fact], key: KeyId) -> Vec<Interval> {
     let operations = operations(facts);
     let written: BTreeSet<WriteId> = operations
         .values()
-        .filter_map(|o| o.version.as_ref())
+        .filter_map(|operation| operation.version.as_ref())
         .map(|version| version.id)
         .collect();
-    let deed = |o: &Operation| match (&o.version, &o.found) {
-        (Some(version), _) => Some(Deed::Write(version.id)),
-        (None, Some(found)) => Some(Deed::Read(
+    let action = |operation: &Operation| match (&operation.version, &operation.found) {
+        (Some(version), _) => Some(RegisterAction::Write(version.id)),
+        (None, Some(found)) => Some(RegisterAction::Read(
             found
                 .versions()
                 .first()
@@ -64,13 +64,14 @@ fn history(facts: &[Fact], key: KeyId) -> Vec<Interval> {
         )),
         (None, None) => None,
     };
-    let of_key = operations.values().filter(|o| o.key == key);
+
+    let of_key = operations.values().filter(|operation| operation.key == key);
     of_key
-        .filter_map(|o| {
+        .filter_map(|operation| {
             Some(Interval {
-                called: o.asked,
-                returned: o.answered,
-                deed: deed(o)?,
+                called: operation.asked,
+                returned: operation.answered,
+                action: action(operation)?,
             })
         })
         .collect()
@@ -80,6 +81,8 @@ fn history(facts: &[Fact], key: KeyId) -> Vec<Interval> {
 /// return, and each read returns the last write. Operations with equal endpoints are concurrent.
 fn is_linearizable(history: &[Interval]) -> bool {
     assert!(history.len() <= 64, "too long to search");
+
+    // Sets of operations are bit masks. Every operation that has returned must be ordered.
     let all = (0..history.len())
         .filter(|i| history[*i].returned.is_some())
         .fold(0_u64, |set, i| set | 1 << i);
@@ -98,10 +101,10 @@ fn is_linearizable(history: &[Interval]) -> bool {
             .min()
             .unwrap_or(u64::MAX);
         for i in left().filter(|i| history[*i].called <= first_return) {
-            match history[i].deed {
-                Deed::Write(id) => open.push((done | 1 << i, Some(id))),
-                Deed::Read(value) if value == state => open.push((done | 1 << i, state)),
-                Deed::Read(_) => {}
+            match history[i].action {
+                RegisterAction::Write(id) => open.push((done | 1 << i, Some(id))),
+                RegisterAction::Read(value) if value == state => open.push((done | 1 << i, state)),
+                RegisterAction::Read(_) => {}
             }
         }
     }
@@ -118,12 +121,12 @@ fn the_search_knows_what_is_linearizable() {
     let put = |called, returned| Interval {
         called,
         returned,
-        deed: Deed::Write(WriteId(1)),
+        action: RegisterAction::Write(WriteId(1)),
     };
     let get = |value: bool, called, returned| Interval {
         called,
         returned: Some(returned),
-        deed: Deed::Read(value.then_some(WriteId(1))),
+        action: RegisterAction::Read(value.then_some(WriteId(1))),
     };
     assert!(is_linearizable(&[
         put(0, Some(100)),
@@ -153,7 +156,7 @@ fn the_search_knows_what_is_linearizable() {
 }
 
 /// Returns three replicas that hold "old" and use majority quorums.
-fn three() -> Scenario {
+fn three_replicas() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     scenario.settings.write_level = ConsistencyLevel::Quorum;
@@ -163,7 +166,7 @@ fn three() -> Scenario {
 
 /// Returns three replicas with a primary at node 0 that serves all reads and never fails over.
 fn primary() -> Scenario {
-    let mut scenario = three();
+    let mut scenario = three_replicas();
     let policy = PrimaryPolicy {
         reads_from: ReadPreference::Primary,
         ..PrimaryPolicy::of(3)
@@ -183,8 +186,8 @@ fn policy(scenario: &mut Scenario) -> &mut PrimaryPolicy {
 }
 
 fn repairing(repair: ReadRepair) -> Scenario {
-    let mut scenario = three();
-    rules(&mut scenario).read_repair = repair;
+    let mut scenario = three_replicas();
+    leaderless_policy(&mut scenario).read_repair = repair;
     scenario
 }
 
@@ -199,33 +202,34 @@ fn schedule(draws: &[Vec<u16>], promotions: Promotions) -> Vec<Move> {
         )));
         let at = u16::try_from(dice.below(3)).expect("three");
         let step = match dice.below(18) {
-            0..=3 => Move::Give(as_set(write(
+            0..=3 => Move::Apply(at_default_level(write(
                 at,
                 &format!("v{number}"),
                 ConsistencyLevel::One,
             ))),
-            4..=9 => Move::Give(as_set(read(at, ConsistencyLevel::One))),
+            4..=9 => Move::Apply(at_default_level(read(at, ConsistencyLevel::One))),
             10 | 11 => isolate(at),
-            12 | 13 => Move::Give(Command::Heal(HealTarget::All)),
+            12 | 13 => Move::Apply(Command::Heal(HealTarget::All)),
             14 => crash(at),
             15 => {
                 moves.extend((0..3).map(restart));
                 continue;
             }
-            16 => Move::Give(Command::Fault(NodeFault::Freeze, NodeId(at))),
+            16 => Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(at))),
             _ if promotions == Promotions::Some && dice.below(2) == 1 => {
-                Move::Give(Command::Promote(NodeId(at), PromotionMethod::Hand))
+                Move::Apply(Command::Promote(NodeId(at), PromotionMethod::Hand))
             }
             _ => {
                 moves.extend(
-                    (0..3).map(|node| Move::Give(Command::Fault(NodeFault::Thaw, NodeId(node)))),
+                    (0..3).map(|node| Move::Apply(Command::Fault(NodeFault::Thaw, NodeId(node)))),
                 );
                 continue;
             }
         };
         moves.push(step);
     }
-    moves.push(millis(2_000));
+
+    moves.push(wait_ms(2_000));
     moves
 }
 
@@ -236,9 +240,9 @@ enum Promotions {
 }
 
 /// Plays `cases` random schedules, and stops at the first history that is not linearizable.
-fn tried(scenario: &Scenario, promotions: Promotions, cases: u32, enough: usize) -> (usize, usize) {
-    let reads = Cell::new(0);
-    let wrong = Cell::new(0);
+fn search_for_violation(scenario: &Scenario, promotions: Promotions, cases: u32) -> SearchResult {
+    let mut reads = 0;
+    let mut wrong = 0;
     let mut scenario = scenario.clone();
     scenario.settings.timeout = SimDuration::millis(400);
     scenario.network.change(
@@ -248,21 +252,32 @@ fn tried(scenario: &Scenario, promotions: Promotions, cases: u32, enough: usize)
         }),
     );
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 50);
+
     for_draws(cases, 41, &draws, |draws| {
-        if wrong.get() >= enough {
+        if wrong > 0 {
             return Ok(());
         }
         let facts = all_facts(&plan_of(scenario.clone(), schedule(&draws, promotions)));
-        reads.set(reads.get() + found(&facts).len());
-        wrong.set(wrong.get() + usize::from(!linearizable(&facts)));
+        reads += values_read(&facts).len();
+        if !linearizable(&facts) {
+            wrong += 1;
+        }
         Ok(())
     });
-    (reads.get(), wrong.get())
+    SearchResult { reads, wrong }
+}
+
+struct SearchResult {
+    /// The number of reads that were answered.
+    reads: usize,
+    /// The number of histories that are not linearizable.
+    wrong: usize,
 }
 
 #[test]
 fn majorities_with_blocking_repair_and_exact_clocks_are_explained_by_some_order() {
-    let (reads, wrong) = tried(&repairing(ReadRepair::Blocking), Promotions::None, 200, 1);
+    let SearchResult { reads, wrong } =
+        search_for_violation(&repairing(ReadRepair::Blocking), Promotions::None, 200);
     assert!(reads > 1_000, "{reads} reads");
     assert_eq!(wrong, 0);
 }
@@ -272,7 +287,7 @@ fn one_primary_that_serves_all_reads_and_never_fails_over_is_linearizable() {
     for written in [ConsistencyLevel::One, ConsistencyLevel::Quorum] {
         let mut scenario = primary();
         scenario.settings.write_level = written;
-        let (reads, wrong) = tried(&scenario, Promotions::None, 120, 1);
+        let SearchResult { reads, wrong } = search_for_violation(&scenario, Promotions::None, 120);
         assert!(reads > 400, "{reads} reads");
         assert_eq!(wrong, 0, "{written:?}");
     }
@@ -281,8 +296,8 @@ fn one_primary_that_serves_all_reads_and_never_fails_over_is_linearizable() {
 /// Drops one premise at a time, and plays the same schedules.
 #[test]
 fn without_any_one_premise_some_history_is_explained_by_no_order() {
-    let with = |mut scenario: Scenario, turn: &dyn Fn(&mut Scenario)| {
-        turn(&mut scenario);
+    let with = |mut scenario: Scenario, change: &dyn Fn(&mut Scenario)| {
+        change(&mut scenario);
         scenario
     };
     let blocking = || repairing(ReadRepair::Blocking);
@@ -295,27 +310,29 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
         ),
         (
             "skewed clocks",
-            with(blocking(), &|s| s.replicas[0].skew = 500_000_000),
+            with(blocking(), &|scenario| {
+                scenario.replicas[0].skew = 500_000_000;
+            }),
             Promotions::None,
         ),
         (
             "R of one",
-            with(blocking(), &|s| {
-                s.settings.read_level = ConsistencyLevel::One;
+            with(blocking(), &|scenario| {
+                scenario.settings.read_level = ConsistencyLevel::One;
             }),
             Promotions::None,
         ),
         (
             "W of one",
-            with(blocking(), &|s| {
-                s.settings.write_level = ConsistencyLevel::One;
+            with(blocking(), &|scenario| {
+                scenario.settings.write_level = ConsistencyLevel::One;
             }),
             Promotions::None,
         ),
         (
             "crashes that forget",
-            with(blocking(), &|s| {
-                rules(s).durability = Durability::Snapshot {
+            with(blocking(), &|scenario| {
+                leaderless_policy(scenario).durability = Durability::Snapshot {
                     every: SimDuration::secs(60),
                 }
             }),
@@ -323,14 +340,16 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
         ),
         (
             "reads from replicas",
-            with(primary(), &|s| policy(s).reads_from = ReadPreference::Any),
+            with(primary(), &|scenario| {
+                policy(scenario).reads_from = ReadPreference::Any;
+            }),
             Promotions::None,
         ),
         ("failover", primary(), Promotions::Some),
         (
             "a primary that forgets",
-            with(primary(), &|s| {
-                policy(s).durability = Durability::Snapshot {
+            with(primary(), &|scenario| {
+                policy(scenario).durability = Durability::Snapshot {
                     every: SimDuration::secs(60),
                 }
             }),
@@ -339,9 +358,10 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
     ];
     for (what, scenario, promotions) in cases {
         assert!(rules_are_strict(&scenario));
-        let (reads, wrong) = tried(&scenario, promotions, 3_000, 1);
+
+        let SearchResult { reads, wrong } = search_for_violation(&scenario, promotions, 3_000);
         assert!(
-            wrong >= meets(1, 0),
+            wrong >= min_coverage(1, 0),
             "{what}: every history of {reads} reads has an order"
         );
     }
@@ -358,11 +378,12 @@ fn rules_are_strict(scenario: &Scenario) -> bool {
 /// (`docs/rules.md#observers`).
 #[test]
 fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
-    let both = Cell::new(0);
-    let only_inside = Cell::new(0);
+    let mut both = 0;
+    let mut only_inside = 0;
     let mut scenario = primary();
     policy(&mut scenario).reads_from = ReadPreference::Any;
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 50);
+
     for_draws(150, 42, &draws, |draws| {
         let facts = all_facts(&plan_of(
             scenario.clone(),
@@ -372,23 +393,20 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
         let widen = |(one, draws): (&Interval, &Vec<u16>)| Interval {
             called: one.called.saturating_sub(u64::from(draws[6] % 30)),
             returned: one.returned.map(|end| end + u64::from(draws[7] % 30)),
-            deed: one.deed,
+            action: one.action,
         };
         let wide: Vec<Interval> = narrow.iter().zip(&draws).map(widen).collect();
         match (is_linearizable(&narrow), is_linearizable(&wide)) {
             (inside, false) => {
                 prop_assert!(!inside, "seen from outside alone: {wide:?}");
-                both.set(both.get() + 1);
+                both += 1;
             }
-            (false, true) => only_inside.set(only_inside.get() + 1),
+            (false, true) => only_inside += 1,
             (true, true) => {}
         }
         Ok(())
     });
-    assert!(
-        both.get() > 0 && only_inside.get() > 0,
-        "{both:?} and {only_inside:?}"
-    );
+    assert!(both > 0 && only_inside > 0, "{both:?} and {only_inside:?}");
 }
 
 /// One read returns a partial write, and the next asks a majority that lacks it. If the first read
@@ -398,20 +416,21 @@ fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
     let with = |repair| {
         let moves = vec![
             isolate(0),
-            Move::Give(write(0, "partial", ConsistencyLevel::Quorum)),
-            millis(3_000),
-            Move::Give(Command::Heal(HealTarget::All)),
-            Move::Give(read(0, ConsistencyLevel::Quorum)),
+            Move::Apply(write(0, "partial", ConsistencyLevel::Quorum)),
+            wait_ms(3_000),
+            Move::Apply(Command::Heal(HealTarget::All)),
+            Move::Apply(read(0, ConsistencyLevel::Quorum)),
             // A round trip takes 160 ms. Unless the read waits for its repair, it has now been
             // answered, and the repair is still in flight.
-            millis(165),
+            wait_ms(165),
             isolate(0),
-            Move::Give(read(1, ConsistencyLevel::Quorum)),
-            millis(1_000),
+            Move::Apply(read(1, ConsistencyLevel::Quorum)),
+            wait_ms(1_000),
         ];
         let facts = all_facts(&plan_of(repairing(repair), moves));
-        (found(&facts), linearizable(&facts))
+        (values_read(&facts), linearizable(&facts))
     };
+
     let both = vec![vec!["partial".to_owned()], vec!["old".to_owned()]];
     assert_eq!(
         with(ReadRepair::Off),
@@ -438,10 +457,10 @@ fn a_skewed_clock_is_not_linearizable_whatever_repairs() {
             write(1, "second", ConsistencyLevel::Quorum),
             read(2, ConsistencyLevel::Quorum),
         ] {
-            moves.extend([Move::Give(command), millis(500)]);
+            moves.extend([Move::Apply(command), wait_ms(500)]);
         }
         let facts = all_facts(&plan_of(scenario, moves));
-        (found(&facts), linearizable(&facts))
+        (values_read(&facts), linearizable(&facts))
     };
     assert_eq!(with(1_000_000_000), (vec![vec!["first".to_owned()]], false));
     assert_eq!(with(0), (vec![vec!["second".to_owned()]], true));
@@ -451,21 +470,25 @@ fn a_skewed_clock_is_not_linearizable_whatever_repairs() {
 #[test]
 fn a_failover_is_not_linearizable() {
     let with = |promoted: bool| {
-        let mut moves = vec![isolate(0), millis(100)];
-        moves.extend(promoted.then_some(Move::Give(Command::Promote(
-            NodeId(1),
-            PromotionMethod::Hand,
-        ))));
+        let mut moves = vec![isolate(0), wait_ms(100)];
+        if promoted {
+            moves.push(Move::Apply(Command::Promote(
+                NodeId(1),
+                PromotionMethod::Hand,
+            )));
+        }
+
         moves.extend([
-            millis(1_000),
-            Move::Give(as_set(write(1, "new", ConsistencyLevel::One))),
-            millis(3_000),
-            Move::Give(as_set(read(0, ConsistencyLevel::One))),
-            millis(1_000),
+            wait_ms(1_000),
+            Move::Apply(at_default_level(write(1, "new", ConsistencyLevel::One))),
+            wait_ms(3_000),
+            Move::Apply(at_default_level(read(0, ConsistencyLevel::One))),
+            wait_ms(1_000),
         ]);
         let facts = all_facts(&plan_of(primary(), moves));
-        (found(&facts), linearizable(&facts))
+        (values_read(&facts), linearizable(&facts))
     };
+
     let old = vec![vec!["old".to_owned()]];
     assert_eq!(
         with(true),
@@ -483,19 +506,19 @@ fn a_failover_by_monitors_loses_what_was_acknowledged() {
         policy(&mut scenario).failover = failover;
         let moves = vec![
             isolate(0),
-            Move::Give(as_set(write(0, "new", ConsistencyLevel::One))),
-            millis(60_000),
-            Move::Give(as_set(read(1, ConsistencyLevel::One))),
-            millis(1_000),
+            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
+            wait_ms(60_000),
+            Move::Apply(at_default_level(read(1, ConsistencyLevel::One))),
+            wait_ms(1_000),
         ];
         let facts = all_facts(&plan_of(scenario, moves));
-        (found(&facts), linearizable(&facts))
+        (values_read(&facts), linearizable(&facts))
     };
-    let places = (0..3).map(NodeId).collect();
+
     let monitors = FailoverMode::Monitors(MonitorRules {
         down_after: SimDuration::secs(2),
         quorum: 2,
-        nodes: places,
+        nodes: (0..3).map(NodeId).collect(),
     });
     assert_eq!(with(monitors), (vec![vec!["old".to_owned()]], false));
     assert_eq!(
@@ -512,13 +535,13 @@ fn reading_from_replicas_is_not_linearizable() {
         let mut scenario = primary();
         policy(&mut scenario).reads_from = reads_from;
         let moves = vec![
-            Move::Give(as_set(write(0, "new", ConsistencyLevel::One))),
-            millis(10),
-            Move::Give(as_set(read(1, ConsistencyLevel::One))),
-            millis(1_000),
+            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
+            wait_ms(10),
+            Move::Apply(at_default_level(read(1, ConsistencyLevel::One))),
+            wait_ms(1_000),
         ];
         let facts = all_facts(&plan_of(scenario, moves));
-        (found(&facts), linearizable(&facts))
+        (values_read(&facts), linearizable(&facts))
     };
     assert_eq!(
         with(ReadPreference::Any),
@@ -533,23 +556,23 @@ fn reading_from_replicas_is_not_linearizable() {
 /// Returns the plan with majority quorums, exact clocks and last-write-wins. It must be
 /// linearizable if `repair` is blocking.
 pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
-    let mut plan = exact(durable(plan));
+    let mut plan = with_strict_quorums_and_exact_clocks(durable(plan));
     let settings = &mut plan.scenario.settings;
     settings.conflicts = ConflictResolution::LastWriteWins;
     settings.kinds = [].into();
     settings.write_level = ConsistencyLevel::Quorum;
     settings.read_level = ConsistencyLevel::Quorum;
-    rules(&mut plan.scenario).read_repair = repair;
-    plan.scenario
-        .clients
-        .iter_mut()
-        .for_each(|client| (client.write_level, client.read_level) = (None, None));
+    leaderless_policy(&mut plan.scenario).read_repair = repair;
+    for client in &mut plan.scenario.clients {
+        client.write_level = None;
+        client.read_level = None;
+    }
     plan.moves.retain_mut(|step| match step {
-        Move::Give(Command::Submit(ask)) => {
-            ask.level = None;
-            !matches!(ask.action, laggard_sim::action::KeyOperation::Update(_))
+        Move::Apply(Command::Submit(operation)) => {
+            operation.level = None;
+            !matches!(operation.action, KeyOperation::Update(_))
         }
-        Move::Give(Command::Set(
+        Move::Apply(Command::Set(
             SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_) | SettingChange::Protocol(_),
         )) => false,
         _ => true,
@@ -568,14 +591,15 @@ fn order(one: Option<&Arc<Version>>, other: Option<&Arc<Version>>) -> Ordering {
 
 /// Returns the pairs of operations on a key whose real-time order contradicts the order of
 /// last-write-wins.
-fn not_linearizable(facts: &[Fact]) -> Vec<(Operation, Operation)> {
+fn misordered_pairs(facts: &[Fact]) -> Vec<(Operation, Operation)> {
     let operations = operations(facts);
-    let value = |o: &Operation| match &o.found {
+    let value = |operation: &Operation| match &operation.found {
         Some(found) => found.versions().first().cloned(),
-        None => o.version.clone(),
+        None => operation.version.clone(),
     };
-    let finished = |o: &&Operation| o.answered.is_some();
-    let takes_part = |o: &&Operation| o.found.is_some() || o.version.is_some();
+    let finished = |operation: &&Operation| operation.answered.is_some();
+    let takes_part =
+        |operation: &&Operation| operation.found.is_some() || operation.version.is_some();
     let mut wrong = Vec::new();
     for first in operations.values().filter(finished).filter(takes_part) {
         for second in operations.values().filter(takes_part) {
@@ -598,13 +622,13 @@ fn not_linearizable(facts: &[Fact]) -> Vec<(Operation, Operation)> {
 
 #[test]
 fn majorities_with_blocking_repair_and_exact_clocks_are_linearizable() {
-    let answered = Cell::new(0);
+    let mut answered = 0;
     for_plans(250, 30, 80, |plan| {
         let facts = all_facts(&majorities(plan, ReadRepair::Blocking));
-        answered.set(answered.get() + found(&facts).len());
-        let wrong = not_linearizable(&facts);
+        answered += values_read(&facts).len();
+        let wrong = misordered_pairs(&facts);
         prop_assert!(wrong.is_empty(), "{:#?}", wrong[0]);
         Ok(())
     });
-    assert!(answered.get() > 200, "{} reads", answered.get());
+    assert!(answered > 200, "{answered} reads");
 }

@@ -2,7 +2,6 @@
 //! Last-write-wins has the same result in every order of arrival.
 
 use std::{
-    cell::Cell,
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -18,7 +17,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::generate::{Dice, Plan, any_value, for_draws, for_plans, on_every_replica, run};
+use crate::laws::generate::{Dice, Plan, any_value, for_draws, for_plans, fully_replicated, run};
 
 fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState {
     let mut a = a.clone();
@@ -50,7 +49,7 @@ fn histories(plan: &Plan) -> (Vec<Vec<KeyState>>, Vec<Vec<Arc<Version>>>) {
 
 /// Returns the plan with plain values on every replica, merged by `conflicts`.
 fn conflicting(plan: Plan, conflicts: ConflictResolution) -> Plan {
-    let mut plan = on_every_replica(plan);
+    let mut plan = fully_replicated(plan);
     plan.scenario.settings.conflicts = conflicts;
     plan.scenario.settings.propagation = WritePropagation::Direct;
     plan.scenario.initial.clear();
@@ -59,7 +58,7 @@ fn conflicting(plan: Plan, conflicts: ConflictResolution) -> Plan {
     plan
 }
 
-fn try_the_laws(conflicts: ConflictResolution, seed: u64) {
+fn check_merge_laws(conflicts: ConflictResolution, seed: u64) {
     for_plans(60, seed, 60, |plan| {
         let (holdings, _) = histories(&conflicting(plan, conflicts));
         for held in holdings.iter().map(|all| &all[..all.len().min(24)]) {
@@ -78,7 +77,7 @@ fn try_the_laws(conflicts: ConflictResolution, seed: u64) {
                     prop_assert_eq!(
                         ab.digest() == a.digest(),
                         ab == *a,
-                        "contents have true names"
+                        "digests are equal exactly if the states are"
                     );
                     for c in held.iter().step_by(3) {
                         let left = merged(&ab, c, conflicts);
@@ -93,33 +92,33 @@ fn try_the_laws(conflicts: ConflictResolution, seed: u64) {
 }
 
 #[test]
-fn siblings_merge_by_the_laws_of_joining() {
-    try_the_laws(ConflictResolution::Siblings, 40);
+fn merging_siblings_is_commutative_associative_and_idempotent() {
+    check_merge_laws(ConflictResolution::Siblings, 40);
 }
 
 #[test]
-fn last_write_wins_merges_by_the_laws_of_joining() {
-    try_the_laws(ConflictResolution::LastWriteWins, 41);
+fn merging_by_last_write_wins_is_commutative_associative_and_idempotent() {
+    check_merge_laws(ConflictResolution::LastWriteWins, 41);
 }
 
 #[test]
-fn winners_merge_by_the_laws_of_joining() {
-    try_the_laws(ConflictResolution::Winner, 44);
+fn merging_winners_is_commutative_associative_and_idempotent() {
+    check_merge_laws(ConflictResolution::Winner, 44);
 }
 
 /// The writes form a tree, in which the parent of a write is what its coordinator showed. Every
 /// leaf must be kept. An edit wins against a delete, and otherwise the deeper leaf wins.
 #[test]
 fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
-    let losers = Cell::new(0);
+    let mut losers = 0;
     for_plans(80, 45, 60, |plan| {
         let mut plan = conflicting(plan, ConflictResolution::Winner);
+
         // Without session guarantees no write is deferred. A deferred write could be accepted in
         // the same step as its parent is stored, which this model would miss.
-        plan.scenario
-            .clients
-            .iter_mut()
-            .for_each(|client| client.policy = ClientPolicy::default());
+        for client in &mut plan.scenario.clients {
+            client.policy = ClientPolicy::default();
+        }
         let mut shown: BTreeMap<(NodeId, KeyId), WriteId> = BTreeMap::new();
         let mut tree: BTreeMap<WriteId, (Option<WriteId>, Arc<Version>)> = BTreeMap::new();
         run(&plan, |simulation, new| {
@@ -129,7 +128,8 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
                     tree.insert(version.id, (parent, Arc::clone(version)));
                 }
             }
-            for node in (0..simulation.scenario().replicas.len()).map(NodeId::at) {
+
+            for node in simulation.node_ids() {
                 for key in (0..12).map(KeyId) {
                     match simulation.held(node, key).versions().first() {
                         Some(version) => shown.insert((node, key), version.id),
@@ -138,6 +138,7 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
                 }
             }
         });
+
         let length = |mut write: WriteId| {
             let mut length = 0;
             while let Some(parent) = tree[&write].0 {
@@ -146,6 +147,7 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
             }
             length
         };
+
         for key in (0..12).map(KeyId) {
             let all = || {
                 tree.values()
@@ -174,11 +176,11 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
             let best = held.all_versions().iter().map(rank).max();
             prop_assert_eq!(held.versions().first().map(rank), best);
             prop_assert!(held.versions().len() <= 1);
-            losers.set(losers.get() + held.all_versions().len().saturating_sub(1));
+            losers += held.all_versions().len().saturating_sub(1);
         }
         Ok(())
     });
-    assert!(losers.get() > 100, "only {} losers", losers.get());
+    assert!(losers > 100, "only {losers} losers");
 }
 
 #[test]
@@ -210,12 +212,15 @@ fn last_write_wins_in_whatever_order_the_versions_arrive() {
                     )
                 })
             };
+
             let forward = fold(&mut all.iter());
             prop_assert_eq!(&fold(&mut all.iter().rev()), &forward);
             for stride in [3, 5, 7] {
-                let strided = (0..stride).flat_map(|start| all.iter().skip(start).step_by(stride));
-                prop_assert_eq!(&fold(&mut { strided }), &forward);
+                let mut strided =
+                    (0..stride).flat_map(|start| all.iter().skip(start).step_by(stride));
+                prop_assert_eq!(&fold(&mut strided), &forward);
             }
+
             let newest = all
                 .iter()
                 .map(|version| version.stamp)

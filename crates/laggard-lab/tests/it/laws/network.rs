@@ -7,7 +7,7 @@ use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
     SimDuration, SimTime, Simulation, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
+        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
         KeyOperation, NodeFault, ReplicationFactor, SettingChange, WritePropagation,
     },
     data::{ConflictResolution, Dot, KeyState, Value, Version},
@@ -17,10 +17,13 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Dice, Move, Plan, any_scenario, for_draws, for_plans, run, run_on},
-    randomness::{random_links, twenty_writes},
-    schedule::{all_facts, millis, plan_of, write},
+use crate::{
+    laws::{
+        generate::{Dice, Move, Plan, any_scenario, for_draws, for_plans, run, run_moves},
+        randomness::{random_links, twenty_writes},
+        schedule::{all_facts, plan_of, wait_ms, write},
+    },
+    support::write_action,
 };
 
 #[test]
@@ -34,16 +37,17 @@ fn on_a_link_in_order_no_message_overtakes_another() {
         profile.duplicate = Probability::percent(20);
         profile.loss = Probability::percent(20);
         plan.scenario.network = Network::new(plan.scenario.replicas.len(), profile);
-        let knob = |step: &Move| {
+        let changes_order = |step: &Move| {
             matches!(
                 step,
-                Move::Give(Command::SetLink {
+                Move::Apply(Command::SetLink {
                     change: LinkChange::Order(_),
                     ..
                 })
             )
         };
-        plan.moves.retain(|step| !knob(step));
+
+        plan.moves.retain(|step| !changes_order(step));
         let mut arrivals: BTreeMap<(NodeId, NodeId), (SimTime, SimTime)> = BTreeMap::new();
         let mut overtaken = None;
         run(&plan, |_, new| {
@@ -63,6 +67,7 @@ fn on_a_link_in_order_no_message_overtakes_another() {
                 }
             }
         });
+
         prop_assert!(overtaken.is_none(), "{overtaken:?}");
         Ok(())
     });
@@ -71,7 +76,7 @@ fn on_a_link_in_order_no_message_overtakes_another() {
 /// A write's context may cover only writes that its client has seen, directly or through other
 /// writes. This holds for any coordinator, because writes are forwarded to a replica of the key.
 #[test]
-fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
+fn a_write_supersedes_only_what_its_client_has_seen() {
     for_draws(
         200,
         26,
@@ -85,61 +90,58 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
             scenario.settings.write_level = one;
             scenario.settings.read_level = one;
             scenario.workload = None;
-            scenario.clients.iter_mut().for_each(|client| {
+            for client in &mut scenario.clients {
                 client.write_level = None;
                 client.read_level = None;
                 client.policy.guarantees = Vec::new();
-            });
+            }
+
             let mut dice = Dice::new(&draws[64..]);
             let mut moves = Vec::new();
             for _ in 0..12 {
-                let client =
-                    ClientId(u16::try_from(dice.below(scenario.clients.len())).expect("few"));
+                let client = ClientId::at(dice.below(scenario.clients.len()));
                 let node = Some(NodeId::at(dice.below(scenario.replicas.len())));
                 let action = if dice.below(2) == 0 {
                     KeyOperation::Read
                 } else {
-                    KeyOperation::Write {
-                        value: Value::text("v"),
-                        context: CausalContext::Last,
-                        stamp: None,
-                    }
+                    write_action(Value::text("v"))
                 };
-                let key = KeyId(0);
-                let level = None;
-                let wait = None;
                 let operation = ClientOperation {
                     client,
                     node,
-                    key,
+                    key: KeyId(0),
                     action,
-                    level,
-                    wait,
+                    level: None,
+                    wait: None,
                 };
-                moves.push(Move::Give(Command::Submit(operation)));
-                moves.push(millis(dice.below(200) as u64));
+                moves.push(Move::Apply(Command::Submit(operation)));
+                moves.push(wait_ms(dice.below(200) as u64));
             }
+
             let facts = all_facts(&Plan {
                 scenario,
                 seed: Seed(8),
                 moves,
             });
+
             // Track what each client has seen, and from that the true ancestors of each write.
             let mut seen: BTreeMap<ClientId, Vec<Arc<Version>>> = BTreeMap::new();
-            let mut behind: BTreeMap<WriteId, Vec<WriteId>> = BTreeMap::new();
+            let mut ancestors: BTreeMap<WriteId, Vec<WriteId>> = BTreeMap::new();
             let mut versions: Vec<Arc<Version>> = Vec::new();
             let mut clients: BTreeMap<OperationId, ClientId> = BTreeMap::new();
             for fact in &facts {
                 match &fact.kind {
-                    EventKind::Asked { op, client, .. } => drop(clients.insert(*op, *client)),
+                    EventKind::Asked { op, client, .. } => {
+                        clients.insert(*op, *client);
+                    }
                     EventKind::Accepted { op, version, .. } => {
                         let mine = seen.entry(clients[op]).or_default();
-                        let mut under: Vec<WriteId> = mine.iter().map(|v| v.id).collect();
-                        under.extend(
-                            mine.iter()
-                                .flat_map(|v| behind.get(&v.id).cloned().unwrap_or_default()),
-                        );
-                        behind.insert(version.id, under);
+                        let mut own_ancestors: Vec<WriteId> =
+                            mine.iter().map(|version| version.id).collect();
+                        own_ancestors.extend(mine.iter().flat_map(|version| {
+                            ancestors.get(&version.id).cloned().unwrap_or_default()
+                        }));
+                        ancestors.insert(version.id, own_ancestors);
                         versions.push(Arc::clone(version));
                     }
                     EventKind::Answered {
@@ -153,10 +155,11 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
                     _ => {}
                 }
             }
+
             for later in &versions {
-                for earlier in versions.iter().filter(|v| v.id != later.id) {
+                for earlier in versions.iter().filter(|version| version.id != later.id) {
                     let claims = later.context.covers(earlier.dot);
-                    let knows = behind[&later.id].contains(&earlier.id);
+                    let knows = ancestors[&later.id].contains(&earlier.id);
                     // The ancestors include the writes that a version which the client read had
                     // already superseded.
                     prop_assert!(
@@ -173,24 +176,24 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
 }
 
 #[test]
-fn turning_many_knobs_of_one_link_leaves_no_trace_but_the_last() {
+fn repeated_changes_of_a_link_do_not_grow_the_network() {
     let mut simulation = Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-    let mut turn = |i: u64| {
+    let mut set_delay = |i: u64| {
         let change = LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(1 + i)));
         let scope = LinkSelector::Between(NodeId(0), NodeId(1));
         simulation
             .apply(&Command::SetLink { scope, change }, &mut Vec::new())
-            .expect("fine");
+            .expect("the command is valid");
         format!("{:?}", simulation.network()).len()
     };
-    let few = (0..20).map(&mut turn).max().expect("some");
-    let many = (20..2_000).map(&mut turn).max().expect("some");
+    let few = (0..20).map(&mut set_delay).max().expect("some");
+    let many = (20..2_000).map(&mut set_delay).max().expect("some");
     assert!(many < few * 2, "{few} bytes of links became {many}");
 }
 
 /// A `Stored` fact names the write that is new at the replica, and not others in the same message.
 #[test]
-fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
+fn a_stored_fact_names_a_write_that_is_new_at_the_replica() {
     for_plans(120, 27, 70, |plan| {
         let mut before: BTreeMap<(NodeId, KeyId), KeyState> = BTreeMap::new();
         let mut dots: BTreeMap<WriteId, Dot> = BTreeMap::new();
@@ -228,7 +231,7 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
                 // A replica that thaws may store several writes in one step. Skip such steps.
                 let alone = new
                     .iter()
-                    .filter(|f| matches!(f.kind, EventKind::Stored { .. }))
+                    .filter(|fact| matches!(fact.kind, EventKind::Stored { .. }))
                     .count()
                     == 1;
                 if alone && plan.scenario.initial.is_empty() && (has(&was) || !has(&now)) {
@@ -236,6 +239,7 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
                 }
             }
         });
+
         prop_assert!(wrong.is_none(), "{}", wrong.unwrap_or_default());
         Ok(())
     });
@@ -249,11 +253,11 @@ fn a_clock_set_to_the_end_of_time_stops_nothing() {
             offset,
         };
         let moves = vec![
-            millis(10),
-            Move::Give(skew),
-            Move::Give(write(0, "a", ConsistencyLevel::One)),
-            Move::Give(write(0, "b", ConsistencyLevel::One)),
-            millis(500),
+            wait_ms(10),
+            Move::Apply(skew),
+            Move::Apply(write(0, "a", ConsistencyLevel::One)),
+            Move::Apply(write(0, "b", ConsistencyLevel::One)),
+            wait_ms(500),
         ];
         let end = run(&plan_of(Scenario::with_replicas(3), moves), |_, _| ());
         assert!(end.converged());
@@ -268,7 +272,7 @@ fn anti_entropy_without_a_period_is_refused_as_time_would_stand_still() {
         every: SimDuration::ZERO,
         style: AntiEntropyMode::Push,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     };
     let set = Command::Set(SettingChange::AntiEntropy(Some(never_resting)));
     assert!(simulation.apply(&set, &mut Vec::new()).is_err());
@@ -277,22 +281,24 @@ fn anti_entropy_without_a_period_is_refused_as_time_would_stand_still() {
 #[test]
 fn a_frozen_replica_takes_up_in_order_what_came_meanwhile() {
     let moves = vec![
-        Move::Give(Command::Fault(NodeFault::Freeze, NodeId(2))),
-        Move::Give(write(0, "first", ConsistencyLevel::One)),
-        millis(10),
-        Move::Give(write(0, "second", ConsistencyLevel::One)),
-        millis(500),
+        Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(2))),
+        Move::Apply(write(0, "first", ConsistencyLevel::One)),
+        wait_ms(10),
+        Move::Apply(write(0, "second", ConsistencyLevel::One)),
+        wait_ms(500),
     ];
     let mut simulation = run(&plan_of(Scenario::with_replicas(3), moves), |_, _| ());
     assert_eq!(simulation.held(NodeId(2), KeyId(0)), &KeyState::Empty);
+
     let mut facts = Vec::new();
-    run_on(
+    run_moves(
         &mut simulation,
-        &[Move::Give(Command::Fault(NodeFault::Thaw, NodeId(2)))],
+        &[Move::Apply(Command::Fault(NodeFault::Thaw, NodeId(2)))],
         |_, new| {
             facts.extend_from_slice(new);
         },
     );
+
     let stored = |fact: &Fact| {
         if let EventKind::Stored { write, .. } = fact.kind {
             Some(write)
@@ -300,6 +306,7 @@ fn a_frozen_replica_takes_up_in_order_what_came_meanwhile() {
             None
         }
     };
+
     let stored: Vec<WriteId> = facts.iter().filter_map(stored).collect();
     assert_eq!(stored, [WriteId(0), WriteId(1)]);
     assert!(simulation.converged());
@@ -318,10 +325,10 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
             every: SimDuration::millis(100),
             style,
             fan_out: 2,
-            digest: laggard_sim::action::DigestKind::Full,
+            digest: DigestKind::Full,
         });
         let mut plan = plan_of(scenario, twenty_writes(|_| Vec::new()));
-        plan.moves.push(millis(10_000));
+        plan.moves.push(wait_ms(10_000));
         let is_answer = |fact: &&Fact| {
             matches!(
                 fact.kind,
@@ -331,6 +338,7 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
                 }
             )
         };
+
         let facts = all_facts(&plan);
         let last_stored = facts
             .iter()
@@ -341,6 +349,7 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
             answers,
             "{style:?}"
         );
+
         // Equal replicas send no replies. Two seconds allow for the exchanges that had already
         // begun.
         let idle =
@@ -350,7 +359,8 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
             0,
             "{style:?} answers with what is known"
         );
-        let told = |fact: &Fact| {
+
+        let pushes_data = |fact: &Fact| {
             matches!(
                 fact.kind,
                 EventKind::Sent {
@@ -360,10 +370,11 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
                 }
             )
         };
+
         assert_eq!(
-            facts.iter().any(told),
+            facts.iter().any(pushes_data),
             style != AntiEntropyMode::Pull,
-            "{style:?} tells, or only asks"
+            "only pushing sends data unasked: {style:?}"
         );
     }
 }
@@ -372,9 +383,9 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
 fn two_writes_of_one_coordinator_never_share_a_stamp() {
     let scenario = Scenario::with_replicas(3);
     let moves = vec![
-        Move::Give(write(0, "zebra", ConsistencyLevel::One)),
-        Move::Give(write(0, "apple", ConsistencyLevel::One)),
-        millis(500),
+        Move::Apply(write(0, "zebra", ConsistencyLevel::One)),
+        Move::Apply(write(0, "apple", ConsistencyLevel::One)),
+        wait_ms(500),
     ];
     let end = run(&plan_of(scenario, moves), |_, _| ());
     assert_eq!(

@@ -2,10 +2,10 @@
 //! counterexample for each of its premises.
 
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,
+    Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,
     action::{
-        CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation,
-        NodeFault, Quorum, ReplicationFactor, SettingChange, TombstoneRules,
+        Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation, NodeFault,
+        Quorum, ReplicationFactor, SettingChange, TombstoneRules,
     },
     data::{ClockKind, ConflictResolution, KeyState, Value, Version},
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
@@ -13,12 +13,16 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Move, Plan, durable, for_plans},
-    schedule::{
-        Operation, all_facts, as_set, ask, crash, found, isolate, millis, operations,
-        operations_of, outcomes, owners, plan_of, read, restart, rules, two_zones, write,
+use crate::{
+    laws::{
+        generate::{Move, Plan, durable, for_plans},
+        schedule::{
+            Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
+            operations_of, outcomes, owners, plan_of, read, restart, submit, two_zones,
+            values_read, wait_ms, write,
+        },
     },
+    support::write_action,
 };
 
 /// The result of comparing acknowledged writes with the reads that began after them.
@@ -45,7 +49,7 @@ pub(crate) fn misses(facts: &[Fact], scenario: &Scenario) -> Vec<(Operation, Ope
 pub(crate) fn judge(
     facts: &[Fact],
     scenario: &Scenario,
-    counts: impl Fn(&Operation, &Operation) -> bool,
+    mut counts: impl FnMut(&Operation, &Operation) -> bool,
 ) -> Judged {
     let settings = &scenario.settings;
     let topology = scenario.topology();
@@ -53,14 +57,26 @@ pub(crate) fn judge(
         settings.block_for(level, topology.zone_of(node))
     });
     let accepted = |id: WriteId| {
-        let mine = |o: &&Operation| o.version.as_ref().is_some_and(|v| v.id == id);
-        operations.values().find(mine).map_or(0, |o| o.stamped)
+        let mine = |operation: &&Operation| {
+            operation
+                .version
+                .as_ref()
+                .is_some_and(|returned| returned.id == id)
+        };
+        operations
+            .values()
+            .find(mine)
+            .map_or(0, |operation| operation.stamped)
     };
+
     let mut judged = Judged::default();
-    for read in operations.values().filter(|o| o.found.is_some()) {
+    for read in operations
+        .values()
+        .filter(|operation| operation.found.is_some())
+    {
         for write in operations
             .values()
-            .filter(|o| o.version.is_some() && o.key == read.key)
+            .filter(|operation| operation.version.is_some() && operation.key == read.key)
         {
             let before = write.answered.is_some_and(|acked| acked < read.asked);
             if !before || !counts(write, read) {
@@ -69,21 +85,21 @@ pub(crate) fn judge(
             let (Some(version), Some(found)) = (&write.version, &read.found) else {
                 continue;
             };
-            let includes = |v: &Version| v.id == version.id || v.context.covers(version.dot);
-            let merges = settings.kind(read.key).is_crdt();
-            let fresh =
-                found
-                    .all_versions()
-                    .iter()
-                    .any(|v| match settings.conflict_resolution(read.key) {
-                        _ if merges => includes(v),
-                        // Compare by real time, because the timestamps may be wrong.
-                        ConflictResolution::LastWriteWins => accepted(v.id) >= write.asked,
-                        ConflictResolution::Siblings
-                        | ConflictResolution::Winner
-                        | ConflictResolution::VectorSiblings
-                        | ConflictResolution::LogOrder => includes(v),
-                    });
+            let includes = |returned: &Version| {
+                returned.id == version.id || returned.context.covers(version.dot)
+            };
+            let is_crdt = settings.kind(read.key).is_crdt();
+            let fresh = found.all_versions().iter().any(|returned| {
+                match settings.conflict_resolution(read.key) {
+                    _ if is_crdt => includes(returned),
+                    // Compare by real time, because the timestamps may be wrong.
+                    ConflictResolution::LastWriteWins => accepted(returned.id) >= write.asked,
+                    ConflictResolution::Siblings
+                    | ConflictResolution::Winner
+                    | ConflictResolution::VectorSiblings
+                    | ConflictResolution::LogOrder => includes(returned),
+                }
+            });
             judged.pairs += 1;
             if !fresh {
                 judged.missed.push((write.clone(), read.clone()));
@@ -94,7 +110,7 @@ pub(crate) fn judge(
 }
 
 /// Returns the plan with strict quorums, a fixed N, and unique timestamps in real-time order.
-pub(crate) fn exact(mut plan: Plan) -> Plan {
+pub(crate) fn with_strict_quorums_and_exact_clocks(mut plan: Plan) -> Plan {
     plan.scenario
         .settings
         .leaderless_mut()
@@ -108,14 +124,14 @@ pub(crate) fn exact(mut plan: Plan) -> Plan {
     let mut moves = Vec::new();
     for step in plan.moves {
         match step {
-            Move::Give(Command::Skew { .. } | Command::Set(SettingChange::Copies(_))) => {}
-            Move::Give(Command::Submit(mut ask)) => {
-                if let KeyOperation::Write { stamp, .. } = &mut ask.action {
+            Move::Apply(Command::Skew { .. } | Command::Set(SettingChange::Copies(_))) => {}
+            Move::Apply(Command::Submit(mut operation)) => {
+                if let KeyOperation::Write { stamp, .. } = &mut operation.action {
                     *stamp = None;
                 }
                 // Each operation gets its own microsecond, so that timestamps differ.
                 moves.push(Move::Advance(SimDuration::micros(1)));
-                moves.push(Move::Give(Command::Submit(ask)));
+                moves.push(Move::Apply(Command::Submit(operation)));
             }
             other => moves.push(other),
         }
@@ -126,7 +142,7 @@ pub(crate) fn exact(mut plan: Plan) -> Plan {
 #[test]
 fn where_read_and_write_sets_overlap_no_read_misses_an_acknowledged_write() {
     for_plans(300, 20, 80, |plan| {
-        let plan = exact(durable(plan));
+        let plan = with_strict_quorums_and_exact_clocks(durable(plan));
         let missed = misses(&all_facts(&plan), &plan.scenario);
         prop_assert!(missed.is_empty(), "{:?}", missed[0]);
         Ok(())
@@ -136,18 +152,18 @@ fn where_read_and_write_sets_overlap_no_read_misses_an_acknowledged_write() {
 #[test]
 fn where_they_do_not_overlap_a_read_may_miss_one() {
     let moves = vec![
-        Move::Give(Command::Partition {
+        Move::Apply(Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(2)),
         }),
-        Move::Give(write(0, "jam", ConsistencyLevel::Two)),
-        millis(500),
-        Move::Give(read(2, ConsistencyLevel::One)),
+        Move::Apply(write(0, "jam", ConsistencyLevel::Two)),
+        wait_ms(500),
+        Move::Apply(read(2, ConsistencyLevel::One)),
     ];
     let facts = all_facts(&plan_of(Scenario::with_replicas(3), moves));
     let found: Vec<_> = operations(&facts)
         .into_values()
-        .filter_map(|o| o.found)
+        .filter_map(|operation| operation.found)
         .collect();
     assert_eq!(
         found,
@@ -161,12 +177,12 @@ fn a_skewed_clock_breaks_overlap_under_last_write_wins() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.replicas[0].skew = 1_000_000_000;
     let moves = vec![
-        Move::Give(write(0, "old", ConsistencyLevel::Quorum)),
-        millis(500),
-        Move::Give(write(1, "new", ConsistencyLevel::Quorum)),
-        millis(400),
-        Move::Give(read(2, ConsistencyLevel::Quorum)),
-        millis(400),
+        Move::Apply(write(0, "old", ConsistencyLevel::Quorum)),
+        wait_ms(500),
+        Move::Apply(write(1, "new", ConsistencyLevel::Quorum)),
+        wait_ms(400),
+        Move::Apply(read(2, ConsistencyLevel::Quorum)),
+        wait_ms(400),
     ];
     let facts = all_facts(&plan_of(scenario.clone(), moves));
     let missed = misses(&facts, &scenario);
@@ -178,29 +194,30 @@ fn a_skewed_clock_breaks_overlap_under_last_write_wins() {
 }
 
 #[test]
-fn partial_writes_break_monotony_but_not_overlap() {
+fn partial_writes_break_monotonic_reads_but_not_overlap() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     let moves = vec![
-        Move::Give(Command::Partition {
+        Move::Apply(Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(0)),
         }),
-        Move::Give(write(0, "partial", ConsistencyLevel::Quorum)),
-        millis(3_000),
-        Move::Give(Command::Heal(HealTarget::All)),
+        Move::Apply(write(0, "partial", ConsistencyLevel::Quorum)),
+        wait_ms(3_000),
+        Move::Apply(Command::Heal(HealTarget::All)),
         // The first read includes the replica with the partial write, and the second read does not.
-        Move::Give(read(0, ConsistencyLevel::Quorum)),
-        millis(1_000),
-        Move::Give(Command::Fault(NodeFault::Crash, NodeId(0))),
-        Move::Give(read(1, ConsistencyLevel::Quorum)),
-        millis(1_000),
+        Move::Apply(read(0, ConsistencyLevel::Quorum)),
+        wait_ms(1_000),
+        Move::Apply(Command::Fault(NodeFault::Crash, NodeId(0))),
+        Move::Apply(read(1, ConsistencyLevel::Quorum)),
+        wait_ms(1_000),
     ];
     let facts = all_facts(&plan_of(scenario.clone(), moves));
     assert!(misses(&facts, &scenario).is_empty());
+
     let values: Vec<String> = operations(&facts)
         .into_values()
-        .filter_map(|o| o.found)
+        .filter_map(|operation| operation.found)
         .map(|held| held.versions()[0].value.to_string())
         .collect();
     assert_eq!(
@@ -217,33 +234,23 @@ fn an_acknowledgement_counts_once_however_often_it_arrives() {
     profile.duplicate = Probability::ALWAYS;
     scenario.network = Network::new(4, profile);
     let moves = vec![
-        Move::Give(Command::Partition {
+        Move::Apply(Command::Partition {
             name: None,
             shape: PartitionShape::Groups(vec![vec![NodeId(0), NodeId(1)]]),
         }),
-        Move::Give(write(0, "jam", ConsistencyLevel::Three)),
-        Move::Give(read(0, ConsistencyLevel::Three)),
-        millis(5_000),
+        Move::Apply(write(0, "jam", ConsistencyLevel::Three)),
+        Move::Apply(read(0, ConsistencyLevel::Three)),
+        wait_ms(5_000),
     ];
     let facts = all_facts(&plan_of(scenario, moves));
-    let outcomes: Vec<&OperationOutcome> = facts
-        .iter()
-        .filter_map(|fact| {
-            if let EventKind::Answered { outcome, .. } = &fact.kind {
-                Some(outcome)
-            } else {
-                None
-            }
-        })
-        .collect();
-    let late = &OperationOutcome::TimedOut {
+    let late = OperationOutcome::TimedOut {
         received: 2,
         required: 3,
     };
     assert_eq!(
-        outcomes,
-        [late, late],
-        "two replicas of four are no three, even if one answers twice"
+        outcomes(&facts),
+        [late.clone(), late],
+        "a duplicated answer does not count as a third replica"
     );
 }
 
@@ -254,14 +261,14 @@ fn sloppy_quorums_break_overlap() {
         let mut scenario = Scenario::with_replicas(5);
         scenario.settings.copies = 3;
         scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        rules(&mut scenario).quorum = quorum;
-        rules(&mut scenario).hints = Some(HintRules::default());
+        leaderless_policy(&mut scenario).quorum = quorum;
+        leaderless_policy(&mut scenario).hints = Some(HintRules::default());
         let (replicas, others) = owners(&scenario);
         let moves = vec![
             crash(replicas[1]),
             crash(replicas[2]),
-            Move::Give(write(replicas[0], "new", ConsistencyLevel::Quorum)),
-            millis(1_000),
+            Move::Apply(write(replicas[0], "new", ConsistencyLevel::Quorum)),
+            wait_ms(1_000),
             // Now the two replicas that missed the write are up, and the nodes that took it are
             // down.
             restart(replicas[1]),
@@ -269,13 +276,15 @@ fn sloppy_quorums_break_overlap() {
             crash(replicas[0]),
             crash(others[0]),
             crash(others[1]),
-            Move::Give(read(replicas[1], ConsistencyLevel::Quorum)),
-            millis(1_000),
+            Move::Apply(read(replicas[1], ConsistencyLevel::Quorum)),
+            wait_ms(1_000),
         ];
         (all_facts(&plan_of(scenario.clone(), moves)), scenario)
     };
+
     let (facts, scenario) = with(Quorum::Sloppy);
     assert_eq!(misses(&facts, &scenario).len(), 1, "{:?}", outcomes(&facts));
+
     let (facts, scenario) = with(Quorum::Strict);
     assert!(misses(&facts, &scenario).is_empty());
     assert_eq!(
@@ -296,21 +305,22 @@ fn a_changed_n_breaks_overlap() {
         scenario.settings.copies = copies;
         let (replicas, _) = owners(&scenario);
         let moves = vec![
-            Move::Give(write(replicas[0], "jam", ConsistencyLevel::All)),
-            millis(500),
-            Move::Give(Command::Set(SettingChange::Copies(
+            Move::Apply(write(replicas[0], "jam", ConsistencyLevel::All)),
+            wait_ms(500),
+            Move::Apply(Command::Set(SettingChange::Copies(
                 ReplicationFactor::InAll(4),
             ))),
             isolate(replicas[0]),
-            Move::Give(read((replicas[0] + 1) % 4, ConsistencyLevel::Three)),
-            millis(1_000),
+            Move::Apply(read((replicas[0] + 1) % 4, ConsistencyLevel::Three)),
+            wait_ms(1_000),
         ];
-        found(&all_facts(&plan_of(scenario, moves)))
+        values_read(&all_facts(&plan_of(scenario, moves)))
     };
+
     assert_eq!(
         with(1),
         [Vec::<String>::new()],
-        "all of one are few of four"
+        "the read misses the only copy"
     );
     assert_eq!(with(4), [["jam"]]);
 }
@@ -326,16 +336,17 @@ fn r_and_w_changed_live_break_overlap() {
         scenario.settings.read_level = ConsistencyLevel::All;
         let moves = vec![
             isolate(0),
-            Move::Give(as_set(write(0, "new", ConsistencyLevel::One))),
-            millis(500),
-            Move::Give(Command::Heal(HealTarget::All)),
-            Move::Give(Command::Set(SettingChange::WriteLevel(then[0]))),
-            Move::Give(Command::Set(SettingChange::ReadLevel(then[1]))),
-            Move::Give(as_set(read(1, ConsistencyLevel::One))),
-            millis(1_000),
+            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
+            wait_ms(500),
+            Move::Apply(Command::Heal(HealTarget::All)),
+            Move::Apply(Command::Set(SettingChange::WriteLevel(then[0]))),
+            Move::Apply(Command::Set(SettingChange::ReadLevel(then[1]))),
+            Move::Apply(at_default_level(read(1, ConsistencyLevel::One))),
+            wait_ms(1_000),
         ];
-        found(&all_facts(&plan_of(scenario, moves)))
+        values_read(&all_facts(&plan_of(scenario, moves)))
     };
+
     assert_eq!(
         with([ConsistencyLevel::All, ConsistencyLevel::One]),
         [["old"]],
@@ -349,43 +360,42 @@ fn r_and_w_changed_live_break_overlap() {
 
 /// Replicas 0 and 1 acknowledge a write, and `loss` is played. Then replica 0 crashes, and a quorum
 /// read follows.
-fn acknowledged_then(
-    loss: &[Move],
-    durability: Durability,
-) -> (Vec<OperationOutcome>, Vec<Vec<String>>) {
+fn read_after_loss(loss: &[Move], durability: Durability) -> Vec<Fact> {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    rules(&mut scenario).durability = durability;
+    leaderless_policy(&mut scenario).durability = durability;
     let mut moves = vec![
         isolate(2),
-        Move::Give(write(0, "new", ConsistencyLevel::Quorum)),
-        millis(500),
-        Move::Give(Command::Heal(HealTarget::All)),
+        Move::Apply(write(0, "new", ConsistencyLevel::Quorum)),
+        wait_ms(500),
+        Move::Apply(Command::Heal(HealTarget::All)),
     ];
     moves.extend_from_slice(loss);
     moves.extend([
         crash(0),
-        Move::Give(read(1, ConsistencyLevel::Quorum)),
-        millis(500),
+        Move::Apply(read(1, ConsistencyLevel::Quorum)),
+        wait_ms(500),
     ]);
-    let facts = all_facts(&plan_of(scenario, moves));
-    (outcomes(&facts), found(&facts))
+    all_facts(&plan_of(scenario, moves))
 }
 
 /// A replica acknowledges a write that is only in its memory, and a crash loses it.
 #[test]
 fn a_crash_that_forgets_breaks_overlap() {
-    let loss = [crash(1), restart(1), millis(100)];
+    let loss = [crash(1), restart(1), wait_ms(100)];
     let synced = |every| Durability::Snapshot { every };
-    let (outcomes, found) = acknowledged_then(&loss, synced(SimDuration::secs(10)));
-    assert_eq!(outcomes[0], OperationOutcome::Written(WriteId(1)));
-    assert_eq!(found, [["old"]]);
+    let facts = read_after_loss(&loss, synced(SimDuration::secs(10)));
+    assert_eq!(outcomes(&facts)[0], OperationOutcome::Written(WriteId(1)));
+    assert_eq!(values_read(&facts), [["old"]]);
     assert_eq!(
-        acknowledged_then(&loss, synced(SimDuration::millis(200))).1,
+        values_read(&read_after_loss(&loss, synced(SimDuration::millis(200)))),
         [["new"]],
         "it was synced in time"
     );
-    assert_eq!(acknowledged_then(&loss, Durability::Journal).1, [["new"]]);
+    assert_eq!(
+        values_read(&read_after_loss(&loss, Durability::Journal)),
+        [["new"]]
+    );
 }
 
 #[test]
@@ -413,13 +423,19 @@ fn a_preset_says_whether_a_crash_forgets() {
 #[test]
 fn a_lost_disk_breaks_overlap() {
     let loss = [
-        Move::Give(Command::Fault(NodeFault::Destroy, NodeId(1))),
+        Move::Apply(Command::Fault(NodeFault::Destroy, NodeId(1))),
         restart(1),
-        millis(100),
+        wait_ms(100),
     ];
-    assert_eq!(acknowledged_then(&loss, Durability::Journal).1, [["old"]]);
-    let kept = [crash(1), restart(1), millis(100)];
-    assert_eq!(acknowledged_then(&kept, Durability::Journal).1, [["new"]]);
+    assert_eq!(
+        values_read(&read_after_loss(&loss, Durability::Journal)),
+        [["old"]]
+    );
+    let kept = [crash(1), restart(1), wait_ms(100)];
+    assert_eq!(
+        values_read(&read_after_loss(&kept, Durability::Journal)),
+        [["new"]]
+    );
 }
 
 /// Two of three replicas acknowledge a delete and later purge its tombstone. The third never
@@ -429,22 +445,18 @@ fn a_purged_tombstone_breaks_overlap() {
     let with = |tombstones| {
         let mut scenario = Scenario::with_replicas(3);
         scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        rules(&mut scenario).tombstones = tombstones;
-        let act = KeyOperation::Write {
-            value: Value::Tombstone,
-            context: CausalContext::Last,
-            stamp: None,
-        };
+        leaderless_policy(&mut scenario).tombstones = tombstones;
+        let action = write_action(Value::Tombstone);
         let moves = vec![
             isolate(2),
-            Move::Give(ask(0, act, ConsistencyLevel::Quorum)),
-            millis(10_000),
-            Move::Give(Command::Heal(HealTarget::All)),
-            Move::Give(read(1, ConsistencyLevel::Quorum)),
-            millis(500),
+            Move::Apply(submit(0, action, ConsistencyLevel::Quorum)),
+            wait_ms(10_000),
+            Move::Apply(Command::Heal(HealTarget::All)),
+            Move::Apply(read(1, ConsistencyLevel::Quorum)),
+            wait_ms(500),
             crash(0),
-            Move::Give(read(1, ConsistencyLevel::Quorum)),
-            millis(500),
+            Move::Apply(read(1, ConsistencyLevel::Quorum)),
+            wait_ms(500),
         ];
         let facts = all_facts(&plan_of(scenario, moves));
         assert_eq!(
@@ -452,13 +464,16 @@ fn a_purged_tombstone_breaks_overlap() {
             OperationOutcome::Written(WriteId(1)),
             "the delete was acknowledged"
         );
-        found(&facts)
+
+        values_read(&facts)
     };
+
     let grace = TombstoneRules {
         gc_grace: SimDuration::secs(5),
         compact_every: SimDuration::secs(1),
     };
     assert_eq!(with(Some(grace))[1], ["old"], "it is back");
+
     let longer = TombstoneRules {
         gc_grace: SimDuration::secs(60),
         ..grace
@@ -476,16 +491,17 @@ fn a_skewed_clock_breaks_overlap_at_every_level() {
         let mut scenario = two_zones();
         scenario.replicas[0].skew = skew;
         let moves = vec![
-            Move::Give(write(0, "older", written)),
-            millis(500),
-            Move::Give(write(1, "newer", written)),
-            millis(500),
-            Move::Give(read(2, asked)),
-            millis(500),
+            Move::Apply(write(0, "older", written)),
+            wait_ms(500),
+            Move::Apply(write(1, "newer", written)),
+            wait_ms(500),
+            Move::Apply(read(2, asked)),
+            wait_ms(500),
         ];
         let facts = all_facts(&plan_of(scenario.clone(), moves));
-        (misses(&facts, &scenario).len(), found(&facts))
+        (misses(&facts, &scenario).len(), values_read(&facts))
     };
+
     for levels in [
         (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum),
         (ConsistencyLevel::LocalQuorum, ConsistencyLevel::LocalQuorum),

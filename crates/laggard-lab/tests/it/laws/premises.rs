@@ -3,13 +3,11 @@
 //!
 //! The module `overlap` has a handwritten example for each premise.
 
-use std::cell::Cell;
-
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, SimDuration,
     action::{
-        CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation,
-        NodeFault, Quorum, ReplicationFactor, SettingChange, TombstoneRules,
+        Command, ConsistencyLevel, Durability, HealTarget, HintRules, NodeFault, Quorum,
+        ReplicationFactor, SettingChange, TombstoneRules,
     },
     data::{KeyState, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector},
@@ -17,10 +15,16 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Dice, Move, for_draws, meets},
-    overlap::judge,
-    schedule::{all_facts, as_set, ask, crash, isolate, plan_of, read, restart, rules, write},
+use crate::{
+    laws::{
+        generate::{Dice, Move, for_draws, min_coverage},
+        overlap::{Judged, judge},
+        schedule::{
+            all_facts, at_default_level, crash, isolate, leaderless_policy, plan_of, read, restart,
+            submit, write,
+        },
+    },
+    support::write_action,
 };
 
 /// An assumption of the law of overlap, in addition to R + W > N.
@@ -34,7 +38,10 @@ enum Premise {
     DurableWrites,
     /// No disk is lost.
     KeptDisks,
+
+    /// N never changes.
     SameCopies,
+    /// R and W never change.
     SameLevels,
     /// Tombstones are never purged.
     KeptTombstones,
@@ -67,7 +74,7 @@ fn cluster(without: Option<Premise>) -> Scenario {
             mean: SimDuration::millis(20),
         }),
     );
-    let policy = rules(&mut scenario);
+    let policy = leaderless_policy(&mut scenario);
     match without {
         Some(Premise::StrictQuorums) => {
             policy.quorum = Quorum::Sloppy;
@@ -101,22 +108,18 @@ fn cluster(without: Option<Premise>) -> Scenario {
 /// Returns the moves for one random action. They break no premise except `without`, and may be
 /// empty.
 fn any_move(dice: &mut Dice<'_>, number: usize, without: Option<Premise>) -> Vec<Move> {
-    let at = u16::try_from(dice.below(REPLICAS)).expect("few");
+    let at = u16::try_from(dice.below(REPLICAS)).expect("a small number");
     let choice = dice.below(3);
     let commands = match dice.below(20) {
-        0..=4 => vec![as_set(write(
+        0..=4 => vec![at_default_level(write(
             at,
             &format!("v{number}"),
             ConsistencyLevel::One,
         ))],
-        5..=9 => vec![as_set(read(at, ConsistencyLevel::One))],
+        5..=9 => vec![at_default_level(read(at, ConsistencyLevel::One))],
         10 => {
-            let delete = KeyOperation::Write {
-                value: Value::Tombstone,
-                context: CausalContext::Last,
-                stamp: None,
-            };
-            vec![as_set(ask(at, delete, ConsistencyLevel::One))]
+            let delete = write_action(Value::Tombstone);
+            vec![at_default_level(submit(at, delete, ConsistencyLevel::One))]
         }
         11 => return vec![isolate(at)],
         12 | 13 => vec![Command::Heal(HealTarget::All)],
@@ -147,7 +150,7 @@ fn any_move(dice: &mut Dice<'_>, number: usize, without: Option<Premise>) -> Vec
         }
         _ => Vec::new(),
     };
-    commands.into_iter().map(Move::Give).collect()
+    commands.into_iter().map(Move::Apply).collect()
 }
 
 fn schedule(draws: &[Vec<u16>], without: Option<Premise>) -> Vec<Move> {
@@ -166,37 +169,43 @@ fn schedule(draws: &[Vec<u16>], without: Option<Premise>) -> Vec<Move> {
 
 /// Compares the writes with later reads. Empty results are skipped if the run has a delete, because
 /// they may be correct after a purge.
-fn judged(facts: &[Fact], scenario: &Scenario) -> (usize, usize) {
+fn judge_reads(facts: &[Fact], scenario: &Scenario) -> Judged {
     let is_delete = |fact: &Fact| match &fact.kind {
         EventKind::Accepted { version, .. } => version.value.is_tombstone(),
         _ => false,
     };
     let deleted = facts.iter().any(is_delete);
-    let judged = judge(facts, scenario, |_, read| {
+    judge(facts, scenario, |_, read| {
         !(deleted && read.found == Some(KeyState::Empty))
-    });
-    (judged.pairs, judged.missed.len())
+    })
 }
 
 /// Plays `cases` random schedules that break the premise `without`.
-fn tried(without: Option<Premise>, cases: u32) -> (usize, usize) {
-    let pairs = Cell::new(0);
-    let missed = Cell::new(0);
+fn play_schedules(without: Option<Premise>, cases: u32) -> Totals {
+    let mut totals = Totals::default();
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 5), 60);
     for_draws(cases, 40, &draws, |draws| {
         let scenario = cluster(without);
         let facts = all_facts(&plan_of(scenario.clone(), schedule(&draws, without)));
-        let (more, unseen) = judged(&facts, &scenario);
-        pairs.set(pairs.get() + more);
-        missed.set(missed.get() + unseen);
+        let judged = judge_reads(&facts, &scenario);
+        totals.pairs += judged.pairs;
+        totals.missed += judged.missed.len();
         Ok(())
     });
-    (pairs.get(), missed.get())
+    totals
+}
+
+#[derive(Default)]
+struct Totals {
+    /// The number of pairs of an acknowledged write and a later read.
+    pairs: usize,
+    /// The number of pairs in which the read missed the write.
+    missed: usize,
 }
 
 #[test]
 fn with_every_premise_of_overlap_nothing_is_missed() {
-    let (pairs, missed) = tried(None, 200);
+    let Totals { pairs, missed } = play_schedules(None, 200);
     assert!(pairs > 3_000, "only {pairs} pairs were judged");
     assert_eq!(missed, 0);
 }
@@ -204,9 +213,9 @@ fn with_every_premise_of_overlap_nothing_is_missed() {
 #[test]
 fn without_any_one_premise_of_overlap_something_is_missed() {
     for premise in PREMISES {
-        let (pairs, missed) = tried(Some(premise), 60);
+        let Totals { pairs, missed } = play_schedules(Some(premise), 60);
         assert!(
-            missed >= meets(1, 0),
+            missed >= min_coverage(1, 0),
             "{premise:?} is given up, and none of {pairs} pairs is missed"
         );
     }

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, OperationOutcome, WriteId,
+    EventKind, Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,
     action::{
-        Command, ConsistencyLevel, ReadRepair, ReadTargets, ReplicationFactor, SettingChange,
-        SpeculationDelay,
+        Command, ConsistencyLevel, HealTarget, ReadRepair, ReadTargets, ReplicationFactor,
+        SettingChange, SpeculationDelay,
     },
     data::{ConflictResolution, KeyState, Value},
-    protocol::CoordinatorAction,
+    net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network},
+    protocol::{CoordinatorAction, MessageKind},
     scenario::Scenario,
 };
 use proptest::prelude::*;
@@ -17,42 +18,42 @@ use proptest::prelude::*;
 use crate::laws::{
     generate::{Move, for_plans},
     schedule::{
-        all_facts, crash, efforts, found, isolate, millis, outcomes, owners, plan_of, read, rules,
-        write,
+        all_facts, coordinator_actions, crash, isolate, leaderless_policy, outcomes, owners,
+        plan_of, read, values_read, wait_ms, write,
     },
 };
 
 /// When N grows, a new replica of the key starts empty. When N shrinks, a former replica keeps its
 /// data but is no longer asked.
 #[test]
-fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
+fn a_new_replica_starts_empty_and_a_former_one_keeps_its_data() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.copies = 1;
     let (replicas, others) = owners(&scenario);
     let set = |n| {
-        Move::Give(Command::Set(SettingChange::Copies(
+        Move::Apply(Command::Set(SettingChange::Copies(
             ReplicationFactor::InAll(n),
         )))
     };
     let moves = vec![
-        Move::Give(write(replicas[0], "jam", ConsistencyLevel::One)),
-        millis(500),
+        Move::Apply(write(replicas[0], "jam", ConsistencyLevel::One)),
+        wait_ms(500),
         set(3),
-        Move::Give(write(replicas[0], "fig", ConsistencyLevel::All)),
-        millis(500),
+        Move::Apply(write(replicas[0], "fig", ConsistencyLevel::All)),
+        wait_ms(500),
         set(1),
-        Move::Give(write(replicas[0], "tea", ConsistencyLevel::All)),
-        millis(500),
-        Move::Give(read(others[0], ConsistencyLevel::One)),
-        millis(500),
+        Move::Apply(write(replicas[0], "tea", ConsistencyLevel::All)),
+        wait_ms(500),
+        Move::Apply(read(others[0], ConsistencyLevel::One)),
+        wait_ms(500),
     ];
     let plan = plan_of(scenario, moves);
     let mut after_join = None;
     let end = crate::laws::generate::run(&plan, |simulation, facts| {
-        let turned = facts
+        let changed = facts
             .iter()
             .any(|fact| matches!(fact.kind, EventKind::ConfigChanged(_)));
-        if turned && after_join.is_none() {
+        if changed && after_join.is_none() {
             after_join = Some((
                 simulation.held(NodeId(others[0]), KeyId(0)).clone(),
                 simulation.converged(),
@@ -60,13 +61,14 @@ fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
         }
     });
     assert_eq!(after_join, Some((KeyState::Empty, false)));
+
     let value = |node: u16| end.held(NodeId(node), KeyId(0)).versions()[0].value.clone();
     assert_eq!(
         (value(replicas[0]), value(others[0])),
         (Value::text("tea"), Value::text("fig"))
     );
-    assert!(end.converged(), "who left does not count");
-    assert_eq!(found(&all_facts(&plan)), [["tea"]]);
+    assert!(end.converged(), "a former replica does not count");
+    assert_eq!(values_read(&all_facts(&plan)), [["tea"]]);
 }
 
 /// Leaves a partial write at replica 0 and reads it there. Then crashes that replica and reads at
@@ -74,20 +76,20 @@ fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
 fn partial_then_gone(repair: ReadRepair, asks: ReadTargets) -> Vec<Vec<String>> {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    rules(&mut scenario).read_repair = repair;
-    rules(&mut scenario).asks = asks;
+    leaderless_policy(&mut scenario).read_repair = repair;
+    leaderless_policy(&mut scenario).asks = asks;
     let moves = vec![
         isolate(0),
-        Move::Give(write(0, "partial", ConsistencyLevel::Quorum)),
-        millis(3_000),
-        Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
-        Move::Give(read(0, ConsistencyLevel::Quorum)),
-        millis(1_000),
+        Move::Apply(write(0, "partial", ConsistencyLevel::Quorum)),
+        wait_ms(3_000),
+        Move::Apply(Command::Heal(HealTarget::All)),
+        Move::Apply(read(0, ConsistencyLevel::Quorum)),
+        wait_ms(1_000),
         crash(0),
-        Move::Give(read(1, ConsistencyLevel::Quorum)),
-        millis(1_000),
+        Move::Apply(read(1, ConsistencyLevel::Quorum)),
+        wait_ms(1_000),
     ];
-    found(&all_facts(&plan_of(scenario, moves)))
+    values_read(&all_facts(&plan_of(scenario, moves)))
 }
 
 #[test]
@@ -110,30 +112,35 @@ fn blocking_repair_keeps_quorum_reads_from_going_back_and_without_they_do() {
 fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_again() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    rules(&mut scenario).asks = ReadTargets::Exactly;
+    leaderless_policy(&mut scenario).asks = ReadTargets::Exactly;
     let moves = vec![
         isolate(2),
-        Move::Give(write(2, "new", ConsistencyLevel::One)),
-        millis(500),
-        Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
+        Move::Apply(write(2, "new", ConsistencyLevel::One)),
+        wait_ms(500),
+        Move::Apply(Command::Heal(HealTarget::All)),
         // The first read asks replicas 0 and 1, which agree. The second asks 2 and 0, which differ.
-        Move::Give(read(0, ConsistencyLevel::Quorum)),
-        millis(1_000),
-        Move::Give(read(2, ConsistencyLevel::Quorum)),
-        millis(1_000),
+        Move::Apply(read(0, ConsistencyLevel::Quorum)),
+        wait_ms(1_000),
+        Move::Apply(read(2, ConsistencyLevel::Quorum)),
+        wait_ms(1_000),
     ];
     let facts = all_facts(&plan_of(scenario, moves));
-    assert_eq!(found(&facts), [["old"], ["new"]]);
-    assert_eq!(efforts(&facts), [CoordinatorAction::DigestsDiffered]);
+    assert_eq!(values_read(&facts), [["old"], ["new"]]);
+    assert_eq!(
+        coordinator_actions(&facts),
+        [CoordinatorAction::DigestsDiffered]
+    );
+
     let reads = |fact: &&Fact| {
         matches!(
             fact.kind,
             EventKind::Sent {
-                kind: laggard_sim::protocol::MessageKind::Read,
+                kind: MessageKind::Read,
                 ..
             }
         )
     };
+
     assert_eq!(
         facts.iter().filter(reads).count(),
         3,
@@ -142,20 +149,20 @@ fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_ag
 }
 
 #[test]
-fn one_under_exactly_never_repairs_and_a_quorum_repairs_only_whom_it_asked() {
+fn a_read_repairs_only_the_replicas_that_it_asked() {
     let repaired = |level| {
         let mut scenario = Scenario::with_replicas(5);
-        rules(&mut scenario).asks = ReadTargets::Exactly;
-        rules(&mut scenario).read_repair = ReadRepair::Blocking;
+        leaderless_policy(&mut scenario).asks = ReadTargets::Exactly;
+        leaderless_policy(&mut scenario).read_repair = ReadRepair::Blocking;
         let moves = vec![
             isolate(0),
-            Move::Give(write(0, "new", ConsistencyLevel::One)),
-            millis(500),
-            Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
-            Move::Give(read(0, level)),
-            millis(1_000),
+            Move::Apply(write(0, "new", ConsistencyLevel::One)),
+            wait_ms(500),
+            Move::Apply(Command::Heal(HealTarget::All)),
+            Move::Apply(read(0, level)),
+            wait_ms(1_000),
         ];
-        let mut nodes: Vec<u16> = efforts(&all_facts(&plan_of(scenario, moves)))
+        let mut nodes: Vec<u16> = coordinator_actions(&all_facts(&plan_of(scenario, moves)))
             .into_iter()
             .filter_map(|effort| match effort {
                 CoordinatorAction::Repaired { to, .. } => Some(to.0),
@@ -165,6 +172,7 @@ fn one_under_exactly_never_repairs_and_a_quorum_repairs_only_whom_it_asked() {
         nodes.sort_unstable();
         nodes
     };
+
     assert!(repaired(ConsistencyLevel::One).is_empty());
     assert_eq!(repaired(ConsistencyLevel::Quorum), [1, 2]);
     assert_eq!(repaired(ConsistencyLevel::All), [1, 2, 3, 4]);
@@ -174,23 +182,26 @@ fn one_under_exactly_never_repairs_and_a_quorum_repairs_only_whom_it_asked() {
 #[test]
 fn asking_all_repairs_late_answers_too() {
     let mut scenario = Scenario::with_replicas(3);
-    rules(&mut scenario).read_repair = ReadRepair::Async;
-    let slow = laggard_sim::net::LinkChange::Delay(laggard_sim::net::LatencyDistribution::Fixed(
-        laggard_sim::SimDuration::millis(700),
-    ));
-    let scope = laggard_sim::net::LinkSelector::Between(NodeId(0), NodeId(2));
+    leaderless_policy(&mut scenario).read_repair = ReadRepair::Async;
+    let slow = LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(700)));
+    let scope = LinkSelector::Between(NodeId(0), NodeId(2));
     scenario.network.change(scope, &slow);
     let moves = vec![
         isolate(0),
-        Move::Give(write(0, "new", ConsistencyLevel::One)),
-        millis(1_000),
-        Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
-        Move::Give(read(0, ConsistencyLevel::Quorum)),
-        millis(300),
+        Move::Apply(write(0, "new", ConsistencyLevel::One)),
+        wait_ms(1_000),
+        Move::Apply(Command::Heal(HealTarget::All)),
+        Move::Apply(read(0, ConsistencyLevel::Quorum)),
+        wait_ms(300),
     ];
     let mut plan = plan_of(scenario, moves);
-    assert_eq!(found(&all_facts(&plan)), [["new"]], "answered by 0 and 1");
-    plan.moves.push(millis(3_000));
+    assert_eq!(
+        values_read(&all_facts(&plan)),
+        [["new"]],
+        "answered by 0 and 1"
+    );
+
+    plan.moves.push(wait_ms(3_000));
     let end = crate::laws::generate::run(&plan, |_, _| ());
     assert!(
         end.converged() && end.settled(),
@@ -203,15 +214,16 @@ fn asking_all_repairs_late_answers_too() {
 fn a_late_answer_makes_a_read_ask_one_more() {
     let with = |speculative| {
         let mut scenario = Scenario::with_replicas(3);
-        rules(&mut scenario).asks = ReadTargets::Exactly;
-        rules(&mut scenario).speculative = speculative;
+        leaderless_policy(&mut scenario).asks = ReadTargets::Exactly;
+        leaderless_policy(&mut scenario).speculative = speculative;
         let moves = vec![
             isolate(1),
-            Move::Give(read(0, ConsistencyLevel::Quorum)),
-            millis(3_000),
+            Move::Apply(read(0, ConsistencyLevel::Quorum)),
+            wait_ms(3_000),
         ];
         all_facts(&plan_of(scenario, moves))
     };
+
     let late = with(None);
     assert_eq!(
         outcomes(&late),
@@ -220,21 +232,21 @@ fn a_late_answer_makes_a_read_ask_one_more() {
             required: 2
         }]
     );
-    let saved = with(Some(SpeculationDelay::After(
-        laggard_sim::SimDuration::millis(50),
-    )));
+
+    let saved = with(Some(SpeculationDelay::After(SimDuration::millis(50))));
     assert_eq!(outcomes(&saved), [OperationOutcome::Found(KeyState::Empty)]);
     assert_eq!(
-        efforts(&saved),
+        coordinator_actions(&saved),
         [CoordinatorAction::Speculated { to: NodeId(2) }]
     );
+
     let at = saved
         .iter()
         .find(|fact| matches!(fact.kind, EventKind::Answered { .. }))
         .expect("answered")
         .at
         .at;
-    assert_eq!(at.0, laggard_sim::SimDuration::millis(50 + 160).0);
+    assert_eq!(at.0, SimDuration::millis(50 + 160).0);
 }
 
 /// The link duplicates the forwarded request, but the replica accepts it only once.
@@ -243,15 +255,13 @@ fn a_forwarded_write_is_accepted_once_and_its_answer_finds_the_client() {
     let mut scenario = Scenario::with_replicas(4);
     scenario.settings.copies = 2;
     scenario.settings.conflicts = ConflictResolution::Siblings;
-    let mut profile = laggard_sim::net::LinkProfile::plain(
-        laggard_sim::net::LatencyDistribution::Fixed(laggard_sim::SimDuration::millis(10)),
-    );
-    profile.duplicate = laggard_sim::Probability::ALWAYS;
-    scenario.network = laggard_sim::net::Network::new(4, profile);
+    let mut profile = LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(10)));
+    profile.duplicate = Probability::ALWAYS;
+    scenario.network = Network::new(4, profile);
     let (replicas, others) = owners(&scenario);
     let moves = vec![
-        Move::Give(write(others[0], "jam", ConsistencyLevel::All)),
-        millis(1_000),
+        Move::Apply(write(others[0], "jam", ConsistencyLevel::All)),
+        wait_ms(1_000),
     ];
     let facts = all_facts(&plan_of(scenario, moves));
     let accepted: Vec<NodeId> = facts
@@ -267,7 +277,7 @@ fn a_forwarded_write_is_accepted_once_and_its_answer_finds_the_client() {
     assert_eq!(accepted, [NodeId(replicas[0])]);
     assert_eq!(outcomes(&facts), [OperationOutcome::Written(WriteId(0))]);
     assert_eq!(
-        efforts(&facts),
+        coordinator_actions(&facts),
         [CoordinatorAction::Forwarded {
             to: NodeId(replicas[0])
         }]

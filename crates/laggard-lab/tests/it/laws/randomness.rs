@@ -23,11 +23,11 @@ use proptest::prelude::*;
 
 use crate::laws::{
     generate::{Dice, Move, any_delay, for_draws, run},
-    schedule::{ask, crash, millis, owners, plan_of, restart, rules, write},
+    schedule::{crash, leaderless_policy, owners, plan_of, restart, submit, wait_ms, write},
 };
 
 #[test]
-fn a_fate_is_a_function_of_the_message_alone() {
+fn the_delivery_of_a_message_depends_only_on_its_seed_key() {
     let draws = prop::collection::vec(any::<u16>(), 16);
     for_draws(300, 24, &draws, |draws| {
         let mut dice = Dice::new(&draws);
@@ -37,24 +37,26 @@ fn a_fate_is_a_function_of_the_message_alone() {
             cause: dice.below(9_999) as u64,
             attempt: dice.below(3) as u64,
         };
-        let fate = |profile: &LinkProfile| {
+        let delivery = |profile: &LinkProfile| {
             let mut network = Network::new(3, profile.clone());
             network.plan_delivery(Seed(1), NodeId(0), NodeId(1), name, SimTime(7))
         };
-        let plain = fate(&profile);
+        let plain = delivery(&profile);
         profile.loss = Probability::percent(50);
-        let lossy = fate(&profile);
+        let lossy = delivery(&profile);
         prop_assert_eq!(lossy.arrives, plain.arrives);
+
         profile.duplicate = Probability::ALWAYS;
-        let twice = fate(&profile);
+        let twice = delivery(&profile);
         prop_assert_eq!((twice.arrives, twice.lost), (lossy.arrives, lossy.lost));
+
         profile.loss = Probability::percent(20);
         let fixed = LinkProfile {
             delay: LatencyDistribution::Fixed(SimDuration::ZERO),
             ..profile.clone()
         };
         profile.loss = Probability::percent(50);
-        let sooner = fate(&LinkProfile {
+        let sooner = delivery(&LinkProfile {
             loss: profile.loss,
             ..fixed
         });
@@ -63,8 +65,9 @@ fn a_fate_is_a_function_of_the_message_alone() {
             lossy.lost,
             "another latency loses no other message"
         );
+
         profile.loss = Probability::percent(20);
-        let less = fate(&profile);
+        let less = delivery(&profile);
         prop_assert!(
             !less.lost || lossy.lost,
             "who survives a higher loss survives a lower one"
@@ -73,9 +76,10 @@ fn a_fate_is_a_function_of_the_message_alone() {
             (less.arrives, less.duplicate),
             (twice.arrives, twice.duplicate)
         );
+
         profile.order = DeliveryOrder::Fifo;
         prop_assert_eq!(
-            fate(&profile).arrives,
+            delivery(&profile).arrives,
             plain.arrives,
             "nothing to wait for yet"
         );
@@ -83,12 +87,26 @@ fn a_fate_is_a_function_of_the_message_alone() {
     });
 }
 
-type Trip = (String, NodeId, NodeId, Kind);
+/// Identifies a message across runs by the value of the write that it carries.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Trip {
+    value: String,
+    from: NodeId,
+    to: NodeId,
+    kind: Kind,
+}
+
+/// When a message was sent, and how long it was in flight.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Timing {
+    sent: SimTime,
+    delay: SimDuration,
+}
 
 /// Plays the moves, and returns the timing of each message that carries a write.
-fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<(SimDuration, SimTime)>> {
+fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<Timing>> {
     let mut values: BTreeMap<WriteId, String> = BTreeMap::new();
-    let mut trips: BTreeMap<Trip, Vec<(SimDuration, SimTime)>> = BTreeMap::new();
+    let mut trips: BTreeMap<Trip, Vec<Timing>> = BTreeMap::new();
     run(&plan_of(scenario, moves.to_vec()), |_, new| {
         for fact in new {
             match &fact.kind {
@@ -103,11 +121,16 @@ fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<(SimDuration,
                     arrives,
                     ..
                 } => {
-                    let trip = (values[write].clone(), *from, *to, *kind);
-                    trips
-                        .entry(trip)
-                        .or_default()
-                        .push((arrives.since(fact.at.at), fact.at.at));
+                    let trip = Trip {
+                        value: values[write].clone(),
+                        from: *from,
+                        to: *to,
+                        kind: *kind,
+                    };
+                    trips.entry(trip).or_default().push(Timing {
+                        sent: fact.at.at,
+                        delay: arrives.since(fact.at.at),
+                    });
                 }
                 _ => {}
             }
@@ -133,12 +156,12 @@ pub(crate) fn twenty_writes(more: impl Fn(u64) -> Vec<Move>) -> Vec<Move> {
     let mut moves = Vec::new();
     for i in 0..20 {
         moves.extend(more(i));
-        moves.push(Move::Give(write(
+        moves.push(Move::Apply(write(
             0,
             &format!("v{i}"),
             ConsistencyLevel::One,
         )));
-        moves.push(millis(30));
+        moves.push(wait_ms(30));
     }
     moves
 }
@@ -153,10 +176,10 @@ fn raising_the_loss_or_the_duplicates_moves_no_other_message() {
     ] {
         let mut scenario = random_links();
         scenario.network.change(LinkSelector::All, &change);
-        let turned = trips(scenario, &twenty_writes(|_| Vec::new()));
+        let changed = trips(scenario, &twenty_writes(|_| Vec::new()));
         for (trip, times) in &plain {
             assert!(
-                turned[trip].contains(&times[0]),
+                changed[trip].contains(&times[0]),
                 "{change:?} moved {trip:?}"
             );
         }
@@ -167,9 +190,9 @@ fn raising_the_loss_or_the_duplicates_moves_no_other_message() {
 fn what_another_client_does_moves_no_message_of_the_first() {
     let plain = trips(random_links(), &twenty_writes(|_| Vec::new()));
     let other = |i: u64| {
-        vec![Move::Give(Command::Submit(ClientOperation {
+        vec![Move::Apply(Command::Submit(ClientOperation {
             client: ClientId(1),
-            node: Some(NodeId(u16::try_from(i % 4).expect("small"))),
+            node: Some(NodeId(u16::try_from(i % 4).expect("a small number"))),
             key: KeyId(1),
             action: KeyOperation::Write {
                 value: Value::text("other"),
@@ -197,9 +220,9 @@ fn a_person_who_writes_moves_no_message_of_the_workload() {
         skew: 0.0,
         stop_at: None,
     });
-    let plain = trips(scenario.clone(), &[millis(1_000)]);
-    let mut moves = vec![millis(300)];
-    moves.push(Move::Give(ask(
+    let plain = trips(scenario.clone(), &[wait_ms(1_000)]);
+    let mut moves = vec![wait_ms(300)];
+    moves.push(Move::Apply(submit(
         1,
         KeyOperation::Write {
             value: Value::text("mine"),
@@ -208,9 +231,10 @@ fn a_person_who_writes_moves_no_message_of_the_workload() {
         },
         ConsistencyLevel::One,
     )));
-    moves.push(millis(700));
+    moves.push(wait_ms(700));
     let busy = trips(scenario, &moves);
     assert!(plain.len() > 100);
+
     for (trip, times) in &plain {
         assert_eq!(&busy[trip], times, "{trip:?}");
     }
@@ -227,33 +251,38 @@ fn switching_the_workload_moves_no_draw() {
         skew: 0.0,
         stop_at: None,
     });
-    let plain = trips(scenario.clone(), &[millis(2_000)]);
+    let plain = trips(scenario.clone(), &[wait_ms(2_000)]);
     let moves = [
-        millis(300),
-        Move::Give(Command::Workload(WorkloadSwitch::Stop)),
-        millis(200),
-        Move::Give(Command::Workload(WorkloadSwitch::Start)),
-        millis(1_000),
+        wait_ms(300),
+        Move::Apply(Command::Workload(WorkloadSwitch::Stop)),
+        wait_ms(200),
+        Move::Apply(Command::Workload(WorkloadSwitch::Start)),
+        wait_ms(1_000),
     ];
     for (trip, times) in trips(scenario, &moves) {
-        let spans = |times: &[(SimDuration, SimTime)]| {
-            times.iter().map(|(span, _)| *span).collect::<Vec<_>>()
-        };
-        assert_eq!(spans(&plain[&trip]), spans(&times), "{trip:?}");
+        let delays = |times: &[Timing]| times.iter().map(|timing| timing.delay).collect::<Vec<_>>();
+        assert_eq!(delays(&plain[&trip]), delays(&times), "{trip:?}");
     }
 }
 
 /// Identifies a message across runs by its link and its seed key.
-type Name = (NodeId, NodeId, u64, u64, u64);
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct MessageIdentity {
+    from: NodeId,
+    to: NodeId,
+    kind: u64,
+    cause: u64,
+    attempt: u64,
+}
 
 /// Plays the moves, and returns the timing of every message. A duplicate has the same identity as
 /// its original.
-fn named(scenario: &Scenario, moves: &[Move]) -> BTreeMap<Name, Vec<(SimDuration, SimTime)>> {
-    let mut named: BTreeMap<Name, Vec<(SimDuration, SimTime)>> = BTreeMap::new();
+fn message_timings(scenario: &Scenario, moves: &[Move]) -> BTreeMap<MessageIdentity, Vec<Timing>> {
+    let mut timings: BTreeMap<MessageIdentity, Vec<Timing>> = BTreeMap::new();
     run(
         &plan_of(scenario.clone(), moves.to_vec()),
         |simulation, new| {
-            let on_their_way: BTreeMap<_, _> = simulation.message_seed_keys().collect();
+            let in_flight: BTreeMap<_, _> = simulation.message_seed_keys().collect();
             for fact in new {
                 if let EventKind::Sent {
                     message,
@@ -262,18 +291,24 @@ fn named(scenario: &Scenario, moves: &[Move]) -> BTreeMap<Name, Vec<(SimDuration
                     arrives,
                     ..
                 } = fact.kind
-                    && let Some(name) = on_their_way.get(&message)
+                    && let Some(name) = in_flight.get(&message)
                 {
-                    let name = (from, to, name.kind, name.cause, name.attempt);
-                    named
-                        .entry(name)
-                        .or_default()
-                        .push((arrives.since(fact.at.at), fact.at.at));
+                    let name = MessageIdentity {
+                        from,
+                        to,
+                        kind: name.kind,
+                        cause: name.cause,
+                        attempt: name.attempt,
+                    };
+                    timings.entry(name).or_default().push(Timing {
+                        sent: fact.at.at,
+                        delay: arrives.since(fact.at.at),
+                    });
                 }
             }
         },
     );
-    named
+    timings
 }
 
 /// Returns five replicas with N = 3 that use every leaderless mechanism: hints, digests, read
@@ -295,7 +330,7 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
     scenario.settings.set_copies(&ReplicationFactor::InAll(3));
     scenario.settings.write_level = ConsistencyLevel::One;
     scenario.settings.read_level = ConsistencyLevel::Two;
-    let policy = rules(&mut scenario);
+    let policy = leaderless_policy(&mut scenario);
     policy.hints = Some(HintRules {
         replay_every: SimDuration::millis(700),
         ..HintRules::default()
@@ -310,9 +345,8 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
         (asks == ReadTargets::Exactly).then_some(SpeculationDelay::After(SimDuration::millis(60)));
     policy.read_repair = ReadRepair::Blocking;
     policy.coordinator = CoordinatorRule::Replica;
-    let every = SimDuration::millis(400);
     scenario.settings.anti_entropy = Some(AntiEntropy {
-        every,
+        every: SimDuration::millis(400),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
         digest: DigestKind::Merkle,
@@ -325,8 +359,7 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
 fn work(client: u16) -> Vec<Move> {
     let mut moves = Vec::new();
     for i in 0..60_u16 {
-        let key = KeyId(u32::from(client));
-        let act = match i % 3 {
+        let action = match i % 3 {
             1 => KeyOperation::Read,
             _ => KeyOperation::Write {
                 value: Value::Number(i64::from(i)),
@@ -334,22 +367,23 @@ fn work(client: u16) -> Vec<Move> {
                 stamp: None,
             },
         };
-        let at = Some(NodeId((i * 7 + client) % 5));
-        moves.push(Move::Give(Command::Submit(ClientOperation {
+        moves.push(Move::Apply(Command::Submit(ClientOperation {
             client: ClientId(client),
-            node: at,
-            key,
-            action: act,
+            node: Some(NodeId((i * 7 + client) % 5)),
+            key: KeyId(u32::from(client)),
+            action,
             level: None,
             wait: None,
         })));
         // The read follows its write so soon that some replicas still lack the write.
-        moves.push(millis(if i % 3 == 0 { 10 } else { 150 }));
+        moves.push(wait_ms(if i % 3 == 0 { 10 } else { 150 }));
     }
-    let away = owners(&everything_leaderless(ReadTargets::All)).0[2];
+
+    let (replicas, _) = owners(&everything_leaderless(ReadTargets::All));
+    let away = replicas[2];
     moves.insert(20, crash(away));
     moves.insert(80, restart(away));
-    moves.push(millis(5_000));
+    moves.push(wait_ms(5_000));
     moves
 }
 
@@ -368,37 +402,49 @@ fn everything_primary(failover: FailoverMode) -> (Scenario, Vec<Move>) {
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     let mut moves = twenty_writes(|_| Vec::new());
-    moves.push(Move::Give(Command::Fault(NodeFault::Crash, NodeId(0))));
-    moves.push(millis(30_000));
-    moves.push(Move::Give(Command::Fault(NodeFault::Restart, NodeId(0))));
+    moves.push(Move::Apply(Command::Fault(NodeFault::Crash, NodeId(0))));
+    moves.push(wait_ms(30_000));
+    moves.push(Move::Apply(Command::Fault(NodeFault::Restart, NodeId(0))));
     for i in 0..10_u16 {
-        moves.push(Move::Give(write(
+        moves.push(Move::Apply(write(
             1 + i % 3,
             "later",
             ConsistencyLevel::Quorum,
         )));
-        moves.push(millis(400));
+        moves.push(wait_ms(400));
     }
     (scenario, moves)
 }
 
 fn monitors() -> FailoverMode {
-    let places = (0..4).map(NodeId).collect();
     FailoverMode::Monitors(MonitorRules {
         down_after: SimDuration::secs(2),
         quorum: 2,
-        nodes: places,
+        nodes: (0..4).map(NodeId).collect(),
     })
 }
 
-fn kinds_of<T>(named: &BTreeMap<Name, T>) -> BTreeSet<u64> {
-    named.keys().map(|(_, _, kind, _, _)| *kind).collect()
+/// Returns true if the message arrives together with another one on its link, as it does when it
+/// has waited for an earlier message of its stream.
+fn is_held_up(run: &BTreeMap<MessageIdentity, Vec<Timing>>, message: &MessageIdentity) -> bool {
+    let arrival = |timing: &Timing| timing.sent + timing.delay;
+    let own_arrival = arrival(&run[message][0]);
+    let simultaneous = run
+        .iter()
+        .filter(|(other, _)| other.from == message.from && other.to == message.to)
+        .flat_map(|(_, timings)| timings)
+        .filter(|timing| arrival(timing) == own_arrival);
+    simultaneous.count() > 1
+}
+
+fn kinds_of<T>(timings: &BTreeMap<MessageIdentity, T>) -> BTreeSet<u64> {
+    timings.keys().map(|name| name.kind).collect()
 }
 
 /// Messages with the same seed key would get the same random draws. Even the reply to a retry needs
 /// a key of its own.
 #[test]
-fn no_two_messages_of_a_run_share_a_name() {
+fn no_two_messages_of_a_run_share_a_seed_key() {
     let mut runs = vec![
         (everything_leaderless(ReadTargets::All), work(0)),
         (everything_leaderless(ReadTargets::Exactly), work(0)),
@@ -408,9 +454,9 @@ fn no_two_messages_of_a_run_share_a_name() {
         timeout: SimDuration::secs(4),
     }));
     for (scenario, moves) in runs {
-        let named = named(&scenario, &moves);
-        assert!(named.len() > 250, "{} messages", named.len());
-        for (name, times) in named {
+        let timings = message_timings(&scenario, &moves);
+        assert!(timings.len() > 250, "{} messages", timings.len());
+        for (name, times) in timings {
             assert_eq!(times.len(), 1, "{name:?}: {times:?}");
         }
     }
@@ -419,16 +465,19 @@ fn no_two_messages_of_a_run_share_a_name() {
 #[test]
 fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is_written() {
     let mut kinds = BTreeSet::new();
-    let mut met = BTreeSet::new();
+    let mut compared_kinds = BTreeSet::new();
     let mut both = Vec::new();
     for (mine, other) in work(0).into_iter().zip(work(1)) {
         both.push(mine);
-        both.extend(Some(other).filter(|step| matches!(step, Move::Give(Command::Submit(_)))));
+        if matches!(other, Move::Apply(Command::Submit(_))) {
+            both.push(other);
+        }
     }
+
     for asks in [ReadTargets::All, ReadTargets::Exactly] {
-        let plain = named(&everything_leaderless(asks), &work(0));
+        let plain = message_timings(&everything_leaderless(asks), &work(0));
         kinds.append(&mut kinds_of(&plain));
-        let turned_to = |change| {
+        let with_link_change = |change| {
             let mut scenario = everything_leaderless(asks);
             scenario.network.change(LinkSelector::All, &change);
             scenario
@@ -436,29 +485,30 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
         for (what, scenario, moves) in [
             (
                 "loss",
-                turned_to(LinkChange::Loss(Probability::percent(40))),
+                with_link_change(LinkChange::Loss(Probability::percent(40))),
                 work(0),
             ),
             (
                 "duplicates",
-                turned_to(LinkChange::Duplicate(Probability::percent(60))),
+                with_link_change(LinkChange::Duplicate(Probability::percent(60))),
                 work(0),
             ),
             ("another key", everything_leaderless(asks), both.clone()),
         ] {
-            let turned = named(&scenario, &moves);
-            let shared: Vec<&Name> = plain
+            let changed = message_timings(&scenario, &moves);
+            let shared: Vec<&MessageIdentity> = plain
                 .keys()
-                .filter(|name| turned.contains_key(*name))
+                .filter(|name| changed.contains_key(*name))
                 .collect();
             for name in &shared {
-                let mut spans = turned[*name].iter().map(|(span, _)| *span);
+                let mut delays = changed[*name].iter().map(|timing| timing.delay);
                 assert!(
-                    spans.any(|span| span == plain[*name][0].0),
+                    delays.any(|delay| delay == plain[*name][0].delay),
                     "{what} moved {name:?}"
                 );
             }
-            met.extend(shared.iter().map(|name| name.2));
+
+            compared_kinds.extend(shared.iter().map(|name| name.kind));
             assert!(
                 shared.len() * 3 > plain.len(),
                 "{what}: {} of {}",
@@ -467,6 +517,7 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
             );
         }
     }
+
     for kind in [
         Kind::Write,
         Kind::WriteAck,
@@ -484,14 +535,17 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
         Kind::ForwardReply,
     ] {
         assert!(kinds.contains(&(kind as u64)), "no {kind:?} in the runs");
-        assert!(met.contains(&(kind as u64)), "no {kind:?} was compared");
+        assert!(
+            compared_kinds.contains(&(kind as u64)),
+            "no {kind:?} was compared"
+        );
     }
 }
 
 /// A stream keeps its order, so a message may have another delay only if it waits for an earlier
 /// one.
 #[test]
-fn no_message_of_a_stream_or_an_election_moves_when_a_knob_of_others_is_turned() {
+fn no_message_of_a_stream_or_an_election_moves_when_another_link_changes() {
     let mut seen = BTreeSet::new();
     for failover in [
         monitors(),
@@ -500,7 +554,7 @@ fn no_message_of_a_stream_or_an_election_moves_when_a_knob_of_others_is_turned()
         },
     ] {
         let (scenario, moves) = everything_primary(failover);
-        let plain = named(&scenario, &moves);
+        let plain = message_timings(&scenario, &moves);
         seen.extend(kinds_of(&plain));
         let mut copied = scenario.clone();
         copied.network.change(
@@ -508,45 +562,39 @@ fn no_message_of_a_stream_or_an_election_moves_when_a_knob_of_others_is_turned()
             &LinkChange::Duplicate(Probability::percent(60)),
         );
         assert_eq!(
-            named(&copied, &moves),
+            message_timings(&copied, &moves),
             plain,
             "duplicates are no matter on a stream"
         );
+
         let mut lossy = scenario.clone();
         let between = LinkSelector::Between(NodeId(2), NodeId(3));
         lossy
             .network
             .change(between, &LinkChange::Loss(Probability::percent(50)));
-        let turned = named(&lossy, &moves);
+        let changed = message_timings(&lossy, &moves);
         let mut shared = 0;
-        let arrivals = |run: &BTreeMap<Name, Vec<(SimDuration, SimTime)>>,
-                        link: (NodeId, NodeId)| {
-            let mut at: BTreeMap<SimTime, u32> = BTreeMap::new();
-            for (_, times) in run.iter().filter(|(name, _)| (name.0, name.1) == link) {
-                for (span, sent) in times {
-                    *at.entry(*sent + *span).or_default() += 1;
-                }
-            }
-            at
-        };
         for (name, times) in &plain {
-            let touched = [(2, 3), (3, 2)].contains(&(name.0.0, name.1.0));
-            let Some(others) = turned.get(name).filter(|_| !touched) else {
+            let is_on_lossy_link = matches!((name.from.0, name.to.0), (2, 3) | (3, 2));
+            if is_on_lossy_link {
+                continue;
+            }
+            let Some(others) = changed.get(name) else {
                 continue;
             };
-            let held_up = |run, (span, sent): (SimDuration, SimTime)| {
-                arrivals(run, (name.0, name.1))
-                    .get(&(sent + span))
-                    .is_some_and(|count| *count > 1)
-            };
-            let same = others[0].0 == times[0].0
-                || held_up(&plain, times[0])
-                || held_up(&turned, others[0]);
-            assert!(same, "{name:?}: {times:?} and {others:?}");
-            shared += usize::from(others[0].0 == times[0].0);
+            if others[0].delay == times[0].delay {
+                shared += 1;
+            } else {
+                assert!(
+                    is_held_up(&plain, name) || is_held_up(&changed, name),
+                    "{name:?}: {times:?} and {others:?}"
+                );
+            }
         }
+
         assert!(shared > 60, "{shared} of {}", plain.len());
     }
+
     for kind in [
         Kind::Stream,
         Kind::StreamAck,

@@ -18,7 +18,7 @@ use laggard_sim::{
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::laws::generate::{Dice, any_delay, for_draws, meets};
+use crate::laws::generate::{Dice, any_delay, for_draws, min_coverage};
 
 /// Which faults a plan has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,6 +58,7 @@ fn any_table(dice: &mut Dice<'_>, level: Option<ReadConsistency>) -> Scenario {
             members,
         }
     };
+
     let mut policy = PrimaryPolicy::of(count);
     policy.groups = (0..regions).map(group).collect();
     policy.failover = FailoverMode::Members {
@@ -108,29 +109,30 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
     let pause = SimDuration::millis([1, 30, 300, 2_000, 9_000][dice.below(5)]);
     let node = NodeId::at(dice.below(count));
     let other = NodeId::at(dice.below(count));
-    let key = KeyId(u32::try_from(dice.below(KEYS as usize)).expect("few"));
-    let client = ClientId(u16::try_from(dice.below(2)).expect("few"));
-    let value = Value::Number(i64::try_from(dice.below(1_000)).expect("small"));
+    let key = KeyId::at(dice.below(KEYS as usize));
+    let client = ClientId::at(dice.below(2));
+    let value = Value::Number(i64::try_from(dice.below(1_000)).expect("a small number"));
     let offered: Vec<ReadConsistency> = ReadConsistency::ALL
         .into_iter()
-        .filter(|l| regions.allows(*l))
+        .filter(|level| regions.allows(*level))
         .collect();
     let level = Some(ConsistencyLevel::Fresh(offered[dice.below(offered.len())]));
     let group = policy.groups[dice.below(policy.groups.len())]
         .members
         .clone();
-    let ask = |act, level| {
+    let submit = |action, level| {
         Command::Submit(ClientOperation {
             client,
             node: Some(node),
             key,
-            action: act,
+            action,
             level,
             wait: None,
         })
     };
+
     let write = |context| {
-        ask(
+        submit(
             KeyOperation::Write {
                 value: value.clone(),
                 context,
@@ -139,6 +141,7 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
             None,
         )
     };
+
     let partition = Command::Partition {
         name: None,
         shape: PartitionShape::Groups(vec![group]),
@@ -146,7 +149,7 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
     let command = match (dice.below(20), faults) {
         (0 | 1, _) => partition,
         (2 | 3, _) => Command::Heal(HealTarget::All),
-        (4..=9, _) => ask(KeyOperation::Read, level),
+        (4..=9, _) => submit(KeyOperation::Read, level),
         (10, _) => write(CausalContext::Conditional(WritePrecondition::Absent)),
         (11, _) => write(CausalContext::Conditional(WritePrecondition::LastRead)),
         (12, Faults::All) => Command::Partition {
@@ -173,8 +176,9 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
 fn for_tables(
     cases: u32,
     seed: u64,
-    (level, faults): (Option<ReadConsistency>, Faults),
-    property: impl Fn(&mut Watched, &Plan) -> Result<(), TestCaseError>,
+    level: Option<ReadConsistency>,
+    faults: Faults,
+    mut property: impl FnMut(&mut CheckedRun, &Plan) -> Result<(), TestCaseError>,
 ) {
     let draws = (
         prop::collection::vec(any::<u16>(), 32),
@@ -194,14 +198,15 @@ fn for_tables(
             moves,
         }
     });
+
     for_draws(cases, seed, &plans, |plan| {
-        let mut watched = Watched::new(&plan);
+        let mut checked = CheckedRun::new(&plan);
         for (pause, command) in &plan.moves {
-            watched.go_on(*pause);
-            watched.give(command);
+            checked.advance(*pause);
+            checked.apply(command);
         }
-        watched.no_mistakes()?;
-        property(&mut watched, &plan)
+        checked.check_no_mistakes()?;
+        property(&mut checked, &plan)
     });
 }
 
@@ -218,15 +223,28 @@ struct Read {
     own: Vec<Arc<Version>>,
 }
 
+/// The client of an operation, and the region in which it was submitted.
+#[derive(Clone, Copy)]
+struct Request {
+    client: ClientId,
+    region: usize,
+}
+
+struct AcknowledgedWrite {
+    version: Arc<Version>,
+    /// The region in which the write was submitted.
+    region: usize,
+}
+
 /// A simulation whose reads are checked against the guarantees of their levels.
-struct Watched {
+struct CheckedRun {
     simulation: Simulation,
     ledger: Ledger,
-    asked: BTreeMap<OperationId, (ClientId, KeyId, usize)>,
+    asked: BTreeMap<OperationId, Request>,
     reads: BTreeMap<OperationId, Read>,
     versions: BTreeMap<OperationId, Arc<Version>>,
     /// All acknowledged writes, in order.
-    acknowledged: Vec<(Arc<Version>, usize)>,
+    acknowledged: Vec<AcknowledgedWrite>,
     own: BTreeMap<ClientId, Vec<Arc<Version>>>,
     /// All accepted writes. They are in the order of the log unless a new leader was elected.
     log: Vec<Arc<Version>>,
@@ -234,7 +252,7 @@ struct Watched {
     judged: BTreeMap<&'static str, u64>,
 }
 
-impl Watched {
+impl CheckedRun {
     fn new(plan: &Plan) -> Self {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
@@ -262,10 +280,10 @@ impl Watched {
             .groups
             .iter()
             .position(|group| group.members.contains(&node))
-            .expect("at home")
+            .expect("every node is in a region")
     }
 
-    fn look(&mut self, facts: &[Fact], level: Option<ReadConsistency>) {
+    fn observe(&mut self, facts: &[Fact], level: Option<ReadConsistency>) {
         self.ledger.observe_all(facts, &self.simulation);
         for fact in facts {
             match &fact.kind {
@@ -274,35 +292,20 @@ impl Watched {
                     client,
                     key,
                     node,
-                    action: act,
+                    action,
                     ..
                 } => {
                     let region = self.region_of(*node);
-                    self.asked.insert(*op, (*client, *key, region));
-                    if **act == KeyOperation::Read
+                    let request = Request {
+                        client: *client,
+                        region,
+                    };
+                    self.asked.insert(*op, request);
+                    if **action == KeyOperation::Read
                         && let Some(level) = level
                     {
-                        let everywhere = self.conflicts() == ConflictResolution::LogOrder;
-                        let counts = |(version, at): &&(Arc<Version>, usize)| {
-                            version.key == *key && (everywhere || *at == region)
-                        };
-                        let acknowledged = self.acknowledged.iter().filter(counts);
-                        let own = self
-                            .own
-                            .get(client)
-                            .into_iter()
-                            .flatten()
-                            .filter(|v| v.key == *key);
-                        let read = Read {
-                            level,
-                            client: *client,
-                            key: *key,
-                            acknowledged: acknowledged
-                                .map(|(version, _)| Arc::clone(version))
-                                .collect(),
-                            own: own.cloned().collect(),
-                        };
-                        self.reads.insert(*op, read);
+                        self.reads
+                            .insert(*op, self.begin_read(request, *key, level));
                     }
                 }
                 EventKind::Accepted { op, version, .. } => {
@@ -313,13 +316,14 @@ impl Watched {
                     op,
                     outcome: OperationOutcome::Written(_),
                 } => {
-                    let (client, _, region) = self.asked[op];
+                    let Request { client, region } = self.asked[op];
                     let version = Arc::clone(&self.versions[op]);
                     self.own
                         .entry(client)
                         .or_default()
                         .push(Arc::clone(&version));
-                    self.acknowledged.push((version, region));
+                    self.acknowledged
+                        .push(AcknowledgedWrite { version, region });
                 }
                 EventKind::Answered {
                     op,
@@ -330,6 +334,28 @@ impl Watched {
         }
     }
 
+    /// Collects the writes that a read which begins now may have to return.
+    fn begin_read(&self, request: Request, key: KeyId, level: ReadConsistency) -> Read {
+        let has_one_log = self.conflicts() == ConflictResolution::LogOrder;
+        let acknowledged = self
+            .acknowledged
+            .iter()
+            .filter(|write| write.version.key == key)
+            .filter(|write| has_one_log || write.region == request.region)
+            .map(|write| Arc::clone(&write.version))
+            .collect();
+        let mut own = self.own.get(&request.client).cloned().unwrap_or_default();
+        own.retain(|version| version.key == key);
+        Read {
+            level,
+            client: request.client,
+            key,
+            acknowledged,
+            own,
+        }
+    }
+
+    /// Records a mistake if the answer `held` lacks a write that the read's level requires.
     fn judge(&mut self, op: OperationId, held: &KeyState) {
         let conflicts = self.conflicts();
         let Some(read) = self.reads.remove(&op) else {
@@ -338,10 +364,11 @@ impl Watched {
         let lacks = |versions: &[Arc<Version>]| -> Vec<WriteId> {
             versions
                 .iter()
-                .filter(|v| !held.reflects(v, conflicts))
-                .map(|v| v.id)
+                .filter(|version| !held.reflects(version, conflicts))
+                .map(|version| version.id)
                 .collect()
         };
+
         let missed = lacks(&read.acknowledged);
         let own = lacks(&read.own);
         *self.judged.entry(read.level.name()).or_default() += 1;
@@ -358,27 +385,28 @@ impl Watched {
                 "{op} {level} of {key} lacks {missed:?}, of its own {own:?}"
             ));
         }
+
         let own = self.own.entry(read.client).or_default();
         own.extend(
             held.versions()
                 .iter()
-                .filter(|v| v.dot.counter > 0)
+                .filter(|version| version.dot.counter > 0)
                 .cloned(),
         );
     }
 
-    fn go_on(&mut self, span: SimDuration) {
+    fn advance(&mut self, span: SimDuration) {
         let until = self.simulation.position().at + span;
         let mut facts = Vec::new();
         while self.simulation.next_at().is_some_and(|at| at <= until) {
             facts.clear();
             self.simulation.step(&mut facts);
-            self.look(&facts, None);
+            self.observe(&facts, None);
         }
         self.simulation.advance_clock(until);
     }
 
-    fn give(&mut self, command: &Command) {
+    fn apply(&mut self, command: &Command) {
         let mut facts = Vec::new();
         let level = match command {
             Command::Submit(ClientOperation {
@@ -388,13 +416,13 @@ impl Watched {
             _ => None,
         };
         if self.simulation.apply(command, &mut facts).is_ok() {
-            self.look(&facts, level);
+            self.observe(&facts, level);
         }
     }
 
-    fn calm_down(&mut self) {
-        self.give(&Command::Heal(HealTarget::All));
-        self.give(&Command::SetLink {
+    fn quiesce(&mut self) {
+        self.apply(&Command::Heal(HealTarget::All));
+        self.apply(&Command::SetLink {
             scope: LinkSelector::All,
             change: LinkChange::Loss(Probability::NEVER),
         });
@@ -402,14 +430,14 @@ impl Watched {
             let node = NodeId::at(index);
             match self.simulation.status(node) {
                 NodeStatus::Up => {}
-                NodeStatus::Crashed => self.give(&Command::Fault(NodeFault::Restart, node)),
-                NodeStatus::Frozen => self.give(&Command::Fault(NodeFault::Thaw, node)),
+                NodeStatus::Crashed => self.apply(&Command::Fault(NodeFault::Restart, node)),
+                NodeStatus::Frozen => self.apply(&Command::Fault(NodeFault::Thaw, node)),
             }
         }
-        self.go_on(SimDuration::secs(150));
+        self.advance(SimDuration::secs(150));
     }
 
-    fn no_mistakes(&self) -> Result<(), TestCaseError> {
+    fn check_no_mistakes(&self) -> Result<(), TestCaseError> {
         prop_assert!(
             self.mistakes.is_empty(),
             "{:#?}",
@@ -421,12 +449,12 @@ impl Watched {
     /// Returns true if the replica's state results from some prefix of the log.
     fn shows_a_prefix(&self, node: NodeId) -> bool {
         let held = |key| self.simulation.held(node, KeyId(key)).newest();
-        let place = |write: WriteId| self.log.iter().position(|version| version.id == write);
+        let log_index = |write: WriteId| self.log.iter().position(|version| version.id == write);
         let upto = (0..KEYS)
             .filter_map(held)
-            .filter_map(place)
+            .filter_map(log_index)
             .max()
-            .map_or(0, |place| place + 1);
+            .map_or(0, |log_index| log_index + 1);
         (0..KEYS).all(|key| {
             let newest = self.log[..upto]
                 .iter()
@@ -434,7 +462,7 @@ impl Watched {
                 .find(|version| version.key == KeyId(key));
             match newest {
                 Some(version) => held(key) == Some(version.id),
-                None => held(key).is_none_or(|write| place(write).is_none()),
+                None => held(key).is_none_or(|write| log_index(write).is_none()),
             }
         })
     }
@@ -449,17 +477,17 @@ fn levels() -> impl Iterator<Item = Option<ReadConsistency>> {
 /// no acknowledged write, a bounded read misses at most K, and a session read misses none of its
 /// own.
 #[test]
-fn regions_converge_once_quiet_and_reads_keep_their_promises() {
+fn regions_converge_once_quiet_and_reads_keep_their_guarantees() {
     for (index, level) in (0..).zip(levels()) {
-        for_tables(30, 600 + index, (level, Faults::All), |watched, _| {
-            watched.calm_down();
-            watched.no_mistakes()?;
-            let simulation = &watched.simulation;
+        for_tables(30, 600 + index, level, Faults::All, |checked, _| {
+            checked.quiesce();
+            checked.check_no_mistakes()?;
+            let simulation = &checked.simulation;
             let members: Vec<_> = simulation
                 .view()
                 .replicas
                 .iter()
-                .map(|r| r.member.clone())
+                .map(|replica| replica.member.clone())
                 .collect();
             prop_assert!(simulation.converged(), "{level:?}: {members:#?}");
             prop_assert!(simulation.settled());
@@ -474,17 +502,18 @@ fn a_replica_shows_a_prefix_of_the_one_log() {
     for_tables(
         60,
         611,
-        (Some(ReadConsistency::Eventual), Faults::Partitions),
-        |watched, plan| {
-            let mut again = Watched::new(plan);
+        Some(ReadConsistency::Eventual),
+        Faults::Partitions,
+        |checked, plan| {
+            let mut again = CheckedRun::new(plan);
             for (pause, command) in &plan.moves {
-                again.go_on(*pause);
-                again.give(command);
+                again.advance(*pause);
+                again.apply(command);
                 for index in 0..plan.scenario.replicas.len() {
                     prop_assert!(again.shows_a_prefix(NodeId::at(index)), "replica {index}");
                 }
             }
-            watched.no_mistakes()
+            checked.check_no_mistakes()
         },
     );
 }
@@ -493,29 +522,33 @@ fn a_replica_shows_a_prefix_of_the_one_log() {
 /// writes.
 #[test]
 fn weak_reads_miss_what_strong_ones_may_not() {
-    use std::cell::Cell;
-    let missing = Cell::new(0_u64);
-    let strong = Cell::new(0_u64);
+    let mut missing = 0_u64;
+    let mut strong = 0_u64;
+
     for_tables(
         60,
         612,
-        (Some(ReadConsistency::Strong), Faults::Partitions),
-        |watched, _| {
-            strong.set(strong.get() + watched.judged.get("strong").copied().unwrap_or(0));
+        Some(ReadConsistency::Strong),
+        Faults::Partitions,
+        |checked, _| {
+            strong += checked.judged.get("strong").copied().unwrap_or(0);
             Ok(())
         },
     );
+
     for_tables(
         60,
         613,
-        (Some(ReadConsistency::Prefix), Faults::Partitions),
-        |watched, _| {
-            missing.set(missing.get() + watched.ledger.tally.stale_reads);
+        Some(ReadConsistency::Prefix),
+        Faults::Partitions,
+        |checked, _| {
+            missing += checked.ledger.tally.stale_reads;
             Ok(())
         },
     );
+
     assert!(
-        missing.get() > meets(20, 5) && strong.get() > meets(20, 5),
+        missing > min_coverage(20, 5) && strong > min_coverage(20, 5),
         "{missing:?} stale, {strong:?} strong"
     );
 }
@@ -524,13 +557,13 @@ fn weak_reads_miss_what_strong_ones_may_not() {
 #[test]
 fn settled_regions_change_no_data_by_themselves() {
     for (index, level) in (0..).zip([None, Some(ReadConsistency::Session)]) {
-        for_tables(25, 620 + index, (level, Faults::All), |watched, _| {
-            if !watched.simulation.settled() {
+        for_tables(25, 620 + index, level, Faults::All, |checked, _| {
+            if !checked.simulation.settled() {
                 return Ok(());
             }
             let mut facts = Vec::new();
-            let until = watched.simulation.position().at + SimDuration::secs(200);
-            watched.simulation.advance_to(until, &mut facts);
+            let until = checked.simulation.position().at + SimDuration::secs(200);
+            checked.simulation.advance_to(until, &mut facts);
             let changed = facts.iter().find(|fact| fact.kind.changes_data());
             prop_assert!(changed.is_none(), "settled, but {changed:?}");
             Ok(())

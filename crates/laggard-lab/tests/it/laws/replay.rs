@@ -6,13 +6,16 @@ use std::sync::Arc;
 use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
-    action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault, WorkloadSwitch},
+    action::{
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, DigestKind,
+        KeyOperation, NodeFault, WorkloadSwitch,
+    },
     data::Value,
     scenario::{Scenario, WorkloadSpec},
 };
 use proptest::prelude::*;
 
-use crate::laws::generate::{Dice, Move, Plan, any_command, for_draws, for_plans, make, play};
+use crate::laws::generate::{Dice, Move, Plan, any_command, for_draws, for_plans, play, play_move};
 
 fn start(plan: &Plan) -> Timeline {
     Timeline::new(Arc::new(plan.scenario.clone()), plan.seed)
@@ -29,7 +32,7 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
 }
 
 /// Returns the state at the playhead as text, without the journal.
-fn picture(timeline: &Timeline) -> String {
+fn visible_state(timeline: &Timeline) -> String {
     format!(
         "{:?}\n{:?}\n{:?}",
         timeline.simulation().view(),
@@ -47,7 +50,12 @@ fn same_facts(a: &[Fact], b: &[Fact]) -> Result<(), TestCaseError> {
 }
 
 /// Replays `log` up to `end` in a new timeline.
-fn fresh(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPosition) -> Timeline {
+fn replay_from_start(
+    scenario: &Scenario,
+    seed: Seed,
+    log: &[LoggedCommand],
+    end: RunPosition,
+) -> Timeline {
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), seed);
     let reach = |timeline: &mut Timeline, to: RunPosition| {
         while timeline.position().step < to.step && timeline.step_within(SimTime(u64::MAX)) {}
@@ -58,12 +66,14 @@ fn fresh(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPositio
             "the replay comes by the same place"
         );
     };
+
     for logged in log {
         reach(&mut timeline, logged.at);
         timeline
             .apply(logged.command.clone(), logged.cause.clone())
             .expect("accepted the first time");
     }
+
     reach(&mut timeline, end);
     timeline
 }
@@ -72,9 +82,9 @@ fn fresh(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPositio
 fn the_log_replayed_in_a_fresh_timeline_is_the_same_run() {
     for_plans(150, 1, 80, |plan| {
         let live = played(&plan);
-        let again = fresh(&plan.scenario, plan.seed, live.log(), live.position());
-        prop_assert_eq!(facts(&again), facts(&live));
-        prop_assert_eq!(picture(&again), picture(&live));
+        let replay = replay_from_start(&plan.scenario, plan.seed, live.log(), live.position());
+        prop_assert_eq!(facts(&replay), facts(&live));
+        prop_assert_eq!(visible_state(&replay), visible_state(&live));
         Ok(())
     });
 }
@@ -84,28 +94,29 @@ fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
     for_plans(60, 11, 60, |plan| {
         let mut live = start(&plan);
         let whole = played(&plan);
-        let mut again = whole.restarted();
+        let mut replay = whole.restarted();
         for step in &plan.moves {
-            make(&mut live, step);
-            again.replay_to(&whole, live.position());
-            prop_assert_eq!((again.log(), again.end()), (live.log(), live.end()));
-            prop_assert_eq!(picture(&again), picture(&live));
+            play_move(&mut live, step);
+            replay.replay_to(&whole, live.position());
+            prop_assert_eq!((replay.log(), replay.end()), (live.log(), live.end()));
+            prop_assert_eq!(visible_state(&replay), visible_state(&live));
         }
-        prop_assert_eq!(facts(&again), facts(&live));
+        prop_assert_eq!(facts(&replay), facts(&live));
         Ok(())
     });
 }
 
 #[test]
 fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
-    let mut line = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-    line.advance_to(SimTime(1_000));
-    line.apply(
-        Command::Fault(NodeFault::Crash, NodeId(1)),
-        CommandSource::Program,
-    )
-    .expect("it runs");
-    let crash = &line.log()[0];
+    let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
+    timeline.advance_to(SimTime(1_000));
+    timeline
+        .apply(
+            Command::Fault(NodeFault::Crash, NodeId(1)),
+            CommandSource::Program,
+        )
+        .expect("it runs");
+    let crash = &timeline.log()[0];
     let refused = LoggedCommand {
         command: Command::Fault(NodeFault::Restart, NodeId(1)),
         ..crash.clone()
@@ -118,11 +129,11 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
         ..crash.clone()
     };
     for log in [[refused], [misplaced]] {
-        let mut again = line.restarted();
+        let mut replay = timeline.restarted();
         let end = RunPosition::end_of_instant(crash.at.at);
-        while again.replay_step(&log, end) == Ok(true) {}
-        assert_eq!(again.replay_step(&log, end), Err(&log[0]));
-        assert_eq!((again.position(), again.log().len()), (crash.at, 0));
+        while replay.replay_step(&log, end) == Ok(true) {}
+        assert_eq!(replay.replay_step(&log, end), Err(&log[0]));
+        assert_eq!((replay.position(), replay.log().len()), (crash.at, 0));
     }
 }
 
@@ -130,31 +141,34 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
 fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
     for_plans(60, 2, 60, |plan| {
         let mut timeline = start(&plan);
-        let mut seen = vec![(timeline.position(), picture(&timeline), 0)];
+        let mut seen = vec![(timeline.position(), visible_state(&timeline), 0)];
         for step in &plan.moves {
-            make(&mut timeline, step);
+            play_move(&mut timeline, step);
             // Record the state after each move. The seeks below visit these positions in a
             // scrambled order.
             seen.push((
                 timeline.position(),
-                picture(&timeline),
+                visible_state(&timeline),
                 timeline.journal().len(),
             ));
         }
+
         let end = timeline.position();
         let all = facts(&timeline);
         let order = (0..seen.len()).map(|i| (i * 7_919) % seen.len());
-        for (place, shown, known) in order.map(|i| &seen[i]) {
-            timeline.seek(*place);
-            prop_assert_eq!(timeline.position(), *place);
-            prop_assert_eq!(&picture(&timeline), shown);
+        for (position, shown, known) in order.map(|i| &seen[i]) {
+            timeline.seek(*position);
+            prop_assert_eq!(timeline.position(), *position);
+            prop_assert_eq!(&visible_state(&timeline), shown);
             same_facts(&facts(&timeline), &all[..*known])?;
         }
+
         timeline.seek(end);
         prop_assert_eq!(
-            &picture(&timeline),
+            &visible_state(&timeline),
             &seen.last().expect("the beginning at least").1
         );
+
         same_facts(&facts(&timeline), &all)
     });
 }
@@ -164,7 +178,7 @@ fn stepping_back_and_forth_loses_nothing() {
     for_plans(60, 3, 50, |plan| {
         let mut timeline = played(&plan);
         let end = timeline.position();
-        let shown = picture(&timeline);
+        let shown = visible_state(&timeline);
         let all = facts(&timeline);
         for _ in 0..25 {
             let before = timeline.position();
@@ -174,6 +188,7 @@ fn stepping_back_and_forth_loses_nothing() {
             }
             prop_assert!(timeline.position() < before);
         }
+
         let mut steps = 0;
         while timeline.position().step < end.step && timeline.step_visibly(100_000).is_ok() {
             steps += 1;
@@ -182,8 +197,10 @@ fn stepping_back_and_forth_loses_nothing() {
                 break;
             }
         }
+
         timeline.seek(end);
-        prop_assert_eq!(picture(&timeline), shown);
+        prop_assert_eq!(visible_state(&timeline), shown);
+
         same_facts(&facts(&timeline), &all)
     });
 }
@@ -193,7 +210,7 @@ fn going_to_another_branch_and_back_restores_both() {
     for_plans(60, 4, 50, |plan| {
         let mut timeline = played(&plan);
         let end = timeline.position();
-        let shown = picture(&timeline);
+        let shown = visible_state(&timeline);
         let all = facts(&timeline);
         let half = timeline
             .log()
@@ -217,7 +234,7 @@ fn going_to_another_branch_and_back_restores_both() {
             .expect("always possible");
         timeline.advance_to(half.at + SimDuration::millis(700));
         let other_end = timeline.position();
-        let other_shown = picture(&timeline);
+        let other_shown = visible_state(&timeline);
         let other_facts = facts(&timeline);
         if end.step == half.step {
             return Ok(());
@@ -226,11 +243,11 @@ fn going_to_another_branch_and_back_restores_both() {
             let last = timeline.branches().len() - 1;
             timeline.switch(last).expect("the old future is kept");
             prop_assert_eq!(timeline.position(), end);
-            prop_assert_eq!(&picture(&timeline), &shown);
+            prop_assert_eq!(&visible_state(&timeline), &shown);
             same_facts(&facts(&timeline), &all)?;
             timeline.switch(last).expect("and so is the new one");
             prop_assert_eq!(timeline.position(), other_end);
-            prop_assert_eq!(&picture(&timeline), &other_shown);
+            prop_assert_eq!(&visible_state(&timeline), &other_shown);
             same_facts(&facts(&timeline), &other_facts)?;
         }
         Ok(())
@@ -238,55 +255,58 @@ fn going_to_another_branch_and_back_restores_both() {
 }
 
 /// Applies the commands 35 ms apart, and waits 300 ms. Returns how many were accepted.
-fn give_some(timeline: &mut Timeline, commands: &[Command]) -> usize {
-    let mut given = 0;
+fn apply_spaced(timeline: &mut Timeline, commands: &[Command]) -> usize {
+    let mut applied = 0;
     for command in commands {
         let now = timeline.position().at + SimDuration::millis(35);
         timeline.advance_to(now);
-        given += usize::from(
-            timeline
-                .apply(command.clone(), CommandSource::Program)
-                .is_ok(),
-        );
+        if timeline
+            .apply(command.clone(), CommandSource::Program)
+            .is_ok()
+        {
+            applied += 1;
+        }
     }
     let now = timeline.position().at + SimDuration::millis(300);
     timeline.advance_to(now);
-    given
+    applied
 }
 
 #[test]
-fn undoing_is_never_having_given_and_redoing_is_having_given() {
+fn undo_equals_a_run_without_the_command_and_redo_restores_it() {
     for_plans(100, 5, 40, |mut plan| {
         let last = plan
             .moves
             .split_off(plan.moves.len() - plan.moves.len().min(10));
         let command = |step| {
-            if let Move::Give(command) = step {
+            if let Move::Apply(command) = step {
                 Some(command)
             } else {
                 None
             }
         };
+
         let commands: Vec<Command> = last.into_iter().filter_map(command).collect();
         let mut timeline = played(&plan);
         let mut without = played(&plan);
-        let given = give_some(&mut timeline, &commands);
+        let applied = apply_spaced(&mut timeline, &commands);
         without.advance_to(timeline.position().at);
-        let shown = picture(&timeline);
+        let shown = visible_state(&timeline);
         let all = facts(&timeline);
         let log = timeline.log().to_vec();
-        for _ in 0..given {
+        for _ in 0..applied {
             timeline.undo().expect("it was given");
         }
         prop_assert_eq!(timeline.position(), without.position());
-        prop_assert_eq!(picture(&timeline), picture(&without));
+        prop_assert_eq!(visible_state(&timeline), visible_state(&without));
         prop_assert_eq!(facts(&timeline), facts(&without));
         prop_assert_eq!(timeline.end(), without.end());
-        for _ in 0..given {
+
+        for _ in 0..applied {
             timeline.redo().expect("it was undone");
         }
         prop_assert!(!timeline.can_redo());
-        prop_assert_eq!(picture(&timeline), shown);
+        prop_assert_eq!(visible_state(&timeline), shown);
         prop_assert_eq!(facts(&timeline), all);
         prop_assert_eq!(timeline.log(), &log[..]);
         Ok(())
@@ -297,21 +317,21 @@ fn undoing_is_never_having_given_and_redoing_is_having_given() {
 fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
     for_plans(100, 6, 40, |plan| {
         let mut timeline = played(&plan);
-        make(&mut timeline, &Move::Steps(7));
-        let place = timeline.position();
-        let shown = picture(&timeline);
+        play_move(&mut timeline, &Move::Steps(7));
+        let position = timeline.position();
+        let shown = visible_state(&timeline);
         let all = facts(&timeline);
         let write = any_command(&mut Dice::new(&[0, 1, 0, 0, 0, 0]), &plan.scenario);
         timeline
             .apply(write, CommandSource::Program)
             .expect("a write is always taken");
-        let after = (timeline.position(), picture(&timeline));
+        let after = (timeline.position(), visible_state(&timeline));
         timeline.undo().expect("it was given");
-        prop_assert_eq!(timeline.position(), place);
-        prop_assert_eq!(picture(&timeline), shown);
+        prop_assert_eq!(timeline.position(), position);
+        prop_assert_eq!(visible_state(&timeline), shown);
         prop_assert_eq!(facts(&timeline), all);
         timeline.redo().expect("it was undone");
-        prop_assert_eq!((timeline.position(), picture(&timeline)), after);
+        prop_assert_eq!((timeline.position(), visible_state(&timeline)), after);
         Ok(())
     });
 }
@@ -320,23 +340,24 @@ fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
 /// log.
 #[test]
 fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
-    let deeds = prop::collection::vec((0..8_usize, prop::collection::vec(any::<u16>(), 14)), 0..40);
+    let choices =
+        prop::collection::vec((0..8_usize, prop::collection::vec(any::<u16>(), 14)), 0..40);
     for_draws(
         150,
         7,
-        &(prop::collection::vec(any::<u16>(), 64), deeds),
-        |(draws, deeds)| {
+        &(prop::collection::vec(any::<u16>(), 64), choices),
+        |(draws, choices)| {
             let mut scenario = crate::laws::generate::any_scenario(&mut Dice::new(&draws));
             scenario.workload = None;
             let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(3));
-            for (deed, draws) in deeds {
+            for (choice, draws) in choices {
                 let mut dice = Dice::new(&draws);
                 let branches = timeline.branches().len();
-                match deed {
+                match choice {
                     0 | 1 => drop(
                         timeline.apply(any_command(&mut dice, &scenario), CommandSource::Program),
                     ),
-                    2 => make(
+                    2 => play_move(
                         &mut timeline,
                         &Move::Advance(SimDuration::millis(dice.below(800) as u64)),
                     ),
@@ -345,22 +366,29 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                     5 => drop(timeline.step_back()),
                     6 => timeline.seek_time(SimTime(
                         timeline.end().at.0 / 1_000
-                            * u64::try_from(dice.below(1_001)).expect("small"),
+                            * u64::try_from(dice.below(1_001)).expect("a small number"),
                     )),
                     _ => drop(timeline.switch(dice.below(branches + 1))),
                 }
-                let place = timeline.position();
-                let given = timeline.applied_commands();
-                let again = fresh(&scenario, Seed(3), &timeline.log()[..given], place);
-                prop_assert_eq!(picture(&again), picture(&timeline), "after deed {}", deed);
-                same_facts(&facts(&timeline), &facts(&again))?;
-                prop_assert!(timeline.end() >= place);
+                let position = timeline.position();
+                let applied = timeline.applied_commands();
+                let replay =
+                    replay_from_start(&scenario, Seed(3), &timeline.log()[..applied], position);
+                prop_assert_eq!(
+                    visible_state(&replay),
+                    visible_state(&timeline),
+                    "after deed {}",
+                    choice
+                );
+                same_facts(&facts(&timeline), &facts(&replay))?;
+                prop_assert!(timeline.end() >= position);
                 prop_assert!(
-                    timeline.log()[given..]
+                    timeline.log()[applied..]
                         .iter()
-                        .all(|later| later.at.step >= place.step)
+                        .all(|later| later.at.step >= position.step)
                 );
             }
+
             let log = timeline.log().to_vec();
             let head = timeline.end();
             timeline.seek(head);
@@ -369,7 +397,7 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                 log.len(),
                 "the whole log lies before the head"
             );
-            fresh(&scenario, Seed(3), &log, head);
+            replay_from_start(&scenario, Seed(3), &log, head);
             Ok(())
         },
     );
@@ -389,12 +417,12 @@ fn busy(mean_gap: SimDuration) -> Scenario {
 }
 
 #[test]
-fn a_long_run_with_many_keyframes_is_travelled_exactly() {
+fn seeking_is_exact_in_a_long_run_with_many_keyframes() {
     let scenario = busy(SimDuration::millis(2));
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(9));
     for i in 0..20 {
         timeline.advance_to(SimTime(SimDuration::millis(150).0 * i));
-        let node = NodeId(u16::try_from(i % 3).expect("small"));
+        let node = NodeId(u16::try_from(i % 3).expect("a small number"));
         let command = if i % 2 == 0 {
             Command::Fault(NodeFault::Freeze, node)
         } else {
@@ -406,11 +434,13 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
             CommandSource::Program,
         ));
     }
+
     timeline.advance_to(SimTime(SimDuration::secs(4).0));
     let end = timeline.position();
-    let shown = picture(&timeline);
+    let shown = visible_state(&timeline);
     let all = facts(&timeline);
     assert!(end.step > 6 * 1_024, "many keyframes: {end}");
+
     for i in 0..40_u64 {
         let step = (i * 6_151) % end.step;
         timeline.seek(RunPosition {
@@ -418,6 +448,7 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
             at: SimTime::ZERO,
         });
         assert_eq!(timeline.position().step, step);
+
         let known: Vec<Fact> = all
             .iter()
             .filter(|fact| fact.at.step <= step)
@@ -425,8 +456,9 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
             .collect();
         same_facts(&facts(&timeline), &known).expect("the journal agrees wherever one stands");
     }
+
     timeline.seek(end);
-    assert_eq!(picture(&timeline), shown);
+    assert_eq!(visible_state(&timeline), shown);
     same_facts(&facts(&timeline), &all).expect("nothing is lost");
 }
 
@@ -434,11 +466,11 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
 fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
     let mut scenario = Scenario::with_replicas(8);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
-    scenario.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
+    scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::millis(1),
-        style: laggard_sim::action::AntiEntropyMode::Push,
+        style: AntiEntropyMode::Push,
         fan_out: 3,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     timeline.advance_to(SimTime(SimDuration::millis(200).0));
@@ -450,13 +482,14 @@ fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
             },
             CommandSource::Program,
         )
-        .expect("fine");
+        .expect("the command is valid");
     let seen = timeline.position().step;
     timeline.advance_to(SimTime(SimDuration::millis(2_500).0));
     assert!(
         timeline.journal().facts().all(|fact| fact.at.step > seen),
         "the journal no longer reaches it"
     );
+
     timeline
         .step_back()
         .expect("there is something to go back to");
@@ -467,24 +500,24 @@ fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
 fn what_was_undone_before_an_undo_in_the_past_cannot_be_redone_out_of_place() {
     let scenario = Scenario::with_replicas(3);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
-    let mut give = |command: Command, until: SimDuration| {
+    let mut apply = |command: Command, until: SimDuration| {
         timeline
             .apply(command, CommandSource::Program)
             .expect("accepted");
         timeline.advance_to(SimTime(until.0));
     };
-    give(
+    apply(
         Command::Skew {
             node: NodeId(0),
             offset: 1,
         },
         SimDuration::secs(1),
     );
-    give(
+    apply(
         Command::Fault(NodeFault::Crash, NodeId(1)),
         SimDuration::secs(2),
     );
-    give(
+    apply(
         Command::Fault(NodeFault::Restart, NodeId(1)),
         SimDuration::secs(3),
     );
@@ -515,19 +548,19 @@ fn a_workload_that_is_switched_replays_too() {
             .apply(Command::Workload(switch), CommandSource::Program)
             .expect("it was the other way");
     }
-    let again = fresh(
+    let replay = replay_from_start(
         &busy(SimDuration::millis(20)),
         Seed(2),
         timeline.log(),
         timeline.position(),
     );
-    assert_eq!(facts(&again), facts(&timeline));
-    assert_eq!(picture(&again), picture(&timeline));
+    assert_eq!(facts(&replay), facts(&timeline));
+    assert_eq!(visible_state(&replay), visible_state(&timeline));
 }
 
 /// The keyframes of one branch must not be used on another.
 #[test]
-fn a_changed_past_is_travelled_by_its_own_keyframes() {
+fn a_changed_past_uses_its_own_keyframes() {
     let scenario = busy(SimDuration::millis(2));
     let skew = |offset| Command::Skew {
         node: NodeId(0),
@@ -540,22 +573,29 @@ fn a_changed_past_is_travelled_by_its_own_keyframes() {
                 step,
                 at: SimTime::ZERO,
             });
-            let place = timeline.position();
-            let given = timeline.applied_commands();
+            let position = timeline.position();
+            let applied = timeline.applied_commands();
             let due = timeline
                 .log()
                 .iter()
-                .filter(|logged| logged.at.step < place.step)
+                .filter(|logged| logged.at.step < position.step)
                 .count();
             assert_eq!(
-                given, due,
-                "{why}, at {place}: every command up to here was given"
+                applied, due,
+                "{why}, at {position}: every command up to here was given"
             );
-            let again = fresh(&scenario, Seed(9), &timeline.log()[..given], place);
-            assert_eq!(picture(timeline), picture(&again), "{why}, at {place}");
+            let replay =
+                replay_from_start(&scenario, Seed(9), &timeline.log()[..applied], position);
+            assert_eq!(
+                visible_state(timeline),
+                visible_state(&replay),
+                "{why}, at {position}"
+            );
         }
+
         timeline.seek(head);
     };
+
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(9));
     let to = |timeline: &mut Timeline, millis: u64| {
         timeline.advance_to(SimTime(SimDuration::millis(millis).0));
@@ -563,13 +603,14 @@ fn a_changed_past_is_travelled_by_its_own_keyframes() {
     to(&mut timeline, 500);
     timeline
         .apply(skew(90_000_000), CommandSource::Program)
-        .expect("fine");
+        .expect("the command is valid");
     to(&mut timeline, 2_500);
     assert!(
         timeline.position().step > 4 * 1_024,
         "{}",
         timeline.position()
     );
+
     timeline.undo().expect("the skew");
     check(&mut timeline, "undone");
     timeline.redo().expect("the skew");
@@ -580,7 +621,7 @@ fn a_changed_past_is_travelled_by_its_own_keyframes() {
     });
     timeline
         .apply(skew(-40_000_000), CommandSource::Program)
-        .expect("fine");
+        .expect("the command is valid");
     to(&mut timeline, 2_500);
     check(&mut timeline, "branched");
     timeline.switch(0).expect("the other future");

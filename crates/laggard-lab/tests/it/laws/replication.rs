@@ -6,12 +6,12 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::check::Ledger;
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, NodeId, NodeStatus, OperationOutcome, Probability, Seed,
-    SimDuration, SimTime, Simulation, WriteId,
+    ClientId, EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome,
+    Probability, Seed, SimDuration, SimTime, Simulation, WriteId,
     action::{
-        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability,
-        FailoverMode, HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites,
-        PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReplicaWait, SettingChange,
+        ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability, FailoverMode,
+        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
+        PromotionMethod, Protocol, ReadPreference, ReplicaWait, SettingChange,
     },
     data::{ConflictResolution, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
@@ -21,9 +21,12 @@ use laggard_sim::{
 use laggard_testkit::runs;
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::laws::generate::{Dice, any_delay, for_draws};
+use crate::{
+    laws::generate::{Dice, any_delay, for_draws},
+    support::write_action,
+};
 
-const WAYS: [PromotionMethod; 3] = [
+const PROMOTION_METHODS: [PromotionMethod; 3] = [
     PromotionMethod::Hand,
     PromotionMethod::Sentinel,
     PromotionMethod::Failover,
@@ -31,7 +34,7 @@ const WAYS: [PromotionMethod; 3] = [
 
 /// How a replica set replaces its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum FailoverKind {
     Manual,
     Monitors,
     Members,
@@ -47,7 +50,7 @@ struct Plan {
 
 const KEYS: u32 = 2;
 
-fn any_set(dice: &mut Dice<'_>, kind: Kind) -> Scenario {
+fn any_replica_set(dice: &mut Dice<'_>, kind: FailoverKind) -> Scenario {
     let count = 2 + dice.below(4);
     let mut scenario = Scenario::with_replicas(count);
     let mut policy = PrimaryPolicy::of(count);
@@ -57,25 +60,26 @@ fn any_set(dice: &mut Dice<'_>, kind: Kind) -> Scenario {
     policy.writes_elsewhere = [NonPrimaryWrites::Redirect, NonPrimaryWrites::Refuse][dice.below(2)];
     policy.min_replicas = u16::from(dice.below(4) == 3);
     policy.failover = match kind {
-        Kind::Manual => FailoverMode::Manual,
-        Kind::Monitors => {
+        FailoverKind::Manual => FailoverMode::Manual,
+        FailoverKind::Monitors => {
             let after = SimDuration::millis([3_000, 5_000][dice.below(2)]);
-            let quorum = u16::try_from(count / 2 + 1).expect("few");
+            let quorum = u16::try_from(count / 2 + 1).expect("a small number");
             FailoverMode::Monitors(MonitorRules {
                 down_after: after,
                 quorum,
                 nodes: (0..count).map(NodeId::at).collect(),
             })
         }
-        Kind::Members => FailoverMode::Members {
+        FailoverKind::Members => FailoverMode::Members {
             timeout: SimDuration::millis([10_000, 4_000][dice.below(2)]),
         },
     };
-    if kind != Kind::Members && dice.below(3) == 2 {
+    if kind != FailoverKind::Members && dice.below(3) == 2 {
         policy.durability = Durability::Snapshot {
             every: SimDuration::secs(20),
         };
     }
+
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.keys = (0..KEYS).map(|i| format!("k{i}").into()).collect();
@@ -102,29 +106,26 @@ fn any_set(dice: &mut Dice<'_>, kind: Kind) -> Scenario {
     scenario
 }
 
-fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Command) {
+fn any_move(dice: &mut Dice<'_>, count: usize, kind: FailoverKind) -> (SimDuration, Command) {
     let pause = SimDuration::millis([1, 30, 300, 2_000, 9_000][dice.below(5)]);
     let node = NodeId::at(dice.below(count));
     let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
-    let key = KeyId(u32::try_from(dice.below(KEYS as usize)).expect("few"));
-    let client = ClientId(u16::try_from(dice.below(2)).expect("few"));
-    let value = Value::Number(i64::try_from(dice.below(1_000)).expect("small"));
-    let copies = u16::try_from(count).expect("few");
+    let key = KeyId::at(dice.below(KEYS as usize));
+    let client = ClientId::at(dice.below(2));
+    let value = Value::Number(i64::try_from(dice.below(1_000)).expect("a small number"));
+    let copies = u16::try_from(count).expect("a small number");
     let write = |level, wait| {
-        let act = KeyOperation::Write {
-            value: value.clone(),
-            context: CausalContext::Last,
-            stamp: None,
-        };
+        let action = write_action(value.clone());
         Command::Submit(ClientOperation {
             client,
             node: Some(node),
             key,
-            action: act,
+            action,
             level,
             wait,
         })
     };
+
     let command = match dice.below(20) {
         0 | 1 => Command::Submit(ClientOperation {
             client,
@@ -154,7 +155,9 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
         8 => Command::Fault(NodeFault::Restart, node),
         9 => Command::Fault(NodeFault::Freeze, node),
         10 => Command::Fault(NodeFault::Thaw, node),
-        11 if kind != Kind::Members => Command::Promote(node, WAYS[dice.below(3)]),
+        11 if kind != FailoverKind::Members => {
+            Command::Promote(node, PROMOTION_METHODS[dice.below(3)])
+        }
         12 => Command::Set(SettingChange::MinReplicas(u16::from(dice.below(2) == 1))),
         13 => Command::Set(SettingChange::MaxLag(SimDuration::secs(5))),
         14 => Command::Set(ReadPreference::Primary.into()),
@@ -168,7 +171,7 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
         16 | 17 => write(Some(ConsistencyLevel::Quorum), None),
         18 => write(
             Some(ConsistencyLevel::Exactly(
-                1 + u16::try_from(dice.below(count)).expect("few") % copies,
+                1 + u16::try_from(dice.below(count)).expect("a small number") % copies,
             )),
             None,
         ),
@@ -178,10 +181,10 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
 }
 
 /// Checks `property` on random replica sets: a third of `cases` usually, and all with `RUNS=all`.
-fn for_sets(
+fn for_replica_sets(
     cases: u32,
     seed: u64,
-    kind: Kind,
+    kind: FailoverKind,
     property: impl Fn(Plan) -> Result<(), TestCaseError>,
 ) {
     let draws = (
@@ -191,7 +194,7 @@ fn for_sets(
     let plans = draws.prop_map(move |(scenario, moves)| {
         let mut dice = Dice::new(&scenario);
         let seed = Seed(dice.below(50_000) as u64);
-        let scenario = any_set(&mut dice, kind);
+        let scenario = any_replica_set(&mut dice, kind);
         let count = scenario.replicas.len();
         let moves = moves
             .iter()
@@ -207,7 +210,7 @@ fn for_sets(
 }
 
 fn nodes(simulation: &Simulation) -> impl Iterator<Item = NodeId> + use<> {
-    (0..simulation.scenario().replicas.len()).map(NodeId::at)
+    simulation.node_ids()
 }
 
 /// Returns the digest of each key at each replica.
@@ -221,34 +224,43 @@ fn contents(simulation: &Simulation) -> Vec<Vec<u64>> {
 }
 
 /// A simulation with its ledger, whose invariants are checked after every step.
-struct Watched {
+struct CheckedRun {
     simulation: Simulation,
     ledger: Ledger,
     /// The last offset of each node under each replication id. A crash or a rollback resets it.
     offsets: BTreeMap<(NodeId, ReplicationId), u64>,
     /// All acknowledged writes, in order.
-    acknowledged: Vec<(WriteId, KeyId, bool)>,
-    asked: BTreeMap<u32, (KeyId, bool)>,
+    acknowledged: Vec<AcknowledgedWrite>,
+    asked: BTreeMap<OperationId, Request>,
     mistakes: Vec<String>,
 }
 
-impl Watched {
+#[derive(Clone, Copy)]
+struct Request {
+    key: KeyId,
+    needs_majority: bool,
+}
+
+struct AcknowledgedWrite {
+    id: WriteId,
+    request: Request,
+}
+
+impl CheckedRun {
     fn new(plan: &Plan) -> Self {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
-        let offsets = BTreeMap::new();
-        let asked = BTreeMap::new();
         Self {
             simulation,
             ledger,
-            offsets,
+            offsets: BTreeMap::new(),
             acknowledged: Vec::new(),
-            asked,
+            asked: BTreeMap::new(),
             mistakes: Vec::new(),
         }
     }
 
-    fn look(&mut self, facts: &[Fact]) {
+    fn observe(&mut self, facts: &[Fact]) {
         self.ledger.observe_all(facts, &self.simulation);
         let majority = self.simulation.settings().copies / 2 + 1;
         for fact in facts {
@@ -256,15 +268,21 @@ impl Watched {
                 EventKind::Asked {
                     op, key, required, ..
                 } => {
-                    self.asked.insert(op.0, (*key, *required >= majority));
+                    let request = Request {
+                        key: *key,
+                        needs_majority: *required >= majority,
+                    };
+                    self.asked.insert(*op, request);
                 }
                 EventKind::Answered {
                     op,
                     outcome:
                         OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. },
                 } => {
-                    let (key, by_majority) = self.asked[&op.0];
-                    self.acknowledged.push((*write, key, by_majority));
+                    self.acknowledged.push(AcknowledgedWrite {
+                        id: *write,
+                        request: self.asked[op],
+                    });
                 }
                 EventKind::Discarded {
                     node,
@@ -276,6 +294,7 @@ impl Watched {
                 _ => {}
             }
         }
+
         let view = self.simulation.view();
         for (node, replica) in nodes(&self.simulation).zip(&view.replicas) {
             let member = replica.member.as_ref().expect("a member");
@@ -286,6 +305,7 @@ impl Watched {
                     member.offset
                 ));
             }
+
             *known = member.offset;
         }
         self.compare_logs();
@@ -307,50 +327,50 @@ impl Watched {
         }
     }
 
-    fn go_on(&mut self, span: SimDuration) {
+    fn advance(&mut self, span: SimDuration) {
         let until = self.simulation.position().at + span;
         let mut facts = Vec::new();
         while self.simulation.next_at().is_some_and(|at| at <= until) {
             facts.clear();
             self.simulation.step(&mut facts);
-            self.look(&facts);
+            self.observe(&facts);
         }
         self.simulation.advance_clock(until);
     }
 
-    fn give(&mut self, command: &Command) {
+    fn apply(&mut self, command: &Command) {
         let mut facts = Vec::new();
         if self.simulation.apply(command, &mut facts).is_ok() {
-            self.look(&facts);
+            self.observe(&facts);
         }
     }
 
     fn play(&mut self, plan: &Plan) {
         for (pause, command) in &plan.moves {
-            self.go_on(*pause);
-            self.give(command);
+            self.advance(*pause);
+            self.apply(command);
         }
     }
 
     /// Ends all faults and all message loss, and waits for 150 s.
-    fn calm_down(&mut self) {
-        self.give(&Command::Heal(HealTarget::All));
+    fn quiesce(&mut self) {
+        self.apply(&Command::Heal(HealTarget::All));
         let change = LinkChange::Loss(Probability::NEVER);
-        self.give(&Command::SetLink {
+        self.apply(&Command::SetLink {
             scope: LinkSelector::All,
             change,
         });
         for node in nodes(&self.simulation).collect::<Vec<_>>() {
             match self.simulation.status(node) {
                 NodeStatus::Up => {}
-                NodeStatus::Crashed => self.give(&Command::Fault(NodeFault::Restart, node)),
-                NodeStatus::Frozen => self.give(&Command::Fault(NodeFault::Thaw, node)),
+                NodeStatus::Crashed => self.apply(&Command::Fault(NodeFault::Restart, node)),
+                NodeStatus::Frozen => self.apply(&Command::Fault(NodeFault::Thaw, node)),
             }
         }
-        self.go_on(SimDuration::secs(150));
+        self.advance(SimDuration::secs(150));
     }
 
-    fn no_mistakes(&self) -> Result<(), TestCaseError> {
+    fn check_no_mistakes(&self) -> Result<(), TestCaseError> {
         prop_assert!(
             self.mistakes.is_empty(),
             "{:#?}",
@@ -371,11 +391,10 @@ impl Watched {
                     .reflects(&record.version, ConflictResolution::LogOrder)
             })
         };
-        let gone = |(write, key, _): &&(WriteId, KeyId, bool)| !reflected(*write, *key);
         self.acknowledged
             .iter()
-            .filter(gone)
-            .map(|(write, ..)| *write)
+            .filter(|write| !reflected(write.id, write.request.key))
+            .map(|write| write.id)
             .collect()
     }
 }
@@ -383,16 +402,16 @@ impl Watched {
 /// Checks that the members end with one primary and equal data, and that the ledger lists exactly
 /// the lost writes.
 fn converges(plan: &Plan) -> Result<(), TestCaseError> {
-    let mut watched = Watched::new(plan);
-    watched.play(plan);
-    watched.calm_down();
-    watched.no_mistakes()?;
-    let simulation = &watched.simulation;
+    let mut checked = CheckedRun::new(plan);
+    checked.play(plan);
+    checked.quiesce();
+    checked.check_no_mistakes()?;
+    let simulation = &checked.simulation;
     let roles: Vec<_> = simulation
         .view()
         .replicas
         .iter()
-        .map(|r| r.member.clone())
+        .map(|replica| replica.member.clone())
         .collect();
     prop_assert!(
         simulation.converged(),
@@ -401,47 +420,49 @@ fn converges(plan: &Plan) -> Result<(), TestCaseError> {
     );
     prop_assert!(simulation.settled(), "converged and quiet");
     prop_assert_eq!(simulation.primaries().count(), 1, "{:#?}", roles);
-    let mut lost = watched.lost();
-    let mut told: Vec<WriteId> = watched
+
+    let mut lost = checked.lost();
+    let mut reported: Vec<WriteId> = checked
         .ledger
         .losses(simulation)
         .iter()
         .map(|loss| loss.write)
         .collect();
     lost.sort_unstable();
-    told.sort_unstable();
-    prop_assert_eq!(lost, told);
+    reported.sort_unstable();
+    prop_assert_eq!(lost, reported);
     Ok(())
 }
 
 #[test]
 fn members_under_an_administrator_converge_once_quiet() {
-    for_sets(60, 501, Kind::Manual, |plan| converges(&plan));
+    for_replica_sets(60, 501, FailoverKind::Manual, |plan| converges(&plan));
 }
 
 #[test]
 fn members_under_monitors_converge_once_quiet() {
-    for_sets(60, 502, Kind::Monitors, |plan| converges(&plan));
+    for_replica_sets(60, 502, FailoverKind::Monitors, |plan| converges(&plan));
 }
 
 #[test]
 fn members_that_elect_their_primary_converge_once_quiet() {
-    for_sets(60, 503, Kind::Members, |plan| converges(&plan));
+    for_replica_sets(60, 503, FailoverKind::Members, |plan| converges(&plan));
 }
 
 /// This holds for any number of partitions, freezes and crashes, because the members keep a
 /// journal.
 #[test]
 fn what_a_majority_acknowledged_survives_every_election() {
-    for_sets(150, 504, Kind::Members, |plan| {
-        let mut watched = Watched::new(&plan);
-        watched.play(&plan);
-        watched.calm_down();
-        let lost = watched.lost();
-        for (write, key, by_majority) in &watched.acknowledged {
+    for_replica_sets(150, 504, FailoverKind::Members, |plan| {
+        let mut checked = CheckedRun::new(&plan);
+        checked.play(&plan);
+        checked.quiesce();
+        let lost = checked.lost();
+        for AcknowledgedWrite { id, request } in &checked.acknowledged {
             prop_assert!(
-                !by_majority || !lost.contains(write),
-                "{write} of {key} is lost"
+                !request.needs_majority || !lost.contains(id),
+                "{id} of {} is lost",
+                request.key
             );
         }
         Ok(())
@@ -461,35 +482,29 @@ fn what_one_member_acknowledged_may_be_lost() {
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     let mut lost = [0, 0];
     for (index, level) in [(0, ConsistencyLevel::One), (1, ConsistencyLevel::Quorum)] {
-        let mut watched = Watched::new(&Plan {
+        let mut checked = CheckedRun::new(&Plan {
             scenario: scenario.clone(),
             seed: Seed(1),
             moves: Vec::new(),
         });
-        watched.give(&Command::Partition {
+        checked.apply(&Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(0)),
         });
-        let act = KeyOperation::Write {
-            value: Value::Number(1),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let client = ClientId(0);
-        let key = KeyId(0);
-        let ask = ClientOperation {
-            client,
+        let operation = ClientOperation {
+            client: ClientId(0),
             node: Some(NodeId(0)),
-            key,
-            action: act,
+            key: KeyId(0),
+            action: write_action(Value::Number(1)),
             level: Some(level),
             wait: None,
         };
-        watched.give(&Command::Submit(ask));
-        watched.go_on(SimDuration::secs(30));
-        watched.calm_down();
-        lost[index] = watched.ledger.lost_writes(&watched.simulation);
+        checked.apply(&Command::Submit(operation));
+        checked.advance(SimDuration::secs(30));
+        checked.quiesce();
+        lost[index] = checked.ledger.lost_writes(&checked.simulation);
     }
+
     assert_eq!(
         lost,
         [1, 0],
@@ -509,31 +524,26 @@ fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     for (fault, leads) in [(NodeFault::Crash, 0), (NodeFault::Stop, 1)] {
-        let mut watched = Watched::new(&Plan {
+        let mut checked = CheckedRun::new(&Plan {
             scenario: scenario.clone(),
             seed: Seed(1),
             moves: Vec::new(),
         });
-        let act = KeyOperation::Write {
-            value: Value::Number(1),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let client = ClientId(0);
         let key = KeyId(0);
-        let ask = ClientOperation {
-            client,
+        let operation = ClientOperation {
+            client: ClientId(0),
             node: Some(NodeId(0)),
             key,
-            action: act,
+            action: write_action(Value::Number(1)),
             level: Some(ConsistencyLevel::One),
             wait: None,
         };
-        watched.give(&Command::Submit(ask));
-        watched.give(&Command::Fault(fault, NodeId(0)));
-        watched.go_on(SimDuration::secs(5));
-        let simulation = &watched.simulation;
+        checked.apply(&Command::Submit(operation));
+        checked.apply(&Command::Fault(fault, NodeId(0)));
+        checked.advance(SimDuration::secs(5));
+        let simulation = &checked.simulation;
         assert_eq!(simulation.primaries().count(), leads, "{fault:?}");
+
         for primary in simulation.primaries() {
             assert_eq!(
                 simulation.held(primary, key).newest(),
@@ -546,54 +556,60 @@ fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
 /// Two members are promoted in the same term on different sides of a partition. After the heal, the
 /// first in the list of replicas stays primary, and all others follow it.
 #[test]
-fn whoever_followed_the_one_that_gave_way_follows_the_other() {
+fn after_two_promotions_in_one_term_all_follow_the_same_primary() {
     let mut scenario = Scenario::with_replicas(4);
     scenario.settings.protocol = Protocol::Primary(Box::new(PrimaryPolicy::of(4)));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
-    let mut watched = Watched::new(&Plan {
+    let mut checked = CheckedRun::new(&Plan {
         scenario,
         seed: Seed(1),
         moves: Vec::new(),
     });
-    watched.give(&Command::Partition {
+    checked.apply(&Command::Partition {
         name: None,
         shape: PartitionShape::Isolate(NodeId(1)),
     });
-    watched.give(&Command::Promote(NodeId(1), PromotionMethod::Hand));
-    watched.give(&Command::Promote(NodeId(2), PromotionMethod::Hand));
-    watched.go_on(SimDuration::secs(10));
-    let follows = |watched: &Watched, node: usize| {
-        let member = watched.simulation.view().replicas[node]
+    checked.apply(&Command::Promote(NodeId(1), PromotionMethod::Hand));
+    checked.apply(&Command::Promote(NodeId(2), PromotionMethod::Hand));
+    checked.advance(SimDuration::secs(10));
+    let follows = |checked: &CheckedRun, node: usize| {
+        let member = checked.simulation.view().replicas[node]
             .member
             .clone()
             .expect("a member");
         (member.role, member.term)
     };
+
     let of = |node| MemberRole::Replica {
         of: Some(NodeId(node)),
     };
     assert_eq!(
-        [0, 1, 3].map(|n| follows(&watched, n)),
+        [0, 1, 3].map(|n| follows(&checked, n)),
         [(of(2), 2), (MemberRole::Primary, 2), (of(2), 2)]
     );
-    watched.calm_down();
-    assert_eq!([0, 2, 3].map(|n| follows(&watched, n)), [(of(1), 2); 3]);
-    assert!(watched.simulation.converged() && watched.simulation.settled());
+
+    checked.quiesce();
+    assert_eq!([0, 2, 3].map(|n| follows(&checked, n)), [(of(1), 2); 3]);
+    assert!(checked.simulation.converged() && checked.simulation.settled());
 }
 
 /// After `settled`, no data changes without a command.
 #[test]
 fn a_settled_replica_set_changes_no_data_by_itself() {
-    for kind in [Kind::Manual, Kind::Monitors, Kind::Members] {
-        for_sets(40, 505, kind, |plan| {
-            let mut watched = Watched::new(&plan);
+    for kind in [
+        FailoverKind::Manual,
+        FailoverKind::Monitors,
+        FailoverKind::Members,
+    ] {
+        for_replica_sets(40, 505, kind, |plan| {
+            let mut checked = CheckedRun::new(&plan);
             for (pause, command) in &plan.moves {
-                watched.go_on(*pause);
-                watched.give(command);
-                if !watched.simulation.settled() {
+                checked.advance(*pause);
+                checked.apply(command);
+                if !checked.simulation.settled() {
                     continue;
                 }
-                let mut future = watched.simulation.clone();
+                let mut future = checked.simulation.clone();
                 let before = contents(&future);
                 let until = future.position().at + SimDuration::secs(200);
                 let mut facts = Vec::new();
@@ -602,7 +618,7 @@ fn a_settled_replica_set_changes_no_data_by_itself() {
                 prop_assert!(
                     changed.is_none(),
                     "{kind:?} settled at {:?}, but {changed:?}",
-                    watched.simulation.position()
+                    checked.simulation.position()
                 );
                 prop_assert_eq!(before, contents(&future));
             }
@@ -613,8 +629,12 @@ fn a_settled_replica_set_changes_no_data_by_itself() {
 
 #[test]
 fn the_same_replica_set_does_the_same_twice() {
-    for kind in [Kind::Manual, Kind::Monitors, Kind::Members] {
-        for_sets(10, 506, kind, |plan| {
+    for kind in [
+        FailoverKind::Manual,
+        FailoverKind::Monitors,
+        FailoverKind::Members,
+    ] {
+        for_replica_sets(10, 506, kind, |plan| {
             let run = || {
                 let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
                 let mut facts = Vec::new();
@@ -646,7 +666,7 @@ fn a_stream_delivers_in_order_and_once() {
             scenario
                 .network
                 .change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
-            let loss = Probability::percent(u32::try_from(dice.below(90)).expect("small"));
+            let loss = Probability::percent(u32::try_from(dice.below(90)).expect("a small number"));
             scenario
                 .network
                 .change(LinkSelector::All, &LinkChange::Loss(loss));
@@ -662,19 +682,21 @@ fn a_stream_delivers_in_order_and_once() {
                     cause,
                     attempt: 0,
                 };
-                let fate = scenario.network.plan_stream_delivery(
+                let delivery = scenario.network.plan_stream_delivery(
                     Seed(1),
                     (NodeId(0), NodeId(1), 1),
                     name,
                     now,
                 );
-                prop_assert!(fate.duplicate.is_none());
+                prop_assert!(delivery.duplicate.is_none());
                 prop_assert!(
-                    fate.lost || fate.arrives >= last,
+                    delivery.lost || delivery.arrives >= last,
                     "{:?} after {last}",
-                    fate.arrives
+                    delivery.arrives
                 );
-                last = if fate.lost { last } else { fate.arrives };
+                if !delivery.lost {
+                    last = delivery.arrives;
+                }
             }
             Ok(())
         },

@@ -67,6 +67,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
                 // Wait until the partition has dropped the messages in flight.
                 script.push("pause: 1s".to_owned());
             }
+
             let yaml = format!(
                 "title: T\nsystem: couchdb\ncluster: {{replicas: [a, b]}}\ndata: {{x: milk}}\n\
              script: [{}, heal: all, until: converged]",
@@ -79,7 +80,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
             let mut kept: Vec<String> = held
                 .all_versions()
                 .iter()
-                .map(|it| it.value.to_string())
+                .map(|version| version.value.to_string())
                 .collect();
             let mut expected: Vec<&str> = leaves(&tree)
                 .filter_map(|leaf| leaf.last().copied())
@@ -100,6 +101,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
                     yaml
                 );
             }
+
             prop_assert!(
                 has_lost_a_disk || run.ledger().lost_writes(run.simulation()) == 0,
                 "{}",

@@ -1,7 +1,7 @@
 //! A session that is saved as a preset replays as the same run. This is checked for every command
 //! that the screen offers, on every built-in preset.
 
-use std::{cell::RefCell, sync::Arc};
+use std::sync::Arc;
 
 use laggard_lab::{SavedRun, encode_journal, encode_session, run};
 use laggard_run::{CommandSource, Timeline};
@@ -16,18 +16,21 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::generate::{Dice, Move, any_move, for_draws, guest, make, node};
+use crate::{
+    laws::generate::{Dice, Move, any_guest, any_move, for_draws, node, play_move},
+    support::built_in_preset,
+};
 
 /// Returns a random command that `any_command` does not generate, such as a join, a leave, a fault
 /// of one message, a promotion, or a setting of a primary.
-fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
+fn any_special_command(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
     let scenario = timeline.simulation().scenario();
     let messages = timeline.simulation().view().messages;
     match dice.below(10) {
         9 => Command::Leave(ClientId::at(
             dice.below(timeline.simulation().clients().len()),
         )),
-        8 => Command::Join(guest(dice, scenario)),
+        8 => Command::Join(any_guest(dice, scenario)),
         7 => Command::Submit(ClientOperation {
             client: ClientId::at(timeline.simulation().clients().len() - 1),
             node: None,
@@ -37,7 +40,7 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
             wait: None,
         }),
         6 => Command::Set(SettingChange::LatencyPercent(
-            50 + u32::try_from(dice.below(400)).expect("few"),
+            50 + u32::try_from(dice.below(400)).expect("a small number"),
         )),
         5 => {
             let all: Vec<NodeId> = (0..scenario.replicas.len()).map(NodeId::at).collect();
@@ -56,7 +59,7 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
             [PromotionMethod::Hand, PromotionMethod::Failover][dice.below(2)],
         ),
         1 => Command::Set(SettingChange::MinReplicas(
-            u16::try_from(dice.below(3)).expect("few"),
+            u16::try_from(dice.below(3)).expect("a small number"),
         )),
         2 => Command::Set(SettingChange::MaxLag(SimDuration::millis(
             1 + dice.below(9_000) as u64,
@@ -78,16 +81,17 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
 }
 
 /// Returns true if the screen can issue this command. Other commands need not fit into a preset.
-fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
+fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
     let settings = timeline.simulation().settings();
+
     // A preset rejects W > 1 if writes spread only by gossip, because such a write could never
     // succeed.
     let gossips = settings.propagation == WritePropagation::Gossip;
     let others = timeline.simulation().scenario().replicas.len() - 1;
     match command {
-        Command::Submit(ask) => {
+        Command::Submit(operation) => {
             let plain = !matches!(
-                ask.action,
+                operation.action,
                 KeyOperation::Write {
                     value: Value::Tombstone,
                     stamp: Some(_),
@@ -95,13 +99,13 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
                 }
             );
             let regional = settings.regions().is_some();
-            let written = gossips && ask.action.kind() == OperationKind::Write;
+            let written = gossips && operation.action.kind() == OperationKind::Write;
             plain
-                && !(written && ask.level.is_some())
-                && ask.level.is_none_or(|level| {
+                && !(written && operation.level.is_some())
+                && operation.level.is_none_or(|level| {
                     !regional
                         && settings.primary().is_none()
-                        && settings.check_level(level, ask.action.kind()).is_ok()
+                        && settings.check_level(level, operation.action.kind()).is_ok()
                 })
         }
         Command::Partition {
@@ -138,7 +142,7 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
 }
 
 /// The preset keys that must each occur in at least one saved session.
-const WORDS: [&str; 41] = [
+const EXPECTED_KEYS: [&str; 41] = [
     "join",
     "leave",
     "when_unable",
@@ -186,7 +190,7 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
     timeline.journal().facts().cloned().collect()
 }
 
-fn picture(timeline: &Timeline) -> String {
+fn visible_state(timeline: &Timeline) -> String {
     format!(
         "{:?}\n{:?}\n{:?}",
         timeline.simulation().view(),
@@ -196,7 +200,7 @@ fn picture(timeline: &Timeline) -> String {
 }
 
 /// Runs a saved session. Returns its timeline at `end`, and all facts up to there.
-fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
+fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
     let scenario =
         laggard_preset::parse("saved", text.as_bytes()).expect("what was saved can be read");
     assert_eq!(scenario.seed, seed);
@@ -215,13 +219,7 @@ fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
 
 #[test]
 fn a_saved_session_keeps_the_version_that_a_write_names() {
-    let scenario = Arc::new(
-        laggard_preset::parse(
-            "dynamodb-global",
-            laggard_testkit::preset_text("dynamodb-global").as_bytes(),
-        )
-        .expect("a preset"),
-    );
+    let scenario = Arc::new(built_in_preset("dynamodb-global"));
     let mut timeline = Timeline::new(Arc::clone(&scenario), scenario.seed);
     for (value, write) in [
         (Value::Number(1), 0),
@@ -246,20 +244,18 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
             .apply(Command::Submit(operation), CommandSource::Program)
             .expect("a leader judges it");
     }
-    make(&mut timeline, &Move::Advance(SimDuration::secs(1)));
+
+    play_move(&mut timeline, &Move::Advance(SimDuration::secs(1)));
     let end = timeline.position();
     let text =
         encode_session(&scenario, scenario.seed, timeline.log(), end).expect("a preset can say it");
-    assert_eq!(
-        picture(&again(&text, scenario.seed, end).0),
-        picture(&timeline),
-        "{text}"
-    );
+    let (loaded, _) = load_and_run(&text, scenario.seed, end);
+    assert_eq!(visible_state(&loaded), visible_state(&timeline), "{text}");
 }
 
 #[test]
-fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
-    let said = RefCell::new(String::new());
+fn a_saved_session_is_the_same_run_for_every_command_of_the_screen() {
+    let mut all_text = String::new();
     let draws = (
         any::<u16>(),
         prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40),
@@ -273,42 +269,43 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
             for draws in &moves {
                 let mut dice = Dice::new(draws);
                 let step = match dice.below(5) {
-                    0 => Move::Give(special(&mut dice, &timeline)),
+                    0 => Move::Apply(any_special_command(&mut dice, &timeline)),
                     _ => any_move(&mut dice, &scenario),
                 };
                 match &step {
-                    Move::Give(command) if !has_a_key(command, &timeline) => {}
-                    Move::Give(command) => {
+                    Move::Apply(command) if !is_offered_on_screen(command, &timeline) => {}
+                    Move::Apply(command) => {
                         // The command may be refused, which leaves no trace in the log.
                         let _ = timeline.apply(command.clone(), CommandSource::Program);
                     }
-                    Move::Advance(_) | Move::Steps(_) => make(&mut timeline, &step),
+                    Move::Advance(_) | Move::Steps(_) => play_move(&mut timeline, &step),
                 }
             }
+
             let end = timeline.position();
             let text = encode_session(&scenario, seed, timeline.log(), end);
             let text = text.map_err(|why| {
                 TestCaseError::fail(format!("{name}: {why}: {:?}", timeline.log()))
             })?;
-            said.borrow_mut().push_str(&text);
-            let (again, all) = again(&text, seed, end);
+            all_text.push_str(&text);
+            let (loaded, all) = load_and_run(&text, seed, end);
             let live = facts(&timeline);
-            prop_assert_eq!(again.position(), end, "{}", text);
+            prop_assert_eq!(loaded.position(), end, "{}", text);
             let shared = all.len() - live.len();
             prop_assert_eq!(&all[shared..], &live[..], "{}", text);
-            prop_assert_eq!(picture(&again), picture(&timeline), "{}", text);
+            prop_assert_eq!(visible_state(&loaded), visible_state(&timeline), "{}", text);
             // Saving the loaded session again gives the same text.
-            let log = &again.log()[..timeline.log().len()];
-            let twice = encode_session(again.simulation().scenario(), seed, log, end);
+            let log = &loaded.log()[..timeline.log().len()];
+            let twice = encode_session(loaded.simulation().scenario(), seed, log, end);
             prop_assert_eq!(twice, Ok(text));
             Ok(())
         });
     }
-    let said = said.into_inner();
+
     let lacks = |word: &&str| {
-        !said.contains(&format!(" {word}: ")) && !said.contains(&format!("{{{word}: "))
+        !all_text.contains(&format!(" {word}: ")) && !all_text.contains(&format!("{{{word}: "))
     };
-    let missing: Vec<&str> = WORDS.into_iter().filter(lacks).collect();
+    let missing: Vec<&str> = EXPECTED_KEYS.into_iter().filter(lacks).collect();
     assert!(missing.is_empty(), "{missing:?} were never saved");
 }
 
@@ -316,39 +313,39 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
 fn a_journal_has_every_command_exactly() {
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40);
     for name in laggard_testkit::preset_names() {
-        let scenario = Arc::new(
-            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
-                .expect("a built-in preset"),
-        );
+        let scenario = Arc::new(built_in_preset(name));
         for_draws(6, 31, &draws, |moves| {
             let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(7));
             for draws in &moves {
                 let mut dice = Dice::new(draws);
                 let is_special = dice.below(5) == 0;
                 let step = if is_special {
-                    Move::Give(special(&mut dice, &timeline))
+                    Move::Apply(any_special_command(&mut dice, &timeline))
                 } else {
                     any_move(&mut dice, &scenario)
                 };
                 match step {
-                    Move::Give(command) => drop(timeline.apply(command, CommandSource::Program)),
-                    Move::Advance(_) | Move::Steps(_) => make(&mut timeline, &step),
+                    Move::Apply(command) => drop(timeline.apply(command, CommandSource::Program)),
+                    Move::Advance(_) | Move::Steps(_) => play_move(&mut timeline, &step),
                 }
             }
+
             let text = encode_journal(&scenario, Seed(7), timeline.log(), timeline.position());
             let session = SavedRun::read(text.as_bytes()).and_then(SavedRun::into_session);
             let session =
                 Arc::new(session.map_err(|why| TestCaseError::fail(format!("{name}: {why}")))?);
-            let mut again = run(&session, session.seed, |_, _| {}).timeline;
-            again.seek(timeline.position());
-            let commands = |line: &Timeline| {
-                line.log()
+            let mut loaded = run(&session, session.seed, |_, _| {}).timeline;
+            loaded.seek(timeline.position());
+            let commands = |timeline: &Timeline| {
+                timeline
+                    .log()
                     .iter()
-                    .map(|it| (it.at, it.command.clone()))
+                    .map(|logged| (logged.at, logged.command.clone()))
                     .collect::<Vec<_>>()
             };
-            prop_assert_eq!(commands(&again), commands(&timeline), "{}", text);
-            prop_assert_eq!(picture(&again), picture(&timeline), "{}", name);
+
+            prop_assert_eq!(commands(&loaded), commands(&timeline), "{}", text);
+            prop_assert_eq!(visible_state(&loaded), visible_state(&timeline), "{}", name);
             Ok(())
         });
     }

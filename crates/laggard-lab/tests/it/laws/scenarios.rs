@@ -7,20 +7,22 @@ use laggard_run::{CommandSource, Timeline, check::Verdict};
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, OperationOutcome, Seed, SimDuration, SimTime,
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault,
-        SessionGuarantee,
+        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, HealTarget,
+        KeyOperation, NodeFault, SessionGuarantee,
     },
     data::{ConflictResolution, KeyState, RevisionPath, Timestamp, Value},
     net::PartitionShape,
     scenario::Scenario,
 };
 
+use crate::support::write_action;
+
 const A: u16 = 0;
 const B: u16 = 1;
 const C: u16 = 2;
 const X: KeyId = KeyId(0);
 
-fn abc() -> Scenario {
+fn three_replicas() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(X, Value::Number(1))];
     scenario
@@ -30,22 +32,22 @@ fn start(scenario: Scenario) -> Timeline {
     Timeline::new(Arc::new(scenario), Seed(42))
 }
 
-fn give(timeline: &mut Timeline, command: Command) {
+fn apply(timeline: &mut Timeline, command: Command) {
     timeline
         .apply(command, CommandSource::Program)
         .expect("accepted");
 }
 
-fn pass(timeline: &mut Timeline, millis: u64) {
+fn advance_ms(timeline: &mut Timeline, millis: u64) {
     timeline.advance_to(timeline.position().at + SimDuration::millis(millis));
 }
 
-fn ask(at: u16, act: KeyOperation, level: ConsistencyLevel) -> Command {
+fn submit(at: u16, action: KeyOperation, level: ConsistencyLevel) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(at)),
         key: X,
-        action: act,
+        action,
         level: Some(level),
         wait: None,
     })
@@ -53,14 +55,14 @@ fn ask(at: u16, act: KeyOperation, level: ConsistencyLevel) -> Command {
 
 /// Submits an operation, waits for 3 s, and returns its outcome.
 fn outcome(timeline: &mut Timeline, command: Command) -> OperationOutcome {
-    let mine = timeline.simulation().next_op();
-    give(timeline, command);
-    pass(timeline, 3_000);
+    let submitted = timeline.simulation().next_op();
+    apply(timeline, command);
+    advance_ms(timeline, 3_000);
     let answer = timeline
         .journal()
         .facts()
         .find_map(|fact| match &fact.kind {
-            EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
+            EventKind::Answered { op, outcome } if *op == submitted => Some(outcome.clone()),
             _ => None,
         });
     answer.expect("answered in time")
@@ -72,22 +74,11 @@ fn write(
     value: Value,
     level: ConsistencyLevel,
 ) -> OperationOutcome {
-    outcome(
-        timeline,
-        ask(
-            at,
-            KeyOperation::Write {
-                value,
-                context: CausalContext::Last,
-                stamp: None,
-            },
-            level,
-        ),
-    )
+    outcome(timeline, submit(at, write_action(value), level))
 }
 
 fn read(timeline: &mut Timeline, at: u16, level: ConsistencyLevel) -> Vec<String> {
-    match outcome(timeline, ask(at, KeyOperation::Read, level)) {
+    match outcome(timeline, submit(at, KeyOperation::Read, level)) {
         OperationOutcome::Found(held) => values(&held),
         other => panic!("the read was answered {other:?}"),
     }
@@ -106,8 +97,8 @@ fn held(timeline: &Timeline, at: u16) -> Vec<String> {
 
 #[test]
 fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
-    let mut timeline = start(abc());
-    give(
+    let mut timeline = start(three_replicas());
+    apply(
         &mut timeline,
         Command::Partition {
             name: None,
@@ -116,15 +107,14 @@ fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
     );
     let written = write(&mut timeline, A, Value::Number(2), ConsistencyLevel::Two);
     assert!(written.is_ok());
-    give(
-        &mut timeline,
-        Command::Heal(laggard_sim::action::HealTarget::All),
-    );
+
+    apply(&mut timeline, Command::Heal(HealTarget::All));
     assert_eq!(held(&timeline, C), ["1"]);
+
     // Isolating one replica forces the read to use the other two.
     for (asked, silent) in [(A, C), (A, B), (B, A), (C, B), (C, A), (B, C)] {
-        let mut pair = start(abc());
-        give(
+        let mut pair = start(three_replicas());
+        apply(
             &mut pair,
             Command::Partition {
                 name: None,
@@ -132,11 +122,8 @@ fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
             },
         );
         write(&mut pair, A, Value::Number(2), ConsistencyLevel::Two);
-        give(
-            &mut pair,
-            Command::Heal(laggard_sim::action::HealTarget::All),
-        );
-        give(
+        apply(&mut pair, Command::Heal(HealTarget::All));
+        apply(
             &mut pair,
             Command::Partition {
                 name: None,
@@ -153,8 +140,8 @@ fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
 
 #[test]
 fn scenario_02_one_acknowledgement_leaves_the_others_stale() {
-    let mut timeline = start(abc());
-    give(
+    let mut timeline = start(three_replicas());
+    apply(
         &mut timeline,
         Command::Partition {
             name: None,
@@ -172,21 +159,21 @@ fn scenario_02_one_acknowledgement_leaves_the_others_stale() {
 fn scenario_03_equal_stamps_agree_on_the_larger_value_in_every_order() {
     let check = |first: Value, second: Value, winner: &str| {
         for (at_first, at_second) in [(A, B), (B, A), (C, A), (A, C), (A, A)] {
-            let mut timeline = start(abc());
+            let mut timeline = start(three_replicas());
             let stamped = |value: &Value| KeyOperation::Write {
                 value: value.clone(),
                 context: CausalContext::None,
                 stamp: Some(Timestamp::at(5)),
             };
-            give(
+            apply(
                 &mut timeline,
-                ask(at_first, stamped(&first), ConsistencyLevel::One),
+                submit(at_first, stamped(&first), ConsistencyLevel::One),
             );
-            give(
+            apply(
                 &mut timeline,
-                ask(at_second, stamped(&second), ConsistencyLevel::One),
+                submit(at_second, stamped(&second), ConsistencyLevel::One),
             );
-            pass(&mut timeline, 1_000);
+            advance_ms(&mut timeline, 1_000);
             for node in [A, B, C] {
                 assert_eq!(
                     held(&timeline, node),
@@ -196,6 +183,7 @@ fn scenario_03_equal_stamps_agree_on_the_larger_value_in_every_order() {
             }
         }
     };
+
     check(Value::text("apple"), Value::text("banana"), "banana");
     check(Value::text("banana"), Value::text("apple"), "banana");
     check(Value::Tombstone, Value::text("zebra"), "(deleted)");
@@ -215,17 +203,18 @@ fn scenario_03_three_equal_stamps_agree_whatever_their_kinds() {
         [2, 0, 1],
         [2, 1, 0],
     ] {
-        let mut timeline = start(abc());
+        let mut timeline = start(three_replicas());
         for (at, value) in [(A, &values[a]), (B, &values[b]), (C, &values[c])] {
-            let act = KeyOperation::Write {
+            let action = KeyOperation::Write {
                 value: value.clone(),
                 context: CausalContext::None,
                 stamp: Some(Timestamp::at(5)),
             };
-            give(&mut timeline, ask(at, act, ConsistencyLevel::One));
-            pass(&mut timeline, 10);
+            apply(&mut timeline, submit(at, action, ConsistencyLevel::One));
+            advance_ms(&mut timeline, 10);
         }
-        pass(&mut timeline, 1_000);
+
+        advance_ms(&mut timeline, 1_000);
         assert!(
             timeline.simulation().converged(),
             "written in the order {a}, {b}, {c}"
@@ -235,9 +224,9 @@ fn scenario_03_three_equal_stamps_agree_whatever_their_kinds() {
 
 #[test]
 fn scenario_04_a_quorum_that_is_known_to_be_down_is_refused_before_anything_is_written() {
-    let mut timeline = start(abc());
-    give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(B)));
-    give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(C)));
+    let mut timeline = start(three_replicas());
+    apply(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(B)));
+    apply(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(C)));
     let refused = write(&mut timeline, A, Value::Number(2), ConsistencyLevel::Quorum);
     assert_eq!(
         refused,
@@ -250,7 +239,8 @@ fn scenario_04_a_quorum_that_is_known_to_be_down_is_refused_before_anything_is_w
     assert_eq!(timeline.ledger().tally.sent, 0, "nothing was sent");
     assert!(write(&mut timeline, A, Value::Number(2), ConsistencyLevel::One).is_ok());
     assert_eq!(held(&timeline, A), ["2"]);
-    give(&mut timeline, Command::Fault(NodeFault::Restart, NodeId(B)));
+
+    apply(&mut timeline, Command::Fault(NodeFault::Restart, NodeId(B)));
     assert!(
         write(&mut timeline, A, Value::Number(3), ConsistencyLevel::Quorum).is_ok(),
         "B is known to be back"
@@ -260,8 +250,8 @@ fn scenario_04_a_quorum_that_is_known_to_be_down_is_refused_before_anything_is_w
 
 #[test]
 fn scenario_04_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() {
-    let mut timeline = start(abc());
-    give(
+    let mut timeline = start(three_replicas());
+    apply(
         &mut timeline,
         Command::Partition {
             name: None,
@@ -286,28 +276,24 @@ fn scenario_09_dotted_version_vectors_do_not_explode() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.conflicts = ConflictResolution::Siblings;
     scenario.clients = ["one", "two"]
-        .map(|name| laggard_sim::action::ClientSpec::new(name, NodeId(A)))
+        .map(|name| ClientSpec::new(name, NodeId(A)))
         .into();
     let mut timeline = start(scenario);
     let put = |timeline: &mut Timeline, client: u16, value: &str| {
-        let act = KeyOperation::Write {
-            value: Value::text(value),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let ask = ClientOperation {
+        let operation = ClientOperation {
             client: ClientId(client),
             node: Some(NodeId(A)),
             key: X,
-            action: act,
+            action: write_action(Value::text(value)),
             level: None,
             wait: None,
         };
-        give(timeline, Command::Submit(ask));
+        apply(timeline, Command::Submit(operation));
         held(timeline, A)
     };
+
     let get = |timeline: &mut Timeline, client: u16, at: u16| {
-        let ask = ClientOperation {
+        let operation = ClientOperation {
             client: ClientId(client),
             node: Some(NodeId(at)),
             key: X,
@@ -315,10 +301,12 @@ fn scenario_09_dotted_version_vectors_do_not_explode() {
             level: None,
             wait: None,
         };
-        give(timeline, Command::Submit(ask));
+        apply(timeline, Command::Submit(operation));
     };
+
     assert_eq!(put(&mut timeline, 0, "v1"), ["v1"]);
-    pass(&mut timeline, 200);
+
+    advance_ms(&mut timeline, 200);
     get(&mut timeline, 0, B);
     assert_eq!(put(&mut timeline, 1, "v2"), ["v1", "v2"]);
     assert_eq!(
@@ -326,7 +314,8 @@ fn scenario_09_dotted_version_vectors_do_not_explode() {
         ["v2", "v3"],
         "v3 was made on top of v1"
     );
-    pass(&mut timeline, 200);
+
+    advance_ms(&mut timeline, 200);
     for node in [A, B] {
         assert_eq!(held(&timeline, node), ["v2", "v3"]);
     }
@@ -359,6 +348,7 @@ fn scenario_09_the_whole_sequence_with_its_contexts() {
         );
         values(set)
     };
+
     let mut set = KeyState::Empty;
     assert_eq!(put(&mut set, 1, 0), ["v1"]);
     assert_eq!(put(&mut set, 2, 0), ["v1", "v2"]);
@@ -368,51 +358,56 @@ fn scenario_09_the_whole_sequence_with_its_contexts() {
 
 /// Writes x = 2 at the isolated replica A. Another client with these guarantees then reads at A and
 /// at B.
-fn read_a_then_b(
-    guarantees: Vec<SessionGuarantee>,
-) -> (OperationOutcome, OperationOutcome, Timeline) {
-    let mut scenario = abc();
+fn read_a_then_b(guarantees: Vec<SessionGuarantee>) -> TwoReads {
+    let mut scenario = three_replicas();
     scenario.clients[0].policy.guarantees = guarantees;
-    scenario
-        .clients
-        .push(laggard_sim::action::ClientSpec::new("writer", NodeId(A)));
+    scenario.clients.push(ClientSpec::new("writer", NodeId(A)));
     let mut timeline = start(scenario);
-    give(
+    apply(
         &mut timeline,
         Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(A)),
         },
     );
-    let act = KeyOperation::Write {
-        value: Value::Number(2),
-        context: CausalContext::Last,
-        stamp: None,
-    };
     let write = ClientOperation {
         client: ClientId(1),
         node: Some(NodeId(A)),
         key: X,
-        action: act,
+        action: write_action(Value::Number(2)),
         level: None,
         wait: None,
     };
-    give(&mut timeline, Command::Submit(write));
-    pass(&mut timeline, 100);
+    apply(&mut timeline, Command::Submit(write));
+    advance_ms(&mut timeline, 100);
     let first = outcome(
         &mut timeline,
-        ask(A, KeyOperation::Read, ConsistencyLevel::One),
+        submit(A, KeyOperation::Read, ConsistencyLevel::One),
     );
     let second = outcome(
         &mut timeline,
-        ask(B, KeyOperation::Read, ConsistencyLevel::One),
+        submit(B, KeyOperation::Read, ConsistencyLevel::One),
     );
-    (first, second, timeline)
+    TwoReads {
+        first,
+        second,
+        timeline,
+    }
+}
+
+struct TwoReads {
+    first: OperationOutcome,
+    second: OperationOutcome,
+    timeline: Timeline,
 }
 
 #[test]
 fn scenario_13_reading_a_then_b_violates_monotonic_reads() {
-    let (first, second, timeline) = read_a_then_b(Vec::new());
+    let TwoReads {
+        first,
+        second,
+        timeline,
+    } = read_a_then_b(Vec::new());
     let found = |outcome| {
         if let OperationOutcome::Found(held) = outcome {
             values(&held)
@@ -432,7 +427,11 @@ fn scenario_13_reading_a_then_b_violates_monotonic_reads() {
 
 #[test]
 fn scenario_13_with_the_guarantee_b_may_not_answer() {
-    let (first, second, timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
+    let TwoReads {
+        first,
+        second,
+        timeline,
+    } = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
     assert!(first.is_ok());
     assert_eq!(
         second,
@@ -447,17 +446,10 @@ fn scenario_13_with_the_guarantee_b_may_not_answer() {
 
 #[test]
 fn scenario_13_the_guarantee_lets_b_answer_once_it_has_caught_up() {
-    let (_, _, mut timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
-    give(
-        &mut timeline,
-        Command::Heal(laggard_sim::action::HealTarget::All),
-    );
-    let act = KeyOperation::Write {
-        value: Value::Number(3),
-        context: CausalContext::Last,
-        stamp: None,
-    };
-    give(&mut timeline, ask(A, act, ConsistencyLevel::One));
+    let mut timeline = read_a_then_b(vec![SessionGuarantee::MonotonicReads]).timeline;
+    apply(&mut timeline, Command::Heal(HealTarget::All));
+    let action = write_action(Value::Number(3));
+    apply(&mut timeline, submit(A, action, ConsistencyLevel::One));
     timeline.advance_to(timeline.position().at + SimDuration::secs(1));
     assert_eq!(read(&mut timeline, B, ConsistencyLevel::One), ["3"]);
     assert!(timeline.position().at > SimTime::ZERO);

@@ -6,7 +6,7 @@ use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Seed, SimDuration,
     Simulation,
     action::{
-        CausalContext, ClientOperation, ClusterSettings, Command, ConsistencyLevel, KeyOperation,
+        ClientOperation, ClusterSettings, Command, ConsistencyLevel, KeyOperation,
         LeaderlessPolicy, NodeFault, Protocol, ReplicationFactor, RequiredResponses,
     },
     data::{KeyState, Value, Version},
@@ -15,7 +15,10 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::laws::generate::{Move, Plan, run};
+use crate::{
+    laws::generate::{Move, Plan, run},
+    support::write_action,
+};
 
 /// One operation, reconstructed from the facts. Its times are step numbers.
 #[derive(Debug, Clone)]
@@ -45,8 +48,8 @@ pub(crate) fn operations_of(
     block_for: impl Fn(ConsistencyLevel, NodeId) -> RequiredResponses,
 ) -> BTreeMap<OperationId, Operation> {
     let mut operations = BTreeMap::new();
-    for Fact { at, kind: what } in facts {
-        match what {
+    for Fact { at, kind } in facts {
+        match kind {
             EventKind::Asked {
                 op,
                 key,
@@ -54,11 +57,10 @@ pub(crate) fn operations_of(
                 node,
                 ..
             } => {
-                let key = *key;
                 let block_for = block_for(*level, *node);
                 let asked = at.step;
                 let operation = Operation {
-                    key,
+                    key: *key,
                     block_for,
                     asked,
                     stamped: asked,
@@ -101,31 +103,23 @@ pub(crate) fn all_facts(plan: &Plan) -> Vec<Fact> {
 }
 
 /// Returns an operation of client 0 on key 0, with replica `at` as its coordinator.
-pub(crate) fn ask(at: u16, act: KeyOperation, level: ConsistencyLevel) -> Command {
+pub(crate) fn submit(at: u16, action: KeyOperation, level: ConsistencyLevel) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(at)),
         key: KeyId(0),
-        action: act,
+        action,
         level: Some(level),
         wait: None,
     })
 }
 
 pub(crate) fn write(at: u16, value: &str, level: ConsistencyLevel) -> Command {
-    ask(
-        at,
-        KeyOperation::Write {
-            value: Value::text(value),
-            context: CausalContext::Last,
-            stamp: None,
-        },
-        level,
-    )
+    submit(at, write_action(Value::text(value)), level)
 }
 
 pub(crate) fn read(at: u16, level: ConsistencyLevel) -> Command {
-    ask(at, KeyOperation::Read, level)
+    submit(at, KeyOperation::Read, level)
 }
 
 pub(crate) fn plan_of(scenario: Scenario, moves: Vec<Move>) -> Plan {
@@ -136,11 +130,11 @@ pub(crate) fn plan_of(scenario: Scenario, moves: Vec<Move>) -> Plan {
     }
 }
 
-pub(crate) fn millis(n: u64) -> Move {
+pub(crate) fn wait_ms(n: u64) -> Move {
     Move::Advance(SimDuration::millis(n))
 }
 
-pub(crate) fn rules(scenario: &mut Scenario) -> &mut LeaderlessPolicy {
+pub(crate) fn leaderless_policy(scenario: &mut Scenario) -> &mut LeaderlessPolicy {
     let Protocol::Leaderless(rules) = &mut scenario.settings.protocol else {
         unreachable!("leaderless")
     };
@@ -148,7 +142,7 @@ pub(crate) fn rules(scenario: &mut Scenario) -> &mut LeaderlessPolicy {
 }
 
 /// Returns the values of each successful read, in the order in which the reads began.
-pub(crate) fn found(facts: &[Fact]) -> Vec<Vec<String>> {
+pub(crate) fn values_read(facts: &[Fact]) -> Vec<Vec<String>> {
     let values = |held: &KeyState| {
         held.versions()
             .iter()
@@ -157,7 +151,7 @@ pub(crate) fn found(facts: &[Fact]) -> Vec<Vec<String>> {
     };
     operations(facts)
         .into_values()
-        .filter_map(|o| o.found.as_ref().map(values))
+        .filter_map(|operation| operation.found.as_ref().map(values))
         .collect()
 }
 
@@ -170,7 +164,7 @@ pub(crate) fn outcomes(facts: &[Fact]) -> Vec<OperationOutcome> {
     facts.iter().filter_map(outcome).collect()
 }
 
-pub(crate) fn efforts(facts: &[Fact]) -> Vec<CoordinatorAction> {
+pub(crate) fn coordinator_actions(facts: &[Fact]) -> Vec<CoordinatorAction> {
     let effort = |fact: &Fact| match &fact.kind {
         EventKind::CoordinatorActed { effort, .. } => Some(*effort),
         _ => None,
@@ -182,30 +176,33 @@ pub(crate) fn efforts(facts: &[Fact]) -> Vec<CoordinatorAction> {
 pub(crate) fn owners(scenario: &Scenario) -> (Vec<u16>, Vec<u16>) {
     let simulation = Simulation::new(Arc::new(scenario.clone()), Seed(5));
     let owners: Vec<u16> = simulation.owners(KeyId(0)).map(|node| node.0).collect();
-    let count = u16::try_from(scenario.replicas.len()).expect("few");
+    let count = u16::try_from(scenario.replicas.len()).expect("a small number");
     let others = (0..count).filter(|node| !owners.contains(node)).collect();
     (owners, others)
 }
 
 pub(crate) fn crash(node: u16) -> Move {
-    Move::Give(Command::Fault(NodeFault::Crash, NodeId(node)))
+    Move::Apply(Command::Fault(NodeFault::Crash, NodeId(node)))
 }
 
 pub(crate) fn restart(node: u16) -> Move {
-    Move::Give(Command::Fault(NodeFault::Restart, NodeId(node)))
+    Move::Apply(Command::Fault(NodeFault::Restart, NodeId(node)))
 }
 
 pub(crate) fn isolate(node: u16) -> Move {
-    Move::Give(Command::Partition {
+    Move::Apply(Command::Partition {
         name: None,
         shape: PartitionShape::Isolate(NodeId(node)),
     })
 }
 
 /// Removes the level from an operation, so that the cluster's default applies.
-pub(crate) fn as_set(command: Command) -> Command {
+pub(crate) fn at_default_level(command: Command) -> Command {
     match command {
-        Command::Submit(ask) => Command::Submit(ClientOperation { level: None, ..ask }),
+        Command::Submit(operation) => Command::Submit(ClientOperation {
+            level: None,
+            ..operation
+        }),
         other => other,
     }
 }

@@ -1,28 +1,31 @@
 //! Session guarantees and the clocks that timestamp writes, on random schedules with faults
 //! (`docs/rules.md#session-guarantees`, `docs/rules.md#clocks-and-versions`).
 
-use std::{cell::Cell, collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::check::{AnomalyKind, Ledger, Verdict};
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Seed, SimDuration,
     Simulation, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
-        DigestKind, GuaranteeFallback, HealTarget, KeyOperation, ReplicationFactor,
-        SessionGuarantee, SettingChange,
+        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, Command, DigestKind,
+        GuaranteeFallback, HealTarget, KeyOperation, ReplicationFactor, SessionGuarantee,
+        SettingChange,
     },
-    data::{CausalOrder, ClockKind, ConflictResolution, RevisionPath, Timestamp, Value, Version},
+    data::{CausalOrder, ClockKind, ConflictResolution, Timestamp, Value, Version},
     net::PartitionShape,
     scenario::Scenario,
 };
 use proptest::prelude::*;
 
-use crate::laws::generate::{Move, Plan, for_plans, meets, on_right_clocks, run_on};
+use crate::{
+    laws::generate::{Move, Plan, for_plans, min_coverage, run_moves, with_exact_clocks},
+    support::write_action,
+};
 
 /// Returns the plan with plain values, in which each client keeps the result of `policy` for the
 /// whole run.
-fn steady(
+fn with_client_policy(
     mut plan: Plan,
     conflicts: ConflictResolution,
     policy: impl Fn(&ClientPolicy) -> ClientPolicy,
@@ -33,15 +36,15 @@ fn steady(
         client.policy = policy(&client.policy);
     }
     plan.moves
-        .retain(|step| !matches!(step, Move::Give(Command::SetClient { .. })));
+        .retain(|step| !matches!(step, Move::Apply(Command::SetClient { .. })));
     plan
 }
 
 /// Plays the plan, passes every fact to `each`, and returns the ledger.
-fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
+fn run_with_ledger(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
     let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
     let mut ledger = Ledger::new(&simulation);
-    run_on(&mut simulation, &plan.moves, |simulation, new| {
+    run_moves(&mut simulation, &plan.moves, |simulation, new| {
         for fact in new {
             ledger.observe(fact, simulation);
             each(fact);
@@ -54,40 +57,42 @@ fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
 /// breaks one.
 #[test]
 fn a_guarantee_that_is_asked_for_is_never_broken() {
-    let refused = Cell::new(0);
-    let held_back = Cell::new(0);
-    let moved = Cell::new(0);
-    let waited = Cell::new(0);
+    let mut refused = 0;
+    let mut held_back = 0;
+    let mut redirected = 0;
+    let mut waited = 0;
     for (conflicts, seed) in [
         (ConflictResolution::LastWriteWins, 130),
         (ConflictResolution::Siblings, 131),
     ] {
         for_plans(120, seed, 70, |plan| {
-            let plan = steady(on_right_clocks(plan), conflicts, |policy| ClientPolicy {
-                guarantees: SessionGuarantee::ALL.to_vec(),
-                when_unable: policy.when_unable,
-                route: policy.route,
-                ..ClientPolicy::default()
-            });
-            let ledger = judged(&plan, |fact| match &fact.kind {
-                EventKind::HeldBack { .. } => held_back.set(held_back.get() + 1),
-                EventKind::Redirected { .. } => moved.set(moved.get() + 1),
-                EventKind::Deferred { .. } => waited.set(waited.get() + 1),
+            let plan =
+                with_client_policy(with_exact_clocks(plan), conflicts, |policy| ClientPolicy {
+                    guarantees: SessionGuarantee::ALL.to_vec(),
+                    when_unable: policy.when_unable,
+                    route: policy.route,
+                    ..ClientPolicy::default()
+                });
+            let ledger = run_with_ledger(&plan, |fact| match &fact.kind {
+                EventKind::HeldBack { .. } => held_back += 1,
+                EventKind::Redirected { .. } => redirected += 1,
+                EventKind::Deferred { .. } => waited += 1,
                 EventKind::Answered {
                     outcome: OperationOutcome::NotFresh(_),
                     ..
                 } => {
-                    refused.set(refused.get() + 1);
+                    refused += 1;
                 }
                 _ => {}
             });
+
             // When N grows, a new replica lacks the key's old writes and may already show later
             // ones. A read there violates the order of writes, although no replica has stored a
             // write too early.
             let changes_n = plan
                 .moves
                 .iter()
-                .any(|step| matches!(step, Move::Give(Command::Set(SettingChange::Copies(_)))));
+                .any(|step| matches!(step, Move::Apply(Command::Set(SettingChange::Copies(_)))));
             for guarantee in SessionGuarantee::ALL {
                 let verdict = ledger.guarantee(guarantee, None);
                 let is_excused = changes_n
@@ -103,50 +108,49 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
             Ok(())
         });
     }
-    let seen = [refused.get(), held_back.get(), moved.get(), waited.get()];
+
+    let seen = [refused, held_back, redirected, waited];
     assert!(
-        seen.iter().all(|count| *count > meets(10, 2)),
+        seen.iter().all(|count| *count > min_coverage(10, 2)),
         "refused, held back, redirected, waited: {seen:?}"
     );
 }
 
 #[test]
-fn where_nobody_asks_each_guarantee_is_broken_by_somebody() {
-    let broken: Cell<[u32; 4]> = Cell::new([0; 4]);
+fn each_guarantee_is_broken_when_it_is_not_enforced() {
+    let mut broken = [0; 4];
     for_plans(240, 132, 70, |plan| {
-        let plan = steady(plan, ConflictResolution::LastWriteWins, |policy| {
+        let plan = with_client_policy(plan, ConflictResolution::LastWriteWins, |policy| {
             ClientPolicy {
                 route: policy.route,
                 ..ClientPolicy::default()
             }
         });
-        let ledger = judged(&plan, |_| {});
-        let mut counts = broken.get();
-        for (count, guarantee) in counts.iter_mut().zip(SessionGuarantee::ALL) {
-            *count += u32::from(matches!(
-                ledger.guarantee(guarantee, None),
-                Verdict::Violated(_)
-            ));
+        let ledger = run_with_ledger(&plan, |_| {});
+        for (count, guarantee) in broken.iter_mut().zip(SessionGuarantee::ALL) {
+            if matches!(ledger.guarantee(guarantee, None), Verdict::Violated(_)) {
+                *count += 1;
+            }
         }
-        broken.set(counts);
+
         Ok(())
     });
+
     assert!(
-        broken.get().iter().all(|count| *count > meets(3, 0)),
-        "{:?}",
-        broken.get()
+        broken.iter().all(|count| *count > min_coverage(3, 0)),
+        "{broken:?}"
     );
 }
 
 /// Returns the plan with this kind of clock, and without clock changes or explicit timestamps.
-fn stamped(mut plan: Plan, clocks: ClockKind) -> Plan {
+fn with_clocks(mut plan: Plan, clocks: ClockKind) -> Plan {
     plan.scenario.settings.clocks = clocks;
     plan.scenario.settings.conflicts = ConflictResolution::LastWriteWins;
     plan.scenario.settings.kinds = [].into();
     plan.moves
-        .retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));
+        .retain(|step| !matches!(step, Move::Apply(Command::Skew { .. })));
     for step in &mut plan.moves {
-        if let Move::Give(Command::Submit(ask)) = step
+        if let Move::Apply(Command::Submit(ask)) = step
             && let KeyOperation::Write { stamp, .. } = &mut ask.action
         {
             *stamp = None;
@@ -158,17 +162,20 @@ fn stamped(mut plan: Plan, clocks: ClockKind) -> Plan {
 /// Counts how often timestamps contradict causality.
 #[derive(Debug, Default, Clone, Copy)]
 struct Disorder {
+    /// Pairs in which one write happened before the other.
     ordered: u32,
+    /// Those pairs in which the later write does not have the larger timestamp.
     stamped_backwards: u32,
+    /// Writes that last-write-wins dropped in favour of a causally earlier one.
     lost_though_later: u32,
 }
 
 /// Tracks happens-before through the contexts of writes and the answers that clients have received.
 #[derive(Default)]
 struct Causes {
-    writes: Vec<(WriteId, Timestamp, Version)>,
+    writes: Vec<Arc<Version>>,
     /// For each client, the largest timestamp of the writes that it has made or read.
-    told: BTreeMap<ClientId, Timestamp>,
+    newest_seen: BTreeMap<ClientId, Timestamp>,
     asked: BTreeMap<OperationId, (ClientId, Option<Timestamp>)>,
     disorder: Disorder,
 }
@@ -178,42 +185,25 @@ impl Causes {
         match &fact.kind {
             EventKind::Asked { op, client, .. } => {
                 self.asked
-                    .insert(*op, (*client, self.told.get(client).copied()));
+                    .insert(*op, (*client, self.newest_seen.get(client).copied()));
             }
             EventKind::Accepted { op, version, .. } => {
                 let mut later_than = |stamp: Timestamp| {
                     self.disorder.ordered += 1;
-                    self.disorder.stamped_backwards += u32::from(stamp >= version.stamp);
+                    if stamp >= version.stamp {
+                        self.disorder.stamped_backwards += 1;
+                    }
                 };
-                for (_, stamp, earlier) in &self.writes {
+                for earlier in &self.writes {
                     if earlier.key == version.key && version.context.covers(earlier.dot) {
-                        later_than(*stamp);
+                        later_than(earlier.stamp);
                     }
                 }
-                if let Some(stamp) = self.asked.get(op).and_then(|(_, told)| *told) {
+
+                if let Some(stamp) = self.asked.get(op).and_then(|(_, newest_seen)| *newest_seen) {
                     later_than(stamp);
                 }
-                let Version {
-                    id,
-                    key,
-                    stamp,
-                    dot,
-                    ..
-                } = **version;
-                let value = version.value.clone();
-                let context = version.context.clone();
-                let copy = Version {
-                    id,
-                    key,
-                    number: version.number,
-                    value,
-                    stamp,
-                    dot,
-                    context,
-                    revisions: RevisionPath::NONE,
-                    dependencies: None,
-                };
-                self.writes.push((id, stamp, copy));
+                self.writes.push(Arc::clone(version));
             }
             EventKind::Answered { op, outcome } => {
                 let Some((client, _)) = self.asked.remove(op) else {
@@ -222,18 +212,23 @@ impl Causes {
                 let stamp_of = |id: &WriteId| {
                     self.writes
                         .iter()
-                        .find(|(w, ..)| w == id)
-                        .map(|(_, s, _)| *s)
+                        .find(|write| write.id == *id)
+                        .map(|write| write.stamp)
                 };
-                let heard = match outcome {
+                let answered_stamp = match outcome {
                     OperationOutcome::Written(write) => stamp_of(write),
                     OperationOutcome::Found(held) => {
                         held.versions().iter().filter_map(|v| stamp_of(&v.id)).max()
                     }
                     _ => None,
                 };
-                let told = self.told.entry(client).or_insert(Timestamp::at(i64::MIN));
-                *told = heard.map_or(*told, |heard| heard.max(*told));
+                let newest_seen = self
+                    .newest_seen
+                    .entry(client)
+                    .or_insert(Timestamp::at(i64::MIN));
+                if let Some(stamp) = answered_stamp {
+                    *newest_seen = stamp.max(*newest_seen);
+                }
             }
             EventKind::Stored {
                 over: Some((_, CausalOrder::Before)),
@@ -251,18 +246,15 @@ impl Causes {
 }
 
 fn disorder(clocks: ClockKind, seed: u64) -> Disorder {
-    let total = Cell::new(Disorder::default());
+    let mut total = Disorder::default();
     for_plans(120, seed, 60, |plan| {
-        let plan = stamped(plan, clocks);
+        let plan = with_clocks(plan, clocks);
         let mut causes = Causes::default();
-        judged(&plan, |fact| causes.follow(fact));
-        let sum = total.get();
+        run_with_ledger(&plan, |fact| causes.follow(fact));
         let new = causes.disorder;
-        total.set(Disorder {
-            ordered: sum.ordered + new.ordered,
-            stamped_backwards: sum.stamped_backwards + new.stamped_backwards,
-            lost_though_later: sum.lost_though_later + new.lost_though_later,
-        });
+        total.ordered += new.ordered;
+        total.stamped_backwards += new.stamped_backwards;
+        total.lost_though_later += new.lost_though_later;
         if clocks != ClockKind::Physical {
             prop_assert_eq!(
                 new.stamped_backwards,
@@ -277,11 +269,11 @@ fn disorder(clocks: ClockKind, seed: u64) -> Disorder {
         }
         Ok(())
     });
-    total.get()
+    total
 }
 
 #[test]
-fn logical_clocks_stamp_what_happens_after_later_and_so_lose_nothing_of_it() {
+fn logical_clocks_respect_causality_and_lose_no_later_write() {
     for (clocks, seed) in [(ClockKind::Lamport, 133), (ClockKind::Hlc, 134)] {
         let disorder = disorder(clocks, seed);
         assert!(disorder.ordered > 1_000, "{clocks:?}: {disorder:?}");
@@ -301,12 +293,12 @@ fn skewed_physical_clocks_stamp_against_cause_and_effect_and_lose_later_writes()
 /// 2014).
 #[test]
 fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
-    let ahead = Cell::new(0);
+    let mut ahead = 0;
     for_plans(120, 136, 60, |plan| {
-        let plan = stamped(plan, ClockKind::Hlc);
+        let plan = with_clocks(plan, ClockKind::Hlc);
         let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let mut wrong = None;
-        run_on(&mut simulation, &plan.moves, |simulation, new| {
+        run_moves(&mut simulation, &plan.moves, |simulation, new| {
             if !new.iter().any(|fact| {
                 matches!(
                     fact.kind,
@@ -315,6 +307,7 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
             }) {
                 return;
             }
+
             let view = simulation.view();
             let now = i64::try_from(view.position.at.0).expect("a short run");
             let fastest = view
@@ -324,8 +317,9 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
                 .max()
                 .expect("replicas");
             for replica in &view.replicas {
-                ahead
-                    .set(ahead.get() + u32::from(replica.last_timestamp.time > now + replica.skew));
+                if replica.last_timestamp.time > now + replica.skew {
+                    ahead += 1;
+                }
                 if replica.last_timestamp.time > fastest {
                     wrong = Some(format!(
                         "{}: {:?} beyond {fastest}",
@@ -334,22 +328,23 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
                 }
             }
         });
+
         prop_assert!(wrong.is_none(), "{}", wrong.unwrap_or_default());
         Ok(())
     });
+
     assert!(
-        ahead.get() > 100,
-        "some clock was pushed ahead of its own time: {}",
-        ahead.get()
+        ahead > 100,
+        "some clock was pushed ahead of its own time: {ahead}"
     );
 }
 
 /// A deferred request is accepted once, even if one arriving write releases several requests.
 #[test]
-fn no_request_is_taken_up_twice() {
-    let waited = Cell::new(0);
+fn no_request_is_accepted_twice() {
+    let mut waited = 0;
     for_plans(150, 137, 70, |plan| {
-        let plan = steady(plan, ConflictResolution::LastWriteWins, |policy| {
+        let plan = with_client_policy(plan, ConflictResolution::LastWriteWins, |policy| {
             ClientPolicy {
                 guarantees: SessionGuarantee::ALL.to_vec(),
                 when_unable: GuaranteeFallback::Wait,
@@ -359,81 +354,76 @@ fn no_request_is_taken_up_twice() {
         });
         let mut accepted: BTreeMap<OperationId, WriteId> = BTreeMap::new();
         let mut twice = None;
-        judged(&plan, |fact| match &fact.kind {
+        run_with_ledger(&plan, |fact| match &fact.kind {
             EventKind::Accepted { op, version, .. } => {
                 twice = twice.or(accepted.insert(*op, version.id));
             }
-            EventKind::Deferred { .. } => waited.set(waited.get() + 1),
+            EventKind::Deferred { .. } => waited += 1,
             _ => {}
         });
         prop_assert_eq!(twice, None);
         Ok(())
     });
-    assert!(waited.get() > 50, "only {} waited", waited.get());
+    assert!(waited > 50, "only {waited} waited");
 }
 
 /// A node that stops being a replica of a key must drop the writes of that key that it holds back.
 #[test]
-fn what_waits_where_n_has_shrunk_is_neither_shown_nor_awaited() {
+fn a_former_replica_neither_shows_nor_awaits_held_back_writes() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.keys = (0..12).map(|key| format!("k{key}").into()).collect();
     scenario.clients[0].policy.guarantees = vec![SessionGuarantee::MonotonicWrites];
-    let every = SimDuration::millis(100);
-    let style = AntiEntropyMode::PushPull;
     let gossip = AntiEntropy {
-        every,
-        style,
+        every: SimDuration::millis(100),
+        style: AntiEntropyMode::PushPull,
         fan_out: 2,
         digest: DigestKind::Full,
     };
     let mut simulation = Simulation::new(Arc::new(scenario), Seed(3));
-    let give = |simulation: &mut Simulation, command: Command| {
+    let apply = |simulation: &mut Simulation, command: Command| {
         simulation
             .apply(&command, &mut Vec::new())
-            .expect("it can be obeyed");
+            .expect("the command is valid");
         simulation.advance_to(
             simulation.position().at + SimDuration::secs(1),
             &mut Vec::new(),
         );
     };
+
     let put = |key: u32| {
-        let act = KeyOperation::Write {
-            value: Value::Number(1),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let client = ClientId(0);
-        let at = Some(NodeId(0));
-        let key = KeyId(key);
         Command::Submit(ClientOperation {
-            client,
-            node: at,
-            key,
-            action: act,
+            client: ClientId(0),
+            node: Some(NodeId(0)),
+            key: KeyId(key),
+            action: write_action(Value::Number(1)),
             level: None,
             wait: None,
         })
     };
-    give(
+
+    apply(
         &mut simulation,
         Command::Partition {
             name: None,
             shape: PartitionShape::Isolate(NodeId(2)),
         },
     );
-    give(&mut simulation, put(0));
-    give(&mut simulation, Command::Heal(HealTarget::All));
-    (1..12).for_each(|key| give(&mut simulation, put(key)));
+    apply(&mut simulation, put(0));
+    apply(&mut simulation, Command::Heal(HealTarget::All));
+    for key in 1..12 {
+        apply(&mut simulation, put(key));
+    }
     assert_eq!(
         simulation.held_back(NodeId(2)).count(),
         11,
         "all of them wait for the first"
     );
-    give(
+
+    apply(
         &mut simulation,
         Command::Set(SettingChange::Copies(ReplicationFactor::InAll(1))),
     );
-    give(
+    apply(
         &mut simulation,
         Command::Set(SettingChange::AntiEntropy(Some(gossip))),
     );
@@ -442,11 +432,12 @@ fn what_waits_where_n_has_shrunk_is_neither_shown_nor_awaited() {
         &mut Vec::new(),
     );
     assert!(simulation.settled());
+
     for key in (0..12).map(KeyId) {
         let owns = simulation.owners(key).any(|owner| owner == NodeId(2));
         assert!(
             owns || simulation.held(NodeId(2), key).is_empty(),
-            "{key} is shown by who is no replica of it"
+            "a former replica shows {key}"
         );
     }
 }

@@ -3,7 +3,7 @@
 //! Each write adds a unique element to a set. A value therefore shows which writes it contains,
 //! independently of the ledger and the version vectors.
 
-use std::{cell::Cell, collections::BTreeSet, sync::Arc};
+use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_lab::encode_session;
 use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
@@ -21,8 +21,8 @@ use laggard_testkit::runs;
 use proptest::{prelude::*, test_runner::TestCaseError};
 
 use crate::laws::{
-    generate::{Dice, Move, for_draws, make, play, run_on},
-    schedule::millis,
+    generate::{Dice, Move, for_draws, play, play_move, run_moves},
+    schedule::wait_ms,
 };
 
 const SERVERS: u16 = 3;
@@ -92,7 +92,7 @@ fn nodes() -> impl Iterator<Item = NodeId> {
     (0..SERVERS).map(NodeId)
 }
 
-fn order(node: NodeId, task: Task, primary: NodeId) -> Command {
+fn admin_command(node: NodeId, task: Task, primary: NodeId) -> Command {
     let duration = (task == Task::LongQuery).then_some(SimDuration::secs(40));
     Command::Admin(
         node,
@@ -105,12 +105,10 @@ fn order(node: NodeId, task: Task, primary: NodeId) -> Command {
 }
 
 fn submit(client: usize, node: Option<NodeId>, key: usize, action: KeyOperation) -> Command {
-    let client = ClientId::at(client);
-    let key = KeyId::at(key);
     Command::Submit(ClientOperation {
-        client,
+        client: ClientId::at(client),
         node,
-        key,
+        key: KeyId::at(key),
         action,
         level: None,
         wait: None,
@@ -119,7 +117,7 @@ fn submit(client: usize, node: Option<NodeId>, key: usize, action: KeyOperation)
 
 fn add(element: usize) -> KeyOperation {
     KeyOperation::Update(CrdtUpdate::Add(Value::Number(
-        i64::try_from(element).expect("few"),
+        i64::try_from(element).expect("a small number"),
     )))
 }
 
@@ -133,9 +131,10 @@ fn recovery() -> Vec<Command> {
         Task::ResumeApply,
         Task::ResumeReceive,
     ];
-    let faults = nodes()
-        .flat_map(|node| [NodeFault::Restart, NodeFault::Thaw].map(|it| Command::Fault(it, node)));
-    let orders = nodes().flat_map(|node| tasks.map(|task| order(node, task, node)));
+    let faults = nodes().flat_map(|node| {
+        [NodeFault::Restart, NodeFault::Thaw].map(|fault| Command::Fault(fault, node))
+    });
+    let orders = nodes().flat_map(|node| tasks.map(|task| admin_command(node, task, node)));
     [Command::Heal(HealTarget::All)]
         .into_iter()
         .chain(faults)
@@ -148,12 +147,13 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
     for (number, draws) in draws.iter().enumerate() {
         let mut dice = Dice::new(draws);
         let scale = [1, 20, 300, 2_500][dice.below(4)];
-        moves.push(millis(scale * dice.below(16) as u64));
+        moves.push(wait_ms(scale * dice.below(16) as u64));
         let node = NodeId::at(dice.below(SERVERS.into()));
-        let other = NodeId((node.0 + 1 + u16::from(dice.below(2) == 0)) % SERVERS);
+        let distance = if dice.below(2) == 0 { 2 } else { 1 };
+        let other = NodeId((node.0 + distance) % SERVERS);
         let client = dice.below(2);
         let key = dice.below(2);
-        let direct = Some(node).filter(|_| dice.below(3) == 0);
+        let direct = (dice.below(3) == 0).then_some(node);
         let fault = |fault| vec![Command::Fault(fault, node)];
         let partition = |shape| vec![Command::Partition { name: None, shape }];
         let commands = match dice.below(if faults == FaultSet::All { 34 } else { 26 }) {
@@ -168,7 +168,11 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
             18 => fault(NodeFault::Stop),
             19 => fault(NodeFault::Freeze),
             20..=22 => recovery(),
-            23..=25 => vec![order(node, SAFE_TASKS[dice.below(SAFE_TASKS.len())], other)],
+            23..=25 => vec![admin_command(
+                node,
+                SAFE_TASKS[dice.below(SAFE_TASKS.len())],
+                other,
+            )],
             26 | 27 => vec![Command::Promote(node, PromotionMethod::Hand)],
             28 => fault(NodeFault::Destroy),
             29 => {
@@ -183,13 +187,13 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
                     Command::Set(level.into()),
                 ]
             }
-            _ => vec![order(
+            _ => vec![admin_command(
                 node,
                 RISKY_TASKS[dice.below(RISKY_TASKS.len())],
                 other,
             )],
         };
-        moves.extend(commands.into_iter().map(Move::Give));
+        moves.extend(commands.into_iter().map(Move::Apply));
     }
     moves
 }
@@ -197,12 +201,15 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
 /// Plays `cases` random schedules, each on a cluster with one of these replication sections, and
 /// checks `law`. A failure prints the run as a preset.
 fn for_runs(
-    (cases, seed): (u32, u64),
-    (sections, faults): (&[&str], FaultSet),
-    law: impl Fn(Timeline) -> Result<(), TestCaseError>,
+    cases: u32,
+    seed: u64,
+    sections: &[&str],
+    faults: FaultSet,
+    mut law: impl FnMut(Timeline) -> Result<(), TestCaseError>,
 ) {
     let clusters: Vec<_> = sections.iter().map(|section| cluster(section)).collect();
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 12), 0..=50);
+
     for_draws(
         cases,
         seed,
@@ -226,9 +233,9 @@ fn recover(timeline: &mut Timeline) {
     for _ in 0..2 {
         play(
             timeline,
-            &recovery().into_iter().map(Move::Give).collect::<Vec<_>>(),
+            &recovery().into_iter().map(Move::Apply).collect::<Vec<_>>(),
         );
-        make(timeline, &millis(300_000));
+        play_move(timeline, &wait_ms(300_000));
     }
 }
 
@@ -240,13 +247,14 @@ fn elements(held: &KeyState) -> BTreeSet<String> {
 }
 
 fn acknowledged(timeline: &Timeline) -> impl Iterator<Item = (&RunOperation, String)> {
-    let is_written = |it: &&RunOperation| matches!(it.answer, Some(OperationOutcome::Written(_)));
+    let is_written =
+        |operation: &&RunOperation| matches!(operation.answer, Some(OperationOutcome::Written(_)));
     timeline
         .history()
         .operations
         .iter()
         .filter(is_written)
-        .filter_map(|it| Some((it, it.act.argument()?.to_string())))
+        .filter_map(|operation| Some((operation, operation.act.argument()?.to_string())))
 }
 
 /// Returns the number of acknowledged writes that no server shows.
@@ -270,33 +278,38 @@ fn describe(simulation: &Simulation) -> String {
 
 #[test]
 fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_gone() {
-    let lost = Cell::new(0);
-    let judged = Cell::new(0);
+    let mut lost = 0;
+    let mut judged = 0;
+
     for_runs(
-        (runs(200, 2_000), 71),
-        (ANY_CLUSTER, FaultSet::All),
+        runs(200, 2_000),
+        71,
+        ANY_CLUSTER,
+        FaultSet::All,
         |mut timeline| {
             recover(&mut timeline);
             if timeline.simulation().primaries().next().is_none() {
-                let promote = |node| {
-                    timeline
-                        .apply(
-                            Command::Promote(node, PromotionMethod::Hand),
-                            CommandSource::Program,
-                        )
-                        .is_ok()
-                };
-                nodes().any(promote);
-                make(&mut timeline, &millis(100_000));
+                for node in nodes() {
+                    let promote = Command::Promote(node, PromotionMethod::Hand);
+                    if timeline.apply(promote, CommandSource::Program).is_ok() {
+                        break;
+                    }
+                }
+                play_move(&mut timeline, &wait_ms(100_000));
             }
+
             // No server could be promoted, so there is no data to copy.
             let Some(primary) = timeline.simulation().primaries().last() else {
                 return Ok(());
             };
             for node in nodes() {
-                make(&mut timeline, &Move::Give(order(node, Task::Copy, primary)));
+                play_move(
+                    &mut timeline,
+                    &Move::Apply(admin_command(node, Task::Copy, primary)),
+                );
             }
-            make(&mut timeline, &millis(200_000));
+
+            play_move(&mut timeline, &wait_ms(200_000));
             let simulation = timeline.simulation();
             prop_assert!(
                 simulation.converged() && simulation.settled(),
@@ -307,39 +320,52 @@ fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_g
                 timeline.ledger().lost_writes(simulation),
                 lost_count(&timeline)
             );
-            lost.set(lost.get() + lost_count(&timeline));
-            judged.set(judged.get() + 1);
+            lost += lost_count(&timeline);
+            judged += 1;
             Ok(())
         },
     );
+
     assert!(
-        lost.get() > 20 && judged.get() > 150,
+        lost > 20 && judged > 150,
         "{lost:?} lost in {judged:?} runs"
     );
 }
 
 #[test]
 fn a_settled_cluster_stays_as_it_is() {
-    let counts = [Cell::new(0), Cell::new(0)];
+    let mut settled = 0;
+    let mut unsettled = 0;
+
     for_runs(
-        (runs(200, 2_000), 72),
-        (ANY_CLUSTER, FaultSet::All),
+        runs(200, 2_000),
+        72,
+        ANY_CLUSTER,
+        FaultSet::All,
         |timeline| {
             let is_settled = timeline.simulation().settled();
             let mut changes = false;
             let mut future = timeline.simulation().clone();
-            run_on(&mut future, &[millis(2_000_000)], |_, facts| {
-                changes |= facts.iter().any(|it| it.kind.changes_data());
+            run_moves(&mut future, &[wait_ms(2_000_000)], |_, facts| {
+                changes |= facts.iter().any(|fact| fact.kind.changes_data());
             });
             prop_assert!(!(is_settled && changes), "data changed after `settled`");
             prop_assert!(future.settled(), "never settles: {}", describe(&future));
             let steps = future.position().step - timeline.position().step;
             prop_assert!(steps < 20_000, "{steps} steps in an idle cluster");
-            counts[usize::from(is_settled)].update(|count| count + 1);
+            if is_settled {
+                settled += 1;
+            } else {
+                unsettled += 1;
+            }
             Ok(())
         },
     );
-    assert!(counts.iter().all(|count| count.get() > 10), "{counts:?}");
+
+    assert!(
+        settled > 10 && unsettled > 10,
+        "{settled} settled, {unsettled} unsettled"
+    );
 }
 
 #[test]
@@ -347,20 +373,21 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
     let sections = ["off", "on", "strict", "quorum"].map(|mode| {
         format!("postgres: {{failover: patroni, patroni: {{use_pg_rewind: true, synchronous_mode: {mode}}}}}")
     });
-    let lost = Cell::new(0);
-    let failovers = Cell::new(0);
+    let mut lost = 0;
+    let mut failovers = 0;
+
     for_runs(
-        (runs(300, 3_000), 73),
-        (&sections.each_ref().map(String::as_str), FaultSet::Safe),
+        runs(300, 3_000),
+        73,
+        &sections.each_ref().map(String::as_str),
+        FaultSet::Safe,
         |mut timeline| {
             recover(&mut timeline);
-            (0..KEYS as usize).for_each(|key| {
-                make(
-                    &mut timeline,
-                    &Move::Give(submit(0, None, key, add(100 + key))),
-                );
-            });
-            make(&mut timeline, &millis(5_000));
+            for key in 0..KEYS as usize {
+                let write = submit(0, None, key, add(100 + key));
+                play_move(&mut timeline, &Move::Apply(write));
+            }
+            play_move(&mut timeline, &wait_ms(5_000));
             let simulation = timeline.simulation();
             prop_assert!(
                 simulation.primaries().count() == 1 && simulation.converged(),
@@ -380,16 +407,16 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
                 !is_synchronous || lost_count(&timeline) == 0,
                 "a synchronous mode lost a write"
             );
-            lost.set(lost.get() + lost_count(&timeline));
-            failovers.set(
-                failovers.get()
-                    + usize::from(is_synchronous && simulation.primaries().any(|it| it.0 != 0)),
-            );
+            lost += lost_count(&timeline);
+            if is_synchronous && simulation.primaries().any(|primary| primary != NodeId(0)) {
+                failovers += 1;
+            }
             Ok(())
         },
     );
+
     assert!(
-        lost.get() > 0 && failovers.get() > 10,
+        lost > 0 && failovers > 10,
         "{lost:?} lost, {failovers:?} failovers"
     );
 }
@@ -407,7 +434,7 @@ fn stale_reads(
         acknowledged(timeline).any(|(write, element)| {
             let is_earlier = write
                 .returned
-                .is_some_and(|it| it.order < read.invoked.order);
+                .is_some_and(|returned| returned.order < read.invoked.order);
             write.key == read.key
                 && is_earlier
                 && counts(write, read)
@@ -418,11 +445,11 @@ fn stale_reads(
 }
 
 #[test]
-fn without_a_failover_each_cure_keeps_its_promise_and_without_a_cure_reads_are_stale() {
+fn without_a_failover_each_fix_prevents_the_stale_reads_that_occur_without_it() {
     let any_client: fn(&RunOperation, &RunOperation) -> bool = |_, _| true;
     let own_client: fn(&RunOperation, &RunOperation) -> bool =
         |write, read| write.client == read.client;
-    let cures = [
+    let fixes = [
         ("postgres: {apply: 1s, reads_from: primary}", any_client),
         (
             "postgres: {apply: 1s, synchronous_commit: remote_apply, synchronous_standby_names: 'ANY 2 (*)'}",
@@ -437,60 +464,56 @@ fn without_a_failover_each_cure_keeps_its_promise_and_without_a_cure_reads_are_s
             own_client,
         ),
     ];
-    for (section, counts) in cures {
-        for_runs(
-            (runs(60, 600), 74),
-            (&[section], FaultSet::Safe),
-            |timeline| {
-                prop_assert_eq!(stale_reads(&timeline, counts), 0);
-                Ok(())
-            },
-        );
+    for (section, counts) in fixes {
+        for_runs(runs(60, 600), 74, &[section], FaultSet::Safe, |timeline| {
+            prop_assert_eq!(stale_reads(&timeline, counts), 0);
+            Ok(())
+        });
     }
-    let stale = Cell::new(0);
+
+    let mut stale = 0;
     for_runs(
-        (runs(60, 600), 74),
-        (&["postgres: {apply: 1s}"], FaultSet::Safe),
+        runs(60, 600),
+        74,
+        &["postgres: {apply: 1s}"],
+        FaultSet::Safe,
         |timeline| {
             prop_assert_eq!(
                 timeline.ledger().tally.stale_reads,
                 stale_reads(&timeline, any_client) as u64
             );
-            stale.set(stale.get() + stale_reads(&timeline, own_client));
+            stale += stale_reads(&timeline, own_client);
             Ok(())
         },
     );
-    assert!(stale.get() > 5, "{stale:?}");
+    assert!(stale > 5, "{stale:?}");
 }
 
 #[test]
 fn a_saved_session_is_the_same_run() {
-    for_runs(
-        (runs(40, 300), 75),
-        (ANY_CLUSTER, FaultSet::All),
-        |timeline| {
-            let scenario = timeline.simulation().scenario();
-            let text = encode_session(
-                scenario,
-                timeline.seed(),
-                timeline.log(),
-                timeline.position(),
-            );
-            let saved =
-                laggard_preset::parse("saved.yaml", text.map_err(TestCaseError::fail)?.as_bytes());
-            let saved =
-                Arc::new(saved.map_err(|problems| TestCaseError::fail(problems.to_string()))?);
-            let again = laggard_lab::run(&saved, timeline.seed(), |_, _| {}).timeline;
-            let end = timeline.position().step;
-            let facts = |line: &Timeline| {
-                line.journal()
-                    .facts()
-                    .filter(|it| it.at.step <= end)
-                    .cloned()
-                    .collect::<Vec<_>>()
-            };
-            prop_assert!(facts(&again) == facts(&timeline));
-            Ok(())
-        },
-    );
+    for_runs(runs(40, 300), 75, ANY_CLUSTER, FaultSet::All, |timeline| {
+        let scenario = timeline.simulation().scenario();
+        let text = encode_session(
+            scenario,
+            timeline.seed(),
+            timeline.log(),
+            timeline.position(),
+        );
+        let saved =
+            laggard_preset::parse("saved.yaml", text.map_err(TestCaseError::fail)?.as_bytes());
+        let saved = Arc::new(saved.map_err(|problems| TestCaseError::fail(problems.to_string()))?);
+        let again = laggard_lab::run(&saved, timeline.seed(), |_, _| {}).timeline;
+        let end = timeline.position().step;
+        let facts = |timeline: &Timeline| {
+            timeline
+                .journal()
+                .facts()
+                .filter(|fact| fact.at.step <= end)
+                .cloned()
+                .collect::<Vec<_>>()
+        };
+
+        prop_assert!(facts(&again) == facts(&timeline));
+        Ok(())
+    });
 }

@@ -5,13 +5,15 @@
 //! commit message and update the snapshot with
 //! `INSTA_UPDATE=always cargo test -p laggard-lab --test it laws::unchanged`.
 
-use std::{cell::RefCell, fmt::Write as _, hash::Hasher, sync::Arc};
+use std::{fmt::Write as _, hash::Hasher, sync::Arc};
 
 use fnv::FnvHasher;
 use laggard_run::Timeline;
-use laggard_sim::{KeyId, NodeId};
 
-use crate::laws::generate::{for_plans, make};
+use crate::{
+    laws::generate::{for_plans, play_move},
+    support::built_in_preset,
+};
 
 /// A 64-bit FNV-1a hash, which is the same on every machine and with every compiler.
 struct Digest(FnvHasher);
@@ -21,7 +23,7 @@ impl Digest {
         Self(FnvHasher::default())
     }
 
-    fn take(&mut self, numbers: impl IntoIterator<Item = u64>) {
+    fn add(&mut self, numbers: impl IntoIterator<Item = u64>) {
         for number in numbers {
             self.0.write(&number.to_le_bytes());
         }
@@ -30,12 +32,12 @@ impl Digest {
 
 /// Adds the current state of a run to both digests. `simulated` gets the position, the counters and
 /// the replicas' data. `judged` gets the staleness, the lost writes and the anomalies.
-fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
+fn add_state(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
     let simulation = timeline.simulation();
     let ledger = timeline.ledger();
     let position = timeline.position();
     let tally = ledger.tally;
-    simulated.take([
+    simulated.add([
         position.step,
         position.at.0,
         tally.sent,
@@ -43,21 +45,22 @@ fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
         tally.lost,
         tally.partition,
     ]);
-    simulated.take([
+    simulated.add([
         tally.down,
         tally.reads,
         tally.writes,
         tally.refused,
         tally.timed_out,
     ]);
-    for key in (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few"))) {
-        for node in (0..simulation.scenario().replicas.len()).map(NodeId::at) {
-            simulated.take([simulation.held(node, key).digest()]);
+    for key in simulation.key_ids() {
+        for node in simulation.node_ids() {
+            simulated.add([simulation.held(node, key).digest()]);
             let behind = ledger.staleness(key, simulation.held(node, key), simulation);
-            judged.take([behind.map_or(0, |staleness| staleness.versions)]);
+            judged.add([behind.map_or(0, |staleness| staleness.versions)]);
         }
     }
-    judged.take([
+
+    judged.add([
         tally.stale_reads,
         ledger.lost_writes(simulation),
         ledger.anomalies().count(),
@@ -66,43 +69,43 @@ fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
 
 #[test]
 fn presets_and_random_sessions_go_as_they_went_before() {
-    let told = RefCell::new(String::new());
-    let tell = |name: &str, simulated: &Digest, judged: &Digest| {
+    let mut digests = String::new();
+    let mut record = |name: &str, simulated: &Digest, judged: &Digest| {
         writeln!(
-            told.borrow_mut(),
+            digests,
             "{name:<22} {:016x} {:016x}",
             simulated.0.finish(),
             judged.0.finish()
         )
         .expect("a String");
     };
+
     for name in laggard_testkit::preset_names() {
-        let scenario = Arc::new(
-            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
-                .expect("built in"),
-        );
+        let scenario = Arc::new(built_in_preset(name));
         let mut simulated = Digest::new();
         let mut judged = Digest::new();
         let report = laggard_lab::run(&scenario, scenario.seed, |timeline, fact| {
-            simulated.take([fact.at.step, fact.at.at.0, timeline.position().step]);
+            simulated.add([fact.at.step, fact.at.at.0, timeline.position().step]);
         });
-        take(&mut simulated, &mut judged, &report.timeline);
-        tell(name, &simulated, &judged);
+        add_state(&mut simulated, &mut judged, &report.timeline);
+        record(name, &simulated, &judged);
     }
-    let number = std::cell::Cell::new(0);
+
+    let mut number = 0;
     for_plans(100, 15, 60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         let mut simulated = Digest::new();
         let mut judged = Digest::new();
         for step in &plan.moves {
-            make(&mut timeline, step);
-            take(&mut simulated, &mut judged, &timeline);
+            play_move(&mut timeline, step);
+            add_state(&mut simulated, &mut judged, &timeline);
         }
-        number.set(number.get() + 1);
-        tell(&format!("session {}", number.get()), &simulated, &judged);
+        number += 1;
+        record(&format!("session {number}"), &simulated, &judged);
         Ok(())
     });
+
     if std::env::var_os("LAWS_SEED").is_none() {
-        insta::assert_snapshot!(told.into_inner());
+        insta::assert_snapshot!(digests);
     }
 }

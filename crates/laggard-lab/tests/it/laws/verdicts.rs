@@ -22,7 +22,7 @@ use laggard_sim::{
 use proptest::prelude::*;
 use strum::VariantArray;
 
-use crate::laws::generate::{Move, for_plans, make, meets};
+use crate::laws::generate::{Move, for_plans, min_coverage, play_move};
 
 fn verdicts(judge: &mut ConsistencyChecker, timeline: &Timeline) -> Vec<PropertyVerdict> {
     let history = (timeline.history(), timeline.generation());
@@ -30,13 +30,31 @@ fn verdicts(judge: &mut ConsistencyChecker, timeline: &Timeline) -> Vec<Property
 }
 
 /// Returns the verdict on `subject`. A missing verdict counts as unknown.
-fn sign(judged: &[PropertyVerdict], subject: VerdictSubject) -> i32 {
+fn status(judged: &[PropertyVerdict], subject: VerdictSubject) -> Status {
     let found = judged.iter().find(|judged| judged.subject == subject);
     match found.map(|judged| &judged.verdict) {
-        Some(Verdict::Holds) => 1,
-        Some(Verdict::Violated(_)) => -1,
-        Some(Verdict::Unknown(_)) | None => 0,
+        Some(Verdict::Holds) => Status::Holds,
+        Some(Verdict::Violated(_)) => Status::Violated,
+        Some(Verdict::Unknown(_)) | None => Status::Unknown,
     }
+}
+
+/// A verdict without its evidence, ordered from the worst to the best.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Status {
+    Violated,
+    Unknown,
+    Holds,
+}
+
+/// Returns true if a client has observed a violation of one of the three guarantees of PRAM.
+fn is_observed_violation_of_pram(judged: &PropertyVerdict) -> bool {
+    let VerdictSubject::Guarantee(guarantee) = judged.subject else {
+        return false;
+    };
+    guarantee != SessionGuarantee::WritesFollowReads
+        && matches!(judged.verdict, Verdict::Violated(_))
+        && !judged.says.contains("no client could tell")
 }
 
 /// The consistency models, from the weakest to the strongest.
@@ -49,9 +67,13 @@ const MODELS: [VerdictSubject; 4] = [
 
 /// Returns true if the checker of recorded histories, which sees only values, finds a key that is
 /// not linearizable. Fails if it finds none but could not model every key.
-fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<bool, Unmodelled> {
-    let keys = (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few")));
+fn is_violated_by_values(
+    history: &RunHistory,
+    simulation: &Simulation,
+) -> Result<bool, Unmodelled> {
+    let keys = simulation.key_ids();
     let mut refused = None;
+
     // The live verdict also skips counters and sets.
     for key in keys.filter(|key| !simulation.settings().is_crdt(*key)) {
         let modelled = match history.modelled(Some(key), simulation) {
@@ -74,7 +96,11 @@ fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<boo
             return Ok(true);
         }
     }
-    refused.map_or(Ok(false), Err)
+
+    match refused {
+        Some(why) => Err(why),
+        None => Ok(false),
+    }
 }
 
 /// Returns true if a write began at an instant at which both its own client and another one had
@@ -94,11 +120,13 @@ fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
 
 #[test]
 fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_histories() {
-    let seen = std::cell::Cell::new([0; 2]);
+    let mut violated = 0;
+    let mut not_violated = 0;
+
     for_plans(1_000, 92, 60, |mut plan| {
         plan.scenario.workload = None;
         for (number, step) in (1_000..).zip(&mut plan.moves) {
-            if let Move::Give(Command::Submit(ClientOperation {
+            if let Move::Apply(Command::Submit(ClientOperation {
                 action: KeyOperation::Write { value, .. },
                 ..
             })) = step
@@ -106,84 +134,93 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
                 *value = Value::Number(number);
             }
         }
+
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         for step in &plan.moves {
-            make(&mut timeline, step);
+            play_move(&mut timeline, step);
         }
         let simulation = timeline.simulation();
-        let mut keys =
-            (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few")));
+        let mut keys = simulation.key_ids();
         if keys.any(|key| simulation.settings().is_crdt(key)) {
             return Ok(());
         }
         let live = verdicts(&mut ConsistencyChecker::default(), &timeline);
-        let broken = judged_by_values(timeline.history(), simulation);
+        let broken = is_violated_by_values(timeline.history(), simulation);
         let judged = live
             .iter()
             .find(|judged| judged.subject == VerdictSubject::Linearizable);
-        let says_so = judged.is_some_and(|judged| matches!(judged.verdict, Verdict::Violated(_)));
+        let is_violated =
+            judged.is_some_and(|judged| matches!(judged.verdict, Verdict::Violated(_)));
         // The live verdict may admit that it skipped operations, such as a read that found nothing.
         // The checker of histories may then find a violation that it misses.
-        let leaves_out = judged.is_some_and(|judged| {
+        let skips_operations = judged.is_some_and(|judged| {
             matches!(judged.verdict, Verdict::Unknown(_))
                 || judged.says.contains("could not be judged")
         });
-        let agree = broken.ok().is_none_or(|broken| broken == says_so)
+        let agree = broken.ok().is_none_or(|broken| broken == is_violated)
             || has_write_in_a_busy_instant(timeline.history());
-        prop_assert!(agree || !says_so && leaves_out, "{judged:#?}");
-        let mut counts = seen.get();
-        counts[usize::from(says_so)] += 1;
-        seen.set(counts);
+        prop_assert!(agree || !is_violated && skips_operations, "{judged:#?}");
+
+        if is_violated {
+            violated += 1;
+        } else {
+            not_violated += 1;
+        }
         Ok(())
     });
+
     assert!(
-        seen.get().iter().all(|count| *count >= meets(10, 0)),
-        "{:?}",
-        seen.get()
+        violated >= min_coverage(10, 0) && not_violated >= min_coverage(10, 0),
+        "{violated} violated, {not_violated} not"
     );
 }
 
 #[test]
-fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histories() {
-    let seen = std::cell::Cell::new([0; 4]);
+fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker() {
+    let mut broken = [0; 4];
     for_plans(200, 91, 60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
         let mut judge = ConsistencyChecker::default();
         for step in &plan.moves {
-            make(&mut timeline, step);
+            play_move(&mut timeline, step);
             let live = verdicts(&mut judge, &timeline);
-            let signs = MODELS.map(|subject| sign(&live, subject));
+            let statuses = MODELS.map(|subject| status(&live, subject));
+
             // A violation of a weaker model violates every stronger one, and a stronger model
             // implies every weaker one.
             prop_assert!(
-                signs[..3].is_sorted_by(|weak, strong| weak >= strong),
-                "{signs:?}"
+                statuses[..3].is_sorted_by(|weak, strong| weak >= strong),
+                "{statuses:?}"
             );
-            if signs[2] == -1 {
-                prop_assert_eq!(signs[3], -1, "{:#?}", live);
+            if statuses[2] == Status::Violated {
+                prop_assert_eq!(statuses[3], Status::Violated, "{:#?}", live);
             }
+
             // If PRAM is violated, one of its three guarantees is violated too.
             let parts = [
                 SessionGuarantee::ReadYourWrites,
                 SessionGuarantee::MonotonicReads,
                 SessionGuarantee::MonotonicWrites,
             ];
-            let parts = parts.map(|guarantee| sign(&live, VerdictSubject::Guarantee(guarantee)));
-            prop_assert!(signs[0] != -1 || parts.contains(&-1), "{live:#?}");
+            let parts = parts.map(|guarantee| status(&live, VerdictSubject::Guarantee(guarantee)));
+            prop_assert!(
+                statuses[0] != Status::Violated || parts.contains(&Status::Violated),
+                "{live:#?}"
+            );
             // Conversely, a violation of one of them that a client has observed violates PRAM.
             let pram = live
                 .iter()
                 .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
-            let leaves_out = pram.is_some_and(|pram| pram.says.contains("could not be judged"));
-            let shown = live.iter().any(|judged| {
-                matches!(judged.subject, VerdictSubject::Guarantee(promise) if promise != SessionGuarantee::WritesFollowReads)
-                    && matches!(judged.verdict, Verdict::Violated(_))
-                    && !judged.says.contains("no client could tell")
-            });
-            prop_assert!(signs[0] == -1 || leaves_out || !shown, "{live:#?}");
+            let skips_operations =
+                pram.is_some_and(|pram| pram.says.contains("could not be judged"));
+            let shown = live.iter().any(is_observed_violation_of_pram);
+            prop_assert!(
+                statuses[0] == Status::Violated || skips_operations || !shown,
+                "{live:#?}"
+            );
             // A new checker without cached results reaches the same verdicts.
             let fresh = verdicts(&mut ConsistencyChecker::default(), &timeline);
-            prop_assert_eq!(MODELS.map(|subject| sign(&fresh, subject)), signs);
+            prop_assert_eq!(MODELS.map(|subject| status(&fresh, subject)), statuses);
             for judged in live
                 .iter()
                 .filter(|judged| MODELS.contains(&judged.subject))
@@ -200,22 +237,25 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
                 prop_assert!(evidence.iter().all(|one| one.at <= timeline.position()));
             }
         }
-        let signs = MODELS.map(|subject| sign(&verdicts(&mut judge, &timeline), subject));
-        if judged_by_values(timeline.history(), timeline.simulation()) == Ok(true)
+
+        let statuses = MODELS.map(|subject| status(&verdicts(&mut judge, &timeline), subject));
+        if is_violated_by_values(timeline.history(), timeline.simulation()) == Ok(true)
             && !has_write_in_a_busy_instant(timeline.history())
         {
-            prop_assert_eq!(signs[3], -1);
+            prop_assert_eq!(statuses[3], Status::Violated);
         }
-        let mut counts = seen.get();
-        for (count, sign) in counts.iter_mut().zip(signs) {
-            *count += usize::from(sign == -1);
+
+        for (count, status) in broken.iter_mut().zip(statuses) {
+            if status == Status::Violated {
+                *count += 1;
+            }
         }
-        seen.set(counts);
+
         Ok(())
     });
-    let broken = seen.get();
+
     assert!(
-        broken[0] >= meets(2, 0) && broken[3] >= meets(10, 1),
+        broken[0] >= min_coverage(2, 0) && broken[3] >= min_coverage(10, 1),
         "{broken:?}"
     );
 }
@@ -227,14 +267,14 @@ fn going_back_before_a_violation_there_is_none_and_going_forth_it_is_there_again
         let mut judge = ConsistencyChecker::default();
         let mut seen = Vec::new();
         for step in &plan.moves {
-            make(&mut timeline, step);
-            let signs = MODELS.map(|subject| sign(&verdicts(&mut judge, &timeline), subject));
-            seen.push((timeline.position(), signs));
+            play_move(&mut timeline, step);
+            let statuses = MODELS.map(|subject| status(&verdicts(&mut judge, &timeline), subject));
+            seen.push((timeline.position(), statuses));
         }
-        for (at, signs) in (0..seen.len()).map(|i| &seen[(i * 7_919) % seen.len()]) {
+        for (at, statuses) in (0..seen.len()).map(|i| &seen[(i * 7_919) % seen.len()]) {
             timeline.seek(*at);
-            let now = MODELS.map(|subject| sign(&verdicts(&mut judge, &timeline), subject));
-            prop_assert_eq!(&now, signs);
+            let now = MODELS.map(|subject| status(&verdicts(&mut judge, &timeline), subject));
+            prop_assert_eq!(&now, statuses);
         }
         Ok(())
     });
@@ -242,7 +282,10 @@ fn going_back_before_a_violation_there_is_none_and_going_forth_it_is_there_again
 
 /// Checks the outcome of each acknowledged write against the replicas and the facts, and counts the
 /// outcomes in `met`.
-fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), TestCaseError> {
+fn check_write_outcomes(
+    timeline: &Timeline,
+    met: &mut WriteOutcomeCounts,
+) -> Result<(), TestCaseError> {
     let simulation: &Simulation = timeline.simulation();
     let ledger: &Ledger = timeline.ledger();
     let write_outcomes = ledger.write_outcomes(simulation);
@@ -266,6 +309,7 @@ fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), 
         write_outcomes.overwritten + write_outcomes.rolled_back + write_outcomes.lost,
         ledger.lost_writes(simulation)
     );
+
     let given_up = |write: WriteId| {
         timeline.journal().facts().any(|fact| match &fact.kind {
             EventKind::Discarded {
@@ -276,8 +320,9 @@ fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), 
             _ => false,
         })
     };
+
     for version in acked {
-        let Some(fate) = ledger.write_outcome(version.key, version.id, simulation) else {
+        let Some(outcome) = ledger.write_outcome(version.key, version.id, simulation) else {
             continue;
         };
         let key = version.key;
@@ -287,17 +332,17 @@ fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), 
             .iter()
             .filter(|node| simulation.held(**node, key).contains(version))
             .count();
-        let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
+        let mut nodes = simulation.node_ids();
         let anybody = nodes.any(|node| simulation.held(node, key).contains(version));
         if 2 * showing > owners.len() {
-            prop_assert_eq!(fate, WriteOutcome::Visible);
+            prop_assert_eq!(outcome, WriteOutcome::Visible);
         }
         let rivals = || {
             accepted
                 .iter()
                 .filter(|other| other.key == key && other.id != version.id)
         };
-        match fate {
+        match outcome {
             WriteOutcome::Visible => prop_assert!(showing > 0),
             WriteOutcome::Superseded => {
                 let covered = rivals().any(|other| other.context.covers(version.dot));
@@ -328,37 +373,38 @@ fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), 
             WriteOutcome::RolledBack => prop_assert!(by_log && !anybody && given_up(version.id)),
             WriteOutcome::Lost => prop_assert!(!anybody),
         }
-        met.visible += u64::from(fate == WriteOutcome::Visible);
-        met.superseded += u64::from(fate == WriteOutcome::Superseded);
-        met.overwritten += u64::from(fate == WriteOutcome::Overwritten);
-        met.stranded += u64::from(fate == WriteOutcome::Stranded);
-        met.rolled_back += u64::from(fate == WriteOutcome::RolledBack);
-        met.lost += u64::from(fate == WriteOutcome::Lost);
+        match outcome {
+            WriteOutcome::Visible => met.visible += 1,
+            WriteOutcome::Superseded => met.superseded += 1,
+            WriteOutcome::Overwritten => met.overwritten += 1,
+            WriteOutcome::Stranded => met.stranded += 1,
+            WriteOutcome::RolledBack => met.rolled_back += 1,
+            WriteOutcome::Lost => met.lost += 1,
+        }
     }
     Ok(())
 }
 
 #[test]
-fn every_acknowledged_write_is_in_one_class_and_the_replicas_bear_it_out() {
-    let met = std::cell::Cell::new(WriteOutcomeCounts::default());
+fn every_acknowledged_write_has_one_outcome_that_matches_the_replicas() {
+    let mut met = WriteOutcomeCounts::default();
     for_plans(200, 93, 60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
-        let mut seen = met.get();
+
         for step in plan.moves.iter().chain(&[Move::Steps(200)]) {
-            make(&mut timeline, step);
-            check_fates(&timeline, &mut seen)?;
+            play_move(&mut timeline, step);
+            check_write_outcomes(&timeline, &mut met)?;
         }
-        met.set(seen);
         Ok(())
     });
-    let met = met.get();
+
     // The random plans have no failover. The next test covers rollbacks with presets.
-    let mut chance = WriteOutcome::VARIANTS
+    let mut expected_outcomes = WriteOutcome::VARIANTS
         .iter()
         .copied()
-        .filter(|fate| *fate != WriteOutcome::RolledBack);
+        .filter(|outcome| *outcome != WriteOutcome::RolledBack);
     assert!(
-        chance.all(|fate| met.of(fate) >= meets(1_u64, 0)),
+        expected_outcomes.all(|outcome| met.of(outcome) >= min_coverage(1_u64, 0)),
         "{met:?}"
     );
 }
@@ -372,7 +418,7 @@ fn what_a_member_gives_up_to_follow_its_primary_is_rolled_back() {
         let seed = scenario.seed;
         let timeline = laggard_lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let mut met = WriteOutcomeCounts::default();
-        check_fates(&timeline, &mut met).unwrap_or_else(|why| panic!("{name}: {why}"));
+        check_write_outcomes(&timeline, &mut met).unwrap_or_else(|why| panic!("{name}: {why}"));
         assert!(met.rolled_back > 0, "{name}: {met:?}");
     }
 }
@@ -386,7 +432,7 @@ fn run(yaml: &str) -> Vec<PropertyVerdict> {
 }
 
 /// Returns the text of the verdict on `subject`, followed by one line for each piece of evidence.
-fn told(judged: &[PropertyVerdict], subject: VerdictSubject) -> String {
+fn verdict_text(judged: &[PropertyVerdict], subject: VerdictSubject) -> String {
     let judged = judged
         .iter()
         .find(|judged| judged.subject == subject)
@@ -425,11 +471,17 @@ script:
 fn reads_on_both_sides_of_a_partition_are_causal_and_neither_sequential_nor_linearizable() {
     let judged = run(IRIW);
     assert_eq!(
-        MODELS.map(|subject| sign(&judged, subject)),
-        [1, 1, -1, -1],
+        MODELS.map(|subject| status(&judged, subject)),
+        [
+            Status::Holds,
+            Status::Holds,
+            Status::Violated,
+            Status::Violated
+        ],
         "{judged:#?}"
     );
-    let sequential = told(&judged, VerdictSubject::Model(ConsistencyModel::Sequential));
+
+    let sequential = verdict_text(&judged, VerdictSubject::Model(ConsistencyModel::Sequential));
     assert_eq!(
         sequential.lines().count(),
         7,
@@ -439,7 +491,8 @@ fn reads_on_both_sides_of_a_partition_are_causal_and_neither_sequential_nor_line
         sequential.contains("cat read x=1") && sequential.contains("dan read nothing of x"),
         "{sequential}"
     );
-    let linearizable = told(&judged, VerdictSubject::Linearizable);
+
+    let linearizable = verdict_text(&judged, VerdictSubject::Linearizable);
     assert_eq!(linearizable.lines().count(), 3, "{linearizable}");
 }
 
@@ -452,13 +505,16 @@ clients: [{name: ann, at: a}]
 script:
   - write: {by: ann, key: x, value: 1}
 ");
-    assert_eq!(MODELS.map(|subject| sign(&judged, subject)), [0; 4]);
     assert_eq!(
-        told(&judged, VerdictSubject::Linearizable).trim(),
+        MODELS.map(|subject| status(&judged, subject)),
+        [Status::Unknown; 4]
+    );
+    assert_eq!(
+        verdict_text(&judged, VerdictSubject::Linearizable).trim(),
         "nothing was read"
     );
     assert_eq!(
-        told(&judged, VerdictSubject::WriteOutcomes).trim(),
+        verdict_text(&judged, VerdictSubject::WriteOutcomes).trim(),
         "of 1: 1 visible"
     );
 }
@@ -480,11 +536,17 @@ script:
   - read: {by: bob, key: x}
 ");
     assert_eq!(
-        MODELS.map(|subject| sign(&judged, subject)),
-        [1, 1, 1, -1],
+        MODELS.map(|subject| status(&judged, subject)),
+        [
+            Status::Holds,
+            Status::Holds,
+            Status::Holds,
+            Status::Violated
+        ],
         "{judged:#?}"
     );
-    let k = told(&judged, VerdictSubject::Atomicity(KeyId(0)));
+
+    let k = verdict_text(&judged, VerdictSubject::Atomicity(KeyId(0)));
     assert!(k.starts_with("k = 3: ") && k.lines().count() == 4, "{k}");
 }
 
@@ -499,7 +561,10 @@ script:
   - until: settled
     within: 1min
 ");
-    let signs = MODELS.map(|subject| sign(&judged, subject));
-    assert!(signs.iter().all(|sign| *sign >= 0), "{judged:#?}");
-    assert_eq!(signs[3], 1, "{judged:#?}");
+    let statuses = MODELS.map(|subject| status(&judged, subject));
+    assert!(
+        statuses.iter().all(|status| *status != Status::Violated),
+        "{judged:#?}"
+    );
+    assert_eq!(statuses[3], Status::Holds, "{judged:#?}");
 }

@@ -4,10 +4,8 @@
 //! Local quorums of one zone overlap, and `each_quorum` overlaps with a local quorum of any zone.
 //! Local quorums of different zones need not overlap.
 
-use std::cell::Cell;
-
 use laggard_sim::{
-    KeyId, NodeId, OperationOutcome, SimDuration,
+    Fact, KeyId, NodeId, OperationOutcome, SimDuration,
     action::{Command, ConsistencyLevel, HealTarget},
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
@@ -18,8 +16,8 @@ use crate::laws::{
     generate::{Dice, Move, any_delay, for_draws},
     overlap::judge,
     schedule::{
-        all_facts, crash, found, isolate, millis, outcomes, plan_of, read, restart, two_zones,
-        write,
+        all_facts, crash, isolate, outcomes, plan_of, read, restart, two_zones, values_read,
+        wait_ms, write,
     },
 };
 
@@ -28,7 +26,7 @@ const WEST: [u16; 3] = [3, 4, 5];
 
 fn partition() -> Move {
     let zone = |nodes: [u16; 3]| nodes.map(NodeId).to_vec();
-    Move::Give(Command::Partition {
+    Move::Apply(Command::Partition {
         name: None,
         shape: PartitionShape::Groups(vec![zone(EAST), zone(WEST)]),
     })
@@ -37,49 +35,53 @@ fn partition() -> Move {
 /// Writes in the east and then reads at replica `at`. The zones are partitioned, and one replica of
 /// each is down.
 fn behind_a_partition(
-    written: ConsistencyLevel,
-    (at, asked): (u16, ConsistencyLevel),
-) -> (Vec<OperationOutcome>, Vec<Vec<String>>) {
+    write_level: ConsistencyLevel,
+    at: u16,
+    read_level: ConsistencyLevel,
+) -> Vec<Fact> {
     let mut scenario = two_zones();
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     let moves = vec![
         partition(),
         crash(2),
         crash(5),
-        Move::Give(write(0, "new", written)),
-        millis(3_000),
-        Move::Give(read(at, asked)),
-        millis(3_000),
+        Move::Apply(write(0, "new", write_level)),
+        wait_ms(3_000),
+        Move::Apply(read(at, read_level)),
+        wait_ms(3_000),
     ];
-    let facts = all_facts(&plan_of(scenario, moves));
-    (outcomes(&facts), found(&facts))
+    all_facts(&plan_of(scenario, moves))
 }
 
 #[test]
 fn local_quorums_of_one_zone_overlap_whatever_stands_between_the_zones() {
-    let (outcomes, found) = behind_a_partition(
+    let facts = behind_a_partition(
         ConsistencyLevel::LocalQuorum,
-        (1, ConsistencyLevel::LocalQuorum),
+        1,
+        ConsistencyLevel::LocalQuorum,
     );
+    let outcomes = outcomes(&facts);
     assert!(
         matches!(outcomes[0], OperationOutcome::Written(_)),
         "{outcomes:?}"
     );
-    assert_eq!(found, [["new"]]);
+    assert_eq!(values_read(&facts), [["new"]]);
 }
 
 #[test]
 fn local_quorums_of_two_zones_need_not_meet() {
-    let (outcomes, found) = behind_a_partition(
+    let facts = behind_a_partition(
         ConsistencyLevel::LocalQuorum,
-        (3, ConsistencyLevel::LocalQuorum),
+        3,
+        ConsistencyLevel::LocalQuorum,
     );
+    let outcomes = outcomes(&facts);
     assert!(
         matches!(outcomes[0], OperationOutcome::Written(_)),
         "{outcomes:?}"
     );
     assert_eq!(
-        found,
+        values_read(&facts),
         [["old"]],
         "acknowledged in the east, unknown in the west"
     );
@@ -87,10 +89,12 @@ fn local_quorums_of_two_zones_need_not_meet() {
 
 #[test]
 fn an_each_quorum_is_not_acknowledged_while_a_zone_is_behind_a_partition() {
-    let (outcomes, _) = behind_a_partition(
+    let facts = behind_a_partition(
         ConsistencyLevel::EachQuorum,
-        (3, ConsistencyLevel::LocalQuorum),
+        3,
+        ConsistencyLevel::LocalQuorum,
     );
+    let outcomes = outcomes(&facts);
     assert_eq!(
         outcomes[0],
         OperationOutcome::TimedOut {
@@ -109,15 +113,16 @@ fn an_each_quorum_write_is_seen_by_local_quorums_of_every_zone_and_not_by_single
         let moves = vec![
             crash(2),
             crash(5),
-            Move::Give(write(0, "new", ConsistencyLevel::EachQuorum)),
-            millis(1_000),
+            Move::Apply(write(0, "new", ConsistencyLevel::EachQuorum)),
+            wait_ms(1_000),
             restart(2),
             restart(5),
-            Move::Give(read(at, level)),
-            millis(1_000),
+            Move::Apply(read(at, level)),
+            wait_ms(1_000),
         ];
-        found(&all_facts(&plan_of(scenario, moves)))
+        values_read(&all_facts(&plan_of(scenario, moves)))
     };
+
     for at in 0..6 {
         assert_eq!(
             read_at(at, ConsistencyLevel::LocalQuorum),
@@ -125,6 +130,7 @@ fn an_each_quorum_write_is_seen_by_local_quorums_of_every_zone_and_not_by_single
             "at {at}"
         );
     }
+
     for at in [2, 5] {
         assert_eq!(
             read_at(at, ConsistencyLevel::LocalOne),
@@ -144,12 +150,18 @@ enum Reader {
 
 /// Plays random schedules of one key with partitions and crashes, and compares every acknowledged
 /// write with the later reads.
-fn tried(
-    (written, asked): (ConsistencyLevel, ConsistencyLevel),
+fn play_schedules(
+    write_level: ConsistencyLevel,
+    read_level: ConsistencyLevel,
     reader: Reader,
     seed: u64,
-) -> (usize, bool, usize) {
-    let (pairs, overlap, missed) = (Cell::new(0), Cell::new(true), Cell::new(0));
+) -> Totals {
+    let mut totals = Totals {
+        pairs: 0,
+        missed: 0,
+        all_overlap: true,
+    };
+
     for_draws(
         40,
         seed,
@@ -181,65 +193,72 @@ fn tried(
                     Reader::Anywhere => either,
                 };
                 moves.push(match dice.below(12) {
-                    0..=2 => Move::Give(write(writer, &format!("v{number}"), written)),
-                    3..=5 => Move::Give(read(reader, asked)),
+                    0..=2 => Move::Apply(write(writer, &format!("v{number}"), write_level)),
+                    3..=5 => Move::Apply(read(reader, read_level)),
                     6 => partition(),
                     7 => crash(either),
                     8 => restart(either),
                     9 | 10 => isolate(either),
-                    _ => Move::Give(Command::Heal(HealTarget::All)),
+                    _ => Move::Apply(Command::Heal(HealTarget::All)),
                 });
             }
-            moves.push(millis(2_000));
+
+            moves.push(wait_ms(2_000));
             let facts = all_facts(&plan_of(scenario.clone(), moves));
             let judged = judge(&facts, &scenario, |write, read| {
-                overlap.set(
-                    overlap.get()
-                        && scenario
-                            .settings
-                            .quorums_overlap(write.block_for, read.block_for),
-                );
+                totals.all_overlap &= scenario
+                    .settings
+                    .quorums_overlap(write.block_for, read.block_for);
                 true
             });
-            pairs.set(pairs.get() + judged.pairs);
-            missed.set(missed.get() + judged.missed.len());
+            totals.pairs += judged.pairs;
+            totals.missed += judged.missed.len();
             Ok(())
         },
     );
-    (pairs.get(), overlap.get(), missed.get())
+    totals
+}
+
+#[derive(Debug)]
+struct Totals {
+    /// The number of pairs of an acknowledged write and a later read.
+    pairs: usize,
+    /// The number of pairs in which the read missed the write.
+    missed: usize,
+    /// True if the settings claim an overlap for every pair.
+    all_overlap: bool,
 }
 
 #[test]
 fn levels_that_overlap_over_zones_miss_nothing() {
     use ConsistencyLevel::{All, EachQuorum, LocalOne, LocalQuorum, Quorum};
-    for (seed, (levels, reader)) in (300..).zip([
-        ((LocalQuorum, LocalQuorum), Reader::InTheEast),
-        ((EachQuorum, LocalQuorum), Reader::Anywhere),
-        ((LocalQuorum, EachQuorum), Reader::Anywhere),
-        ((EachQuorum, EachQuorum), Reader::Anywhere),
-        ((Quorum, Quorum), Reader::Anywhere),
-        ((EachQuorum, Quorum), Reader::Anywhere),
-        ((All, LocalOne), Reader::Anywhere),
+    for (seed, (write_level, read_level, reader)) in (300..).zip([
+        (LocalQuorum, LocalQuorum, Reader::InTheEast),
+        (EachQuorum, LocalQuorum, Reader::Anywhere),
+        (LocalQuorum, EachQuorum, Reader::Anywhere),
+        (EachQuorum, EachQuorum, Reader::Anywhere),
+        (Quorum, Quorum, Reader::Anywhere),
+        (EachQuorum, Quorum, Reader::Anywhere),
+        (All, LocalOne, Reader::Anywhere),
     ]) {
-        let (pairs, overlap, missed) = tried(levels, reader, seed);
-        assert!(overlap && pairs > 20, "{levels:?}: {pairs} pairs");
-        assert_eq!(missed, 0, "{levels:?}, the reader {reader:?}");
+        let totals = play_schedules(write_level, read_level, reader, seed);
+        let case = format!("write {write_level:?}, read {read_level:?} {reader:?}: {totals:?}");
+        assert!(totals.all_overlap && totals.pairs > 20, "{case}");
+        assert_eq!(totals.missed, 0, "{case}");
     }
 }
 
 #[test]
 fn levels_that_do_not_overlap_over_zones_miss_something() {
     use ConsistencyLevel::{EachQuorum, LocalOne, LocalQuorum};
-    for (seed, (levels, reader)) in (320..).zip([
-        ((LocalQuorum, LocalQuorum), Reader::InTheWest),
-        ((EachQuorum, LocalOne), Reader::Anywhere),
-        ((LocalOne, LocalQuorum), Reader::InTheEast),
+    for (seed, (write_level, read_level, reader)) in (320..).zip([
+        (LocalQuorum, LocalQuorum, Reader::InTheWest),
+        (EachQuorum, LocalOne, Reader::Anywhere),
+        (LocalOne, LocalQuorum, Reader::InTheEast),
     ]) {
-        let (pairs, overlap, missed) = tried(levels, reader, seed);
-        assert!(!overlap && pairs > 20, "{levels:?}: {pairs} pairs");
-        assert!(
-            missed > 0,
-            "{levels:?}, the reader {reader:?}: none of {pairs}"
-        );
+        let totals = play_schedules(write_level, read_level, reader, seed);
+        let case = format!("write {write_level:?}, read {read_level:?} {reader:?}: {totals:?}");
+        assert!(!totals.all_overlap && totals.pairs > 20, "{case}");
+        assert!(totals.missed > 0, "{case}");
     }
 }

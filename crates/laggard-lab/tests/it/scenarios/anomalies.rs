@@ -15,20 +15,21 @@ use crate::scenarios::support::play;
 
 /// Returns the subjects of the final verdicts in three lists: holding, violated and unknown.
 fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {
-    let mut subjects = [const { Vec::new() }; 3];
+    let mut holds = Vec::new();
+    let mut violated = Vec::new();
+    let mut unknown = Vec::new();
     for judged in report
         .timeline
         .ledger()
         .verdicts(report.timeline.simulation())
     {
-        let place = match judged.verdict {
-            Verdict::Holds => 0,
-            Verdict::Violated(_) => 1,
-            Verdict::Unknown(_) => 2,
-        };
-        subjects[place].push(judged.subject);
+        match judged.verdict {
+            Verdict::Holds => holds.push(judged.subject),
+            Verdict::Violated(_) => violated.push(judged.subject),
+            Verdict::Unknown(_) => unknown.push(judged.subject),
+        }
     }
-    subjects
+    [holds, violated, unknown]
 }
 
 /// Returns the kind, the time and the write of each anomaly.
@@ -61,6 +62,7 @@ fn a_seat_that_is_sold_on_both_sides_of_a_partition_is_lost_and_nothing_that_is_
         judged(&report),
         [holds, violated, vec![Guarantee(MonotonicReads)]]
     );
+
     let expected = [
         (AnomalyKind::LostWrite, "3.08s".into(), Some(WriteId(2))),
         (AnomalyKind::Unavailable, "9.08s".into(), None),
@@ -93,6 +95,7 @@ fn two_primaries_of_one_set_are_a_split_brain() {
             vec![Guarantee(MonotonicReads), Guarantee(WritesFollowReads)]
         ]
     );
+
     let expected = [
         (AnomalyKind::SplitBrain, "5.61s".into(), Some(WriteId(5))),
         (AnomalyKind::LostWrite, "22.57s".into(), Some(WriteId(3))),

@@ -6,11 +6,15 @@ use std::sync::Arc;
 use laggard_run::check::{LossReason, Verdict};
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, Seed, SimDuration, Simulation,
-    action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault},
+    action::{ClientOperation, Command, Condition, NodeFault},
     data::Value,
+    protocol::Liveness,
 };
 
-use crate::scenarios::support::{at, everywhere, play, scenario, values};
+use crate::{
+    scenarios::support::{everywhere, held_at, play, scenario, values},
+    support::write_action,
+};
 
 // Scenario 5: a restarted replica has the old value until its hint is delivered. If the holder's
 // disk is destroyed first, an acknowledged write is lost.
@@ -45,13 +49,14 @@ expect:
 "
     ));
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["2"]);
-    let handed = |what: &EventKind| matches!(what, EventKind::HintDelivered { .. });
+
+    let is_delivery = |kind: &EventKind| matches!(kind, EventKind::HintDelivered { .. });
     assert_eq!(
         report
             .timeline
             .journal()
             .facts()
-            .filter(|fact| handed(&fact.kind))
+            .filter(|fact| is_delivery(&fact.kind))
             .count(),
         2
     );
@@ -103,9 +108,10 @@ expect:
 "
     ));
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["1"]);
-    let lost = |what: &EventKind| {
+
+    let lost = |kind: &EventKind| {
         matches!(
-            what,
+            kind,
             EventKind::NodeFault {
                 fault: NodeFault::Destroy,
                 count: 2,
@@ -113,6 +119,7 @@ expect:
             }
         )
     };
+
     assert!(
         report
             .timeline
@@ -237,15 +244,15 @@ expect:
     let simulation = report.timeline.simulation();
     for replica in ["a", "b", "c"] {
         assert!(
-            at(simulation, replica, "x").is_empty(),
+            held_at(simulation, replica, "x").is_empty(),
             "{:?}",
-            values(at(simulation, replica, "x"))
+            values(held_at(simulation, replica, "x"))
         );
     }
 }
 
 #[test]
-fn an_opinion_can_be_wrong_and_heals() {
+fn a_failure_detector_suspects_live_replicas_until_the_heal() {
     let report = play(
         "title: Opinions
 cluster:
@@ -268,15 +275,16 @@ expect:
   - {replica: c, key: x, holds: 3}
 ",
     );
-    let wrong = |what: &EventKind| {
+    let wrong = |kind: &EventKind| {
         matches!(
-            what,
+            kind,
             EventKind::LivenessChanged {
-                belief: laggard_sim::protocol::Liveness::Down,
+                belief: Liveness::Down,
                 ..
             }
         )
     };
+
     let count = report
         .timeline
         .journal()
@@ -285,9 +293,7 @@ expect:
         .count();
     assert_eq!(count, 4, "a and b of c, c of a and b, though all were up");
     assert!(matches!(
-        report
-            .timeline
-            .judge(&laggard_sim::action::Condition::Settled),
+        report.timeline.judge(&Condition::Settled),
         Verdict::Holds
     ));
 }
@@ -295,7 +301,7 @@ expect:
 /// Gossip between equal replicas is hidden. It stays hidden when a later write would give its
 /// receiver something to reply.
 #[test]
-fn a_write_to_two_others_puts_two_messages_on_their_way_whatever_gossip_is_under_way() {
+fn a_write_shows_two_messages_in_flight_regardless_of_gossip() {
     let yaml = "
 title: Gossip and a write
 cluster:
@@ -312,25 +318,18 @@ data: {x: 0}
             &mut Vec::new(),
         );
         assert_eq!(simulation.messages().count(), 0);
-        let act = KeyOperation::Write {
-            value: Value::Number(1),
-            context: CausalContext::Last,
-            stamp: None,
-        };
-        let client = ClientId(0);
-        let at = Some(NodeId(0));
-        let key = KeyId(0);
+
         let write = Command::Submit(ClientOperation {
-            client,
-            node: at,
-            key,
-            action: act,
+            client: ClientId(0),
+            node: Some(NodeId(0)),
+            key: KeyId(0),
+            action: write_action(Value::Number(1)),
             level: None,
             wait: None,
         });
         simulation
             .apply(&write, &mut Vec::new())
-            .expect("it can be obeyed");
+            .expect("the command is valid");
         assert_eq!(
             simulation.messages().count(),
             2,
@@ -360,8 +359,9 @@ script:
         ));
         let simulation = report.timeline.simulation();
         let known = [1, 2].map(|by| simulation.believes_up(NodeId(by), NodeId(0)));
-        (values(at(simulation, "a", "x")), known)
+        (values(held_at(simulation, "a", "x")), known)
     };
+
     assert_eq!(run("stop"), (vec!["2".into()], [false, false]));
     assert_eq!(run("crash"), (vec!["1".into()], [true, true]));
 }

@@ -55,6 +55,7 @@ fn a_later_write_that_a_wrong_clock_undoes_is_lost_by_that_clock() {
             reasons(&report),
             [(write.to_owned(), LossReason::ClockSkew)]
         );
+
         let losses = report
             .timeline
             .ledger()
@@ -93,7 +94,7 @@ fn a_delete_is_undone_where_it_is_forgotten_too_early_and_not_where_a_repair_com
 }
 
 #[test]
-fn nothing_is_what_a_forgotten_delete_left_and_breaks_no_promise() {
+fn an_empty_read_after_a_purged_delete_breaks_no_guarantee() {
     play(case!("nothing-after-delete"));
     play(case!("nothing-after-delete-locks-out"));
 }
@@ -109,7 +110,7 @@ fn of_two_overlapping_writes_the_one_acknowledged_later_makes_nobody_stale() {
 }
 
 #[test]
-fn whoever_writes_again_loses_nothing_though_the_replicas_cannot_tell() {
+fn a_clients_own_later_write_supersedes_its_earlier_one() {
     let report = play(case!("own-later-write-supersedes"));
     let ledger = report.timeline.ledger();
     let simulation = report.timeline.simulation();
@@ -159,7 +160,7 @@ expect: [{violated: read_your_writes}, {upholds: monotonic_writes}]
 
 /// Another client reads the second write and then the first, which also breaks monotonic reads.
 #[test]
-fn whoever_reads_one_clients_writes_in_the_wrong_order_has_gone_back() {
+fn reading_one_clients_writes_in_reverse_breaks_monotonic_reads() {
     play(
         "
 title: Read 2, then 1
@@ -233,7 +234,7 @@ fn availability_is_counted_for_each_side_of_a_partition() {
 /// forecast ignores other writes, which often arrive first here, so it predicts somewhat too many
 /// stale reads.
 #[test]
-fn about_as_many_reads_are_stale_as_the_delays_from_all_coordinators_lead_one_to_expect() {
+fn the_staleness_forecast_allows_for_coordinators_without_a_copy() {
     let scenario = Arc::new(scenario(case!("prediction-any-coordinator")));
     let mut measured = 0;
     let mut predicted = 0;
@@ -278,12 +279,13 @@ fn the_old_word_for_a_partition_means_the_same() {
             "{around: b}",
             "{groups: [[a], [b]], name: sides}",
         ];
-        let steps = steps.map(|what| format!("- {word}: {what}")).join("\n");
+        let steps = steps.map(|kind| format!("- {word}: {kind}")).join("\n");
         let preset = format!(
             "title: T\ncluster: {{replicas: [a, b, c]}}\nscript:\n{steps}\n- heal: ocean\n"
         );
         let report = play(&preset);
         assert_eq!(report.timeline.simulation().partitions().active().len(), 3);
+
         report
             .timeline
             .log()

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use laggard_lab::encode_session;
+use laggard_run::Timeline;
 
 use crate::scenarios::support::{everywhere, play, scenario};
 
@@ -30,19 +31,19 @@ script:
 }
 
 #[test]
-fn who_was_far_ahead_stays_cut_off_though_its_clock_is_corrected() {
+fn a_replica_that_was_far_ahead_stays_rejected_after_its_clock_is_corrected() {
     let yaml = phone(
         "{hlc: {max_drift: 5min}}",
         "    claim: {all: [{replica: phone, key: note, holds: corrected}, {replica: laptop, key: note, holds: blank},
                   {replica: tablet, key: note, holds: blank}]}
-  # It hears the others all the same, and drags nobody's clock along.
+  # The phone still receives writes, and it has not advanced the other clocks.
   - write: {by: bob, key: list, value: milk}
   - pause: 10s
     claim: {replica: phone, key: list, holds: milk}
-  # Who reads from all believes it no more than who was sent it.
+  # A coordinator that reads from all replicas also rejects the phone's timestamp.
   - read: {by: bob, key: note, level: all}
     claim: {read: last, returns: blank}
-  # Nobody says that the write is refused: there is only no acknowledgement.
+  # The others reject the write silently, so it times out.
   - write: {by: ann, key: note, value: sure, level: quorum}
   - pause: 3s
     claim: {timed_out: 1}
@@ -70,7 +71,7 @@ fn without_a_bound_one_clock_drags_all_along() {
 #[test]
 fn a_bound_survives_saving_the_session() {
     let before = Arc::new(scenario(&phone("{hlc: {max_drift: 5min}}", "")));
-    let timeline = laggard_run::Timeline::new(Arc::clone(&before), before.seed);
+    let timeline = Timeline::new(Arc::clone(&before), before.seed);
     let text = encode_session(&before, before.seed, timeline.log(), timeline.position())
         .expect("it can be saved");
     let after = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a session"));

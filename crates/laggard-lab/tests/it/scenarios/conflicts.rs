@@ -1,10 +1,16 @@
 //! How concurrent versions are merged: scenarios 3 and 7 to 10 of `docs/rules.md#scenarios`.
 
+use std::sync::Arc;
+
 use laggard_run::RunReport;
-use laggard_sim::{EventKind, Simulation, data::VersionVector};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, Seed, SimDuration, Simulation,
+    action::{CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation},
+    data::{Timestamp, Value, VersionVector},
+};
 use proptest::prelude::*;
 
-use crate::scenarios::support::{at, everywhere, node, play, values};
+use crate::scenarios::support::{everywhere, held_at, node, play, values};
 
 // Scenario 3: with equal timestamps, "banana" beats "apple" and a delete beats any value, on every
 // replica and in every order.
@@ -44,6 +50,7 @@ fn with_one_stamp(writes: &[Draw], latencies: [u64; 3], seed: u64) -> RunReport 
             "  - pause: {pause}ms\n  - write: {{by: c{index}, at: {at}, key: x, value: {value}, stamp: 5s}}\n"
         )
     };
+
     let script = writes
         .iter()
         .enumerate()
@@ -94,36 +101,31 @@ proptest! {
 
 #[test]
 fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
-    use laggard_sim::{
-        ClientId, KeyId, SimDuration,
-        action::{CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation},
-        data::{Timestamp, Value},
-    };
     let values_of = [Value::text("zebra"), Value::Tombstone];
     for (first, second) in [(0, 1), (1, 0)] {
         for (at_first, at_second) in [('a', 'b'), ('b', 'a'), ('a', 'a'), ('c', 'b')] {
             let scenario = crate::scenarios::support::scenario("title: T\ndata: {x: 1}\n");
-            let mut simulation = Simulation::new(scenario.into(), laggard_sim::Seed(1));
+            let mut simulation = Simulation::new(scenario.into(), Seed(1));
             let mut facts = Vec::new();
             for (value, at) in [(first, at_first), (second, at_second)] {
-                let act = KeyOperation::Write {
+                let action = KeyOperation::Write {
                     value: values_of[value].clone(),
                     context: CausalContext::None,
                     stamp: Some(Timestamp::at(5)),
                 };
-                let level = Some(ConsistencyLevel::One);
-                let ask = ClientOperation {
+                let operation = ClientOperation {
                     client: ClientId(0),
                     node: Some(node(at)),
                     key: KeyId(0),
-                    action: act,
-                    level,
+                    action,
+                    level: Some(ConsistencyLevel::One),
                     wait: None,
                 };
                 simulation
-                    .apply(&Command::Submit(ask), &mut facts)
+                    .apply(&Command::Submit(operation), &mut facts)
                     .expect("accepted");
             }
+
             let later = simulation.position().at + SimDuration::secs(1);
             simulation.advance_to(later, &mut facts);
             assert_eq!(
@@ -196,6 +198,7 @@ expect:
             clocks,
             ["D1[x1]", "D2[x2]", "D3[x2,y1]", "D4[x2,z1]", "D5[x3,y1,z1]"]
         );
+
         let last = report
             .timeline
             .journal()
@@ -243,7 +246,7 @@ script:
   - until: converged
   - read: {{by: one, key: cart}}
     claim: {{read: last, returns: [pen, book pen cup]}}
-  # What a shop does: it puts everything together that any sibling has.
+  # The shop resolves the conflict by writing the union of the siblings.
   - write: {{by: one, key: cart, value: book pen cup}}
   - until: converged
 expect:
@@ -334,7 +337,7 @@ script:
 "
     ));
     let mut after = Vec::new();
-    let scenario = std::sync::Arc::clone(report.timeline.simulation().scenario());
+    let scenario = Arc::clone(report.timeline.simulation().scenario());
     let mut simulation = Simulation::new(scenario, report.timeline.simulation().scenario().seed);
     for logged in report.timeline.log() {
         let mut facts = Vec::new();
@@ -346,10 +349,11 @@ script:
             .iter()
             .any(|fact| matches!(fact.kind, EventKind::Accepted { .. }))
         {
-            after.push(values(at(&simulation, "a", "k")));
+            after.push(values(held_at(&simulation, "a", "k")));
         }
     }
-    let end = values(at(report.timeline.simulation(), "a", "k"));
+
+    let end = values(held_at(report.timeline.simulation(), "a", "k"));
     assert_eq!(after.last(), Some(&end));
     assert_eq!(everywhere(report.timeline.simulation(), "k"), end);
     after
@@ -429,11 +433,14 @@ fn scenario_10_a_truncated_clock_makes_a_false_conflict() {
                 });
             last.expect("a write").history()
         };
+
         let whole = check("", &["from-n11"]);
         assert_eq!(whole.entries().count(), 11);
-        let partition = check(", truncate_at: 10", &["from-n10", "from-n11"]);
-        assert_eq!(partition.entries().count(), 10);
-        assert_eq!(partition.get(node('a')), 0, "the oldest pair is gone");
+
+        let truncated = check(", truncate_at: 10", &["from-n10", "from-n11"]);
+        assert_eq!(truncated.entries().count(), 10);
+        assert_eq!(truncated.get(node('a')), 0, "the oldest pair is gone");
+
         check(", truncate_at: 11", &["from-n11"]);
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
-    ClientId, EventKind, KeyId, NodeId, OperationOutcome, Seed, SimDuration,
+    ClientId, EventKind, KeyId, NodeId, OperationOutcome, Seed, SimDuration, SimTime,
     action::{
         CausalContext, ClientOperation, Command, ConsistencyLevel, HintRules, KeyOperation,
         NodeFault,
@@ -14,7 +14,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::scenarios::support::{at, play, values};
+use crate::scenarios::support::{held_at, play, values};
 
 #[test]
 fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
@@ -105,24 +105,23 @@ expect:
     assert!(answers[1].is_ok());
 }
 
-struct Live {
+struct HintedCluster {
     timeline: Timeline,
     /// The three replicas of x, followed by the node that holds no copy.
-    names: [NodeId; 4],
+    nodes: [NodeId; 4],
 }
 
 const X: KeyId = KeyId(0);
 
-impl Live {
+impl HintedCluster {
     /// Returns four nodes with hints enabled, three of which hold x = 1.
     fn new() -> Self {
         let mut scenario = Scenario::with_replicas(4);
         scenario.settings.copies = 3;
         scenario.initial = vec![(X, Value::Number(1))];
-        let replay_every = SimDuration::secs(5);
         if let Some(rules) = scenario.settings.leaderless_mut() {
             rules.hints = Some(HintRules {
-                replay_every,
+                replay_every: SimDuration::secs(5),
                 ..HintRules::default()
             });
         }
@@ -134,54 +133,59 @@ impl Live {
             .expect("three of four");
         Self {
             timeline,
-            names: [owners[0], owners[1], owners[2], outside],
+            nodes: [owners[0], owners[1], owners[2], outside],
         }
     }
 
-    fn give(&mut self, command: Command) {
+    fn apply(&mut self, command: Command) {
         self.timeline
             .apply(command, CommandSource::Program)
             .expect("accepted");
     }
 
-    fn pass(&mut self, seconds: u64) {
+    fn advance_secs(&mut self, seconds: u64) {
         self.timeline
             .advance_to(self.timeline.position().at + SimDuration::secs(seconds));
     }
 
-    fn ask(&mut self, at: NodeId, act: KeyOperation, level: ConsistencyLevel) -> OperationOutcome {
-        let mine = self.timeline.simulation().next_op();
-        self.give(Command::Submit(ClientOperation {
+    fn submit(
+        &mut self,
+        at: NodeId,
+        action: KeyOperation,
+        level: ConsistencyLevel,
+    ) -> OperationOutcome {
+        let submitted = self.timeline.simulation().next_op();
+        self.apply(Command::Submit(ClientOperation {
             client: ClientId(0),
             node: Some(at),
             key: X,
-            action: act,
+            action,
             level: Some(level),
             wait: None,
         }));
-        self.pass(3);
+        self.advance_secs(3);
         let answer = self
             .timeline
             .journal()
             .facts()
             .find_map(|fact| match &fact.kind {
-                EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
+                EventKind::Answered { op, outcome } if *op == submitted => Some(outcome.clone()),
                 _ => None,
             });
         answer.expect("answered in time")
     }
 
     fn write_any(&mut self) -> OperationOutcome {
-        let act = KeyOperation::Write {
+        let action = KeyOperation::Write {
             value: Value::Number(2),
             context: CausalContext::None,
             stamp: None,
         };
-        self.ask(self.names[3], act, ConsistencyLevel::Any)
+        self.submit(self.nodes[3], action, ConsistencyLevel::Any)
     }
 
     fn read_one(&mut self) -> OperationOutcome {
-        self.ask(self.names[3], KeyOperation::Read, ConsistencyLevel::One)
+        self.submit(self.nodes[3], KeyOperation::Read, ConsistencyLevel::One)
     }
 }
 
@@ -194,65 +198,73 @@ fn found(outcome: &OperationOutcome) -> Vec<String> {
 
 #[test]
 fn scenario_05_any_takes_a_write_that_nobody_can_read_until_it_is_handed_back() {
-    let mut live = Live::new();
-    let [a, b, c, _] = live.names;
+    let mut cluster = HintedCluster::new();
+    let [a, b, c, _] = cluster.nodes;
     for node in [a, b, c] {
-        live.give(Command::Fault(NodeFault::Crash, node));
+        cluster.apply(Command::Fault(NodeFault::Crash, node));
     }
-    assert!(live.write_any().is_ok(), "a hint is enough");
+    assert!(cluster.write_any().is_ok(), "a hint is enough");
     assert_eq!(
-        live.read_one(),
+        cluster.read_one(),
         OperationOutcome::Unavailable {
             required: 1,
             alive: 0
         }
     );
+
     // Restart just after a round of hint delivery, so that the read comes before the next round.
-    live.timeline
-        .advance_to(laggard_sim::SimTime(SimDuration::millis(10_100).0));
-    live.give(Command::Fault(NodeFault::Restart, a));
+    cluster
+        .timeline
+        .advance_to(SimTime(SimDuration::millis(10_100).0));
+    cluster.apply(Command::Fault(NodeFault::Restart, a));
     assert_eq!(
-        found(&live.read_one()),
+        found(&cluster.read_one()),
         ["1"],
         "before the hint is handed back"
     );
-    live.pass(10);
-    assert_eq!(found(&live.read_one()), ["2"], "after");
+
+    cluster.advance_secs(10);
+    assert_eq!(found(&cluster.read_one()), ["2"], "after");
     assert_eq!(
-        live.timeline
+        cluster
+            .timeline
             .ledger()
-            .lost_writes(live.timeline.simulation()),
+            .lost_writes(cluster.timeline.simulation()),
         0
     );
 }
 
 #[test]
-fn scenario_05_if_who_keeps_the_hint_dies_an_acknowledged_write_is_lost_and_the_program_says_so() {
-    let mut live = Live::new();
-    let [a, b, c, d] = live.names;
+fn scenario_05_a_write_is_reported_lost_if_the_holder_of_its_hint_is_destroyed() {
+    let mut cluster = HintedCluster::new();
+    let [a, b, c, d] = cluster.nodes;
     for node in [a, b, c] {
-        live.give(Command::Fault(NodeFault::Crash, node));
+        cluster.apply(Command::Fault(NodeFault::Crash, node));
     }
-    assert!(live.write_any().is_ok());
+    assert!(cluster.write_any().is_ok());
     assert_eq!(
-        live.timeline
+        cluster
+            .timeline
             .ledger()
-            .lost_writes(live.timeline.simulation()),
+            .lost_writes(cluster.timeline.simulation()),
         0,
         "it may come back"
     );
-    live.give(Command::Fault(NodeFault::Destroy, d));
+
+    cluster.apply(Command::Fault(NodeFault::Destroy, d));
     assert_eq!(
-        live.timeline
+        cluster
+            .timeline
             .ledger()
-            .lost_writes(live.timeline.simulation()),
+            .lost_writes(cluster.timeline.simulation()),
         1
     );
+
     for node in [a, b, c] {
-        live.give(Command::Fault(NodeFault::Restart, node));
+        cluster.apply(Command::Fault(NodeFault::Restart, node));
     }
-    live.pass(60);
-    assert_eq!(values(live.timeline.simulation().held(a, X)), ["1"]);
+    cluster.advance_secs(60);
+    assert_eq!(values(cluster.timeline.simulation().held(a, X)), ["1"]);
 }
 
 const TWO_ZONES: &str = "
@@ -290,7 +302,7 @@ expect:
 "
     ));
     assert_eq!(
-        values(at(report.timeline.simulation(), "c", "x")),
+        values(held_at(report.timeline.simulation(), "c", "x")),
         ["3"],
         "never rolled back"
     );
@@ -323,6 +335,7 @@ expect:
             _ => None,
         });
     let refused = answers.into_iter().find(|outcome| !outcome.is_ok());
+
     // Four of six replicas are up, but only one of the three in the zone `us`.
     assert_eq!(
         refused,
@@ -334,7 +347,7 @@ expect:
 }
 
 #[test]
-fn rules_of_coordination_are_told_by_the_preset_and_turned_while_it_runs() {
+fn coordination_settings_come_from_the_preset_and_can_change_during_the_run() {
     play(
         "title: Rules
 cluster:

@@ -15,7 +15,10 @@ use laggard_sim::{
     data::Value,
 };
 
-use crate::scenarios::support::{play, scenario};
+use crate::{
+    scenarios::support::{play, scenario},
+    support::write_action,
+};
 
 const PRESET: &str = "title: T
 cluster: {replicas: [bergen, oslo]}
@@ -30,26 +33,19 @@ fn timeline() -> Timeline {
     Timeline::new(scenario, seed)
 }
 
-fn ask(client: u16, act: KeyOperation) -> Command {
+fn submit(client: u16, action: KeyOperation) -> Command {
     Command::Submit(ClientOperation {
         client: ClientId(client),
         node: None,
         key: KeyId(0),
-        action: act,
+        action,
         level: None,
         wait: None,
     })
 }
 
 fn write(client: u16, value: &str) -> Command {
-    ask(
-        client,
-        KeyOperation::Write {
-            value: Value::text(value),
-            context: laggard_sim::action::CausalContext::Last,
-            stamp: None,
-        },
-    )
+    submit(client, write_action(Value::text(value)))
 }
 
 fn ann() -> ClientSpec {
@@ -85,18 +81,18 @@ fn joined() -> Timeline {
     for command in [
         Command::Join(ann()),
         write(1, "green"),
-        ask(1, KeyOperation::Read),
+        submit(1, KeyOperation::Read),
     ] {
         timeline
             .apply(command, CommandSource::Program)
-            .expect("she may");
+            .expect("the command is valid");
     }
     timeline.advance_to(SimTime::ZERO + SimDuration::secs(1));
     timeline
 }
 
 #[test]
-fn who_joins_writes_and_is_told_of_by_name() {
+fn a_joined_client_writes_and_is_narrated_by_name() {
     let timeline = joined();
     assert_eq!(names(&timeline), ["eve", "ann"]);
     let log = log(&timeline);
@@ -116,7 +112,7 @@ fn who_joins_writes_and_is_told_of_by_name() {
 }
 
 #[test]
-fn before_they_joined_nobody_knows_them_and_after_it_everybody_does_again() {
+fn seeking_or_undoing_before_a_join_removes_the_client() {
     let mut timeline = joined();
     let end = timeline.position();
     timeline.seek(RunPosition {
@@ -124,8 +120,10 @@ fn before_they_joined_nobody_knows_them_and_after_it_everybody_does_again() {
         at: SimTime::ZERO,
     });
     assert_eq!(names(&timeline), ["eve"]);
+
     timeline.seek(end);
     assert_eq!(names(&timeline), ["eve", "ann"]);
+
     for _ in 0..3 {
         timeline.undo().expect("she did three things");
     }
@@ -138,7 +136,7 @@ fn before_they_joined_nobody_knows_them_and_after_it_everybody_does_again() {
         timeline
             .apply(write(1, "red"), CommandSource::Program)
             .is_err(),
-        "nobody there asks nothing"
+        "a client that has not joined cannot write"
     );
 }
 
@@ -171,7 +169,7 @@ fn a_script_lets_somebody_join_and_then_ask() {
 }
 
 #[test]
-fn nobody_joins_under_a_name_that_is_taken_or_none() {
+fn a_join_needs_a_valid_unused_name_and_a_free_slot() {
     let mut timeline = timeline();
     let mut join = |name: &str| {
         timeline.apply(
@@ -191,12 +189,14 @@ fn nobody_joins_under_a_name_that_is_taken_or_none() {
     ] {
         assert!(join(name).is_err(), "{name:?}");
     }
+
     for number in 1..1_000 {
         join(&format!("Zoë {number}")).expect("there is room");
     }
     let refused = join("one more").expect_err("a thousand are there");
     assert!(refused.to_string().contains("1000"), "{refused}");
     assert_eq!(timeline.simulation().clients().len(), 1_000);
+
     timeline
         .apply(Command::Leave(ClientId(7)), CommandSource::Program)
         .expect("anybody may");
@@ -209,7 +209,7 @@ fn nobody_joins_under_a_name_that_is_taken_or_none() {
 }
 
 #[test]
-fn who_leaves_asks_and_hears_nothing_more_and_an_undo_brings_them_back() {
+fn a_client_that_left_gets_no_answer_until_the_leave_is_undone() {
     let mut timeline = timeline();
     let all = ClientOperation {
         level: Some(ConsistencyLevel::All),
@@ -229,34 +229,39 @@ fn who_leaves_asks_and_hears_nothing_more_and_an_undo_brings_them_back() {
     ] {
         timeline
             .apply(command, CommandSource::Program)
-            .expect("she may");
+            .expect("the command is valid");
     }
+
     let answer = |timeline: &Timeline| {
         timeline
             .history()
             .operations
             .iter()
             .next()
-            .and_then(|it| it.answer.clone())
+            .and_then(|operation| operation.answer.clone())
     };
+
     assert_eq!(answer(&timeline), Some(OperationOutcome::ClientLeft));
+
     let refused = timeline
-        .apply(ask(1, KeyOperation::Read), CommandSource::Program)
+        .apply(submit(1, KeyOperation::Read), CommandSource::Program)
         .expect_err("she is gone");
     assert_eq!(refused.to_string(), "ann has left");
     assert_eq!(log(&timeline).last().map(String::as_str), Some("ann left"));
+
     let last = timeline.apply(Command::Leave(ClientId(0)), CommandSource::Program);
     assert!(last.is_err(), "somebody has to stay");
+
     timeline.undo().expect("she left");
     timeline.advance_to(SimTime::ZERO + SimDuration::secs(1));
     assert!(
         matches!(answer(&timeline), Some(OperationOutcome::Found(_))),
-        "she hears it after all"
+        "the answer arrives after the undo"
     );
 }
 
 #[test]
-fn whoever_takes_the_name_of_somebody_who_left_is_judged_alone() {
+fn a_client_that_reuses_a_name_is_judged_separately() {
     let new = "  - leave: ann\n  - join: {name: ann, at: oslo}\n";
     for (between, is_new) in [("", false), (new, true)] {
         // Ann reads 2 on one side of the partition, and then 1 on the other.
@@ -274,14 +279,15 @@ fn whoever_takes_the_name_of_somebody_who_left_is_judged_alone() {
             !is_new,
             "{verdict:?}"
         );
+
         let scenario = Arc::new(scenario(&text));
-        let told = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Csv)
+        let exported = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Csv)
             .text(ExportFormat::Csv, None)
             .expect("a history");
         assert_eq!(
-            told.contains(",ann#2,"),
+            exported.contains(",ann#2,"),
             is_new,
-            "nor does anybody else take them for one: {told}"
+            "the export also tells the two clients apart: {exported}"
         );
     }
 }

@@ -12,8 +12,8 @@ use laggard_sim::{
 };
 
 use crate::scenarios::{
-    regions::{Run, with},
-    support::{at, everywhere, play, values},
+    regions::{Run, with_script},
+    support::{everywhere, held_at, play, values},
 };
 
 /// Returns a preset with two regions of four replicas, in which `us` accepts the writes and x holds
@@ -60,15 +60,15 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
         ("eventual", 2..=4),
     ] {
         let mut run = Run::of(&one_log(&format!("level: {level}")));
-        let begun = run.0.position().at;
+        let begun = run.timeline.position().at;
         let op = run.write("u1", 7, CausalContext::Last);
-        run.pass(1_000);
+        run.advance_ms(1_000);
         assert!(
             write.contains(&took(&run, begun, op)),
             "{level}: {} ms",
             took(&run, begun, op)
         );
-        assert_eq!(everywhere(run.0.simulation(), "x"), ["7"]);
+        assert_eq!(everywhere(run.timeline.simulation(), "x"), ["7"]);
     }
 }
 
@@ -78,14 +78,14 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
 fn a_far_reader_sees_what_the_level_promises() {
     let mut run = Run::of(&one_log("level: strong"));
     let write = run.write("u1", 7, CausalContext::Last);
-    run.pass(50);
+    run.advance_ms(50);
     let strong = run.read("e2", ReadConsistency::Strong);
     let eventual = run.read("e3", ReadConsistency::Eventual);
     while run.outcome(write).is_none() {
-        run.pass(1);
+        run.advance_ms(1);
     }
     let after = run.read("e4", ReadConsistency::Strong);
-    run.pass(500);
+    run.advance_ms(500);
     assert_eq!(
         run.found(strong).expect("answered"),
         ["old"],
@@ -100,18 +100,18 @@ fn a_far_reader_sees_what_the_level_promises() {
 #[test]
 fn a_session_reads_its_own_write_in_the_far_region() {
     let mut run = Run::of(&one_log("level: session"));
-    let begun = run.0.position().at;
+    let begun = run.timeline.position().at;
     let write = run.write("e2", 7, CausalContext::Last);
     while run.outcome(write).is_none() {
-        run.pass(1);
+        run.advance_ms(1);
     }
     assert!(
         (160..=170).contains(&took(&run, begun, write)),
         "there and back"
     );
-    for place in ["e1", "e2", "e3", "e4"] {
-        let read = run.read(place, ReadConsistency::Session);
-        run.pass(300);
+    for replica in ["e1", "e2", "e3", "e4"] {
+        let read = run.read(replica, ReadConsistency::Session);
+        run.advance_ms(300);
         assert_eq!(run.found(read).expect("answered"), ["7"]);
     }
 }
@@ -124,36 +124,39 @@ fn a_bounded_account_holds_writes_back_after_k_versions() {
     let shape = PartitionShape::Groups(vec![
         ["u1", "u2", "u3", "u4"].map(|name| run.node(name)).to_vec(),
     ]);
-    run.give(Command::Partition { name: None, shape });
+    run.apply(Command::Partition { name: None, shape });
     let mut outcomes = Vec::new();
     for value in 0..8 {
         let op = run.write("u1", value, CausalContext::Last);
-        run.pass(100);
+        run.advance_ms(100);
         outcomes.push(matches!(
             run.outcome(op).expect("answered").1,
             OperationOutcome::Throttled { region: 1 }
         ));
     }
+
     assert_eq!(
         outcomes,
         [false, false, false, false, false, true, true, true]
     );
+
     let far = run.read("e1", ReadConsistency::Bounded);
-    run.pass(100);
+    run.advance_ms(100);
     assert_eq!(
         run.found(far).expect("available"),
         ["old"],
         "five versions behind, and no more"
     );
-    run.give(Command::Heal(HealTarget::All));
-    run.pass(10_000);
+
+    run.apply(Command::Heal(HealTarget::All));
+    run.advance_ms(10_000);
     let op = run.write("u1", 9, CausalContext::Last);
-    run.pass(1_000);
+    run.advance_ms(1_000);
     assert!(matches!(
         run.outcome(op).expect("answered").1,
         OperationOutcome::Written(_)
     ));
-    assert_eq!(everywhere(run.0.simulation(), "x"), ["9"]);
+    assert_eq!(everywhere(run.timeline.simulation(), "x"), ["9"]);
 }
 
 /// Once a write has waited for `eu` for the time T, `us` refuses further writes.
@@ -164,17 +167,17 @@ fn a_bounded_account_holds_writes_back_after_t() {
     let shape = PartitionShape::Groups(vec![
         ["u1", "u2", "u3", "u4"].map(|name| run.node(name)).to_vec(),
     ]);
-    run.give(Command::Partition { name: None, shape });
+    run.apply(Command::Partition { name: None, shape });
     let mut held_back = None;
     for value in 0..50 {
-        let begun = run.0.position().at;
+        let begun = run.timeline.position().at;
         let op = run.write("u1", value, CausalContext::Last);
-        run.pass(100);
+        run.advance_ms(100);
         if matches!(
             run.outcome(op).expect("answered").1,
             OperationOutcome::Throttled { .. }
         ) {
-            held_back = held_back.or(Some(begun));
+            held_back.get_or_insert(begun);
         } else {
             assert_eq!(
                 held_back, None,
@@ -189,7 +192,7 @@ fn a_bounded_account_holds_writes_back_after_t() {
 #[test]
 fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
     let mut run = Run::of(&one_log("level: session"));
-    let ask = |level| ClientOperation {
+    let read_at_level = |level| ClientOperation {
         client: ClientId(0),
         node: None,
         key: KeyId(0),
@@ -197,17 +200,19 @@ fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
         level: Some(ConsistencyLevel::Fresh(level)),
         wait: None,
     };
-    let strong = run.0.apply(
-        Command::Submit(ask(ReadConsistency::Strong)),
+
+    let strong = run.timeline.apply(
+        Command::Submit(read_at_level(ReadConsistency::Strong)),
         CommandSource::Program,
     );
     assert_eq!(
         strong,
         Err(LevelError::StrongerThanAccount(ReadConsistency::Session).into())
     );
-    run.0
+
+    run.timeline
         .apply(
-            Command::Submit(ask(ReadConsistency::Eventual)),
+            Command::Submit(read_at_level(ReadConsistency::Eventual)),
             CommandSource::Program,
         )
         .expect("weaker");
@@ -216,7 +221,7 @@ fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
 /// Concurrent writes in different regions are ordered by the log, so neither is lost.
 #[test]
 fn one_log_loses_nothing() {
-    let yaml = with(
+    let yaml = with_script(
         &one_log("level: eventual"),
         "
 script:
@@ -238,19 +243,20 @@ expect: [converged, {lost_writes: 0}]
 fn a_new_leader_of_the_write_region_feeds_the_others() {
     let mut run = Run::of(&one_log("level: session, election: {timeout: 2s}"));
     run.write("u1", 1, CausalContext::Last);
-    run.pass(500);
+    run.advance_ms(500);
     let old = run.node("u1");
-    run.give(Command::Fault(NodeFault::Crash, old));
-    run.pass(20_000);
+    run.apply(Command::Fault(NodeFault::Crash, old));
+    run.advance_ms(20_000);
     let op = run.write("u2", 2, CausalContext::Last);
-    run.pass(5_000);
+    run.advance_ms(5_000);
     assert!(matches!(
         run.outcome(op).expect("answered").1,
         OperationOutcome::Written(_)
     ));
-    assert_eq!(values(at(run.0.simulation(), "e3", "x")), ["2"]);
+    assert_eq!(values(held_at(run.timeline.simulation(), "e3", "x")), ["2"]);
+
     let op = run.write("e3", 3, CausalContext::Last);
-    run.pass(5_000);
+    run.advance_ms(5_000);
     assert!(
         matches!(
             run.outcome(op).expect("answered").1,
@@ -258,7 +264,8 @@ fn a_new_leader_of_the_write_region_feeds_the_others() {
         ),
         "relayed to the new leader"
     );
-    run.give(Command::Fault(NodeFault::Restart, old));
-    run.pass(20_000);
-    assert_eq!(everywhere(run.0.simulation(), "x"), ["3"]);
+
+    run.apply(Command::Fault(NodeFault::Restart, old));
+    run.advance_ms(20_000);
+    assert_eq!(everywhere(run.timeline.simulation(), "x"), ["3"]);
 }

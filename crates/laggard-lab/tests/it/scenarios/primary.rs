@@ -7,18 +7,20 @@ use std::sync::Arc;
 
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
-    ClientId, EventKind, KeyId, MemberView, NodeId, OperationId, OperationOutcome, Seed,
-    SimDuration, WriteId,
+    ClientId, EventKind, KeyId, MemberView, NodeId, OperationId, OperationOutcome, Probability,
+    Seed, SimDuration, WriteId,
     action::{
-        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability,
-        FailoverMode, HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites,
-        PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReplicaWait,
+        ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability, FailoverMode,
+        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
+        PromotionMethod, Protocol, ReadPreference, ReplicaWait,
     },
     data::{ConflictResolution, Value},
-    net::{LinkChange, LinkSelector, PartitionShape},
+    net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::primary::{DiscardReason, MemberRole, ReplicationEvent, Resync},
     scenario::Scenario,
 };
+
+use crate::support::write_action;
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
@@ -26,7 +28,7 @@ const C: NodeId = NodeId(2);
 const X: KeyId = KeyId(0);
 
 /// Returns a replica set of `count` members with 20 ms links. `change` adjusts the default policy.
-fn set_of(count: usize, change: impl FnOnce(&mut PrimaryPolicy)) -> Timeline {
+fn replica_set(count: usize, change: impl FnOnce(&mut PrimaryPolicy)) -> Timeline {
     let mut scenario = Scenario::with_replicas(count);
     let mut policy = PrimaryPolicy::of(count);
     change(&mut policy);
@@ -35,19 +37,16 @@ fn set_of(count: usize, change: impl FnOnce(&mut PrimaryPolicy)) -> Timeline {
     scenario.clients = vec![ClientSpec::new("you", A)];
     scenario.network.change(
         LinkSelector::All,
-        &LinkChange::Delay(laggard_sim::net::LatencyDistribution::Fixed(
-            SimDuration::millis(20),
-        )),
+        &LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(20))),
     );
     Timeline::new(Arc::new(scenario), Seed(42))
 }
 
 fn sentinels(policy: &mut PrimaryPolicy) {
-    let places = vec![A, B, C];
     policy.failover = FailoverMode::Monitors(MonitorRules {
         down_after: SimDuration::secs(5),
         quorum: 2,
-        nodes: places,
+        nodes: vec![A, B, C],
     });
 }
 
@@ -57,18 +56,18 @@ fn elections(policy: &mut PrimaryPolicy) {
     };
 }
 
-fn give(timeline: &mut Timeline, command: Command) {
+fn apply(timeline: &mut Timeline, command: Command) {
     timeline
         .apply(command, CommandSource::Program)
         .expect("accepted");
 }
 
-fn pass(timeline: &mut Timeline, millis: u64) {
+fn advance_ms(timeline: &mut Timeline, millis: u64) {
     timeline.advance_to(timeline.position().at + SimDuration::millis(millis));
 }
 
 fn cut_off(timeline: &mut Timeline, node: NodeId) {
-    give(
+    apply(
         timeline,
         Command::Partition {
             name: None,
@@ -78,11 +77,11 @@ fn cut_off(timeline: &mut Timeline, node: NodeId) {
 }
 
 fn heal(timeline: &mut Timeline) {
-    give(timeline, Command::Heal(HealTarget::All));
+    apply(timeline, Command::Heal(HealTarget::All));
 }
 
 /// Submits a write of `value` without waiting for its answer.
-fn begin(
+fn begin_write(
     timeline: &mut Timeline,
     at: NodeId,
     value: i64,
@@ -90,18 +89,13 @@ fn begin(
     wait: Option<ReplicaWait>,
 ) -> OperationId {
     let op = timeline.simulation().next_op();
-    let act = KeyOperation::Write {
-        value: Value::Number(value),
-        context: CausalContext::Last,
-        stamp: None,
-    };
-    give(
+    apply(
         timeline,
         Command::Submit(ClientOperation {
             client: ClientId(0),
             node: Some(at),
             key: X,
-            action: act,
+            action: write_action(Value::Number(value)),
             level,
             wait,
         }),
@@ -109,20 +103,20 @@ fn begin(
     op
 }
 
-fn answer(timeline: &Timeline, mine: OperationId) -> Option<OperationOutcome> {
+fn answer(timeline: &Timeline, submitted: OperationId) -> Option<OperationOutcome> {
     timeline
         .journal()
         .facts()
         .find_map(|fact| match &fact.kind {
-            EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
+            EventKind::Answered { op, outcome } if *op == submitted => Some(outcome.clone()),
             _ => None,
         })
 }
 
 /// Writes, waits for `millis`, and returns the answer, which must have come by then.
 fn write_within(timeline: &mut Timeline, at: NodeId, value: i64, millis: u64) -> OperationOutcome {
-    let op = begin(timeline, at, value, None, None);
-    pass(timeline, millis);
+    let op = begin_write(timeline, at, value, None, None);
+    advance_ms(timeline, millis);
     answer(timeline, op).expect("answered in time")
 }
 
@@ -132,7 +126,7 @@ fn write(timeline: &mut Timeline, at: NodeId, value: i64) -> OperationOutcome {
 
 fn read(timeline: &mut Timeline, at: NodeId) -> OperationOutcome {
     let op = timeline.simulation().next_op();
-    let ask = ClientOperation {
+    let operation = ClientOperation {
         client: ClientId(0),
         node: Some(at),
         key: X,
@@ -140,17 +134,16 @@ fn read(timeline: &mut Timeline, at: NodeId) -> OperationOutcome {
         level: None,
         wait: None,
     };
-    give(timeline, Command::Submit(ask));
-    pass(timeline, 500);
+    apply(timeline, Command::Submit(operation));
+    advance_ms(timeline, 500);
     answer(timeline, op).expect("answered in time")
 }
 
-#[expect(clippy::unnecessary_wraps, reason = "as an `Ask` has it")]
-fn waits(replicas: u16, millis: u64) -> Option<ReplicaWait> {
-    Some(ReplicaWait {
+fn wait_for(replicas: u16, millis: u64) -> ReplicaWait {
+    ReplicaWait {
         replicas,
         timeout: SimDuration::millis(millis),
-    })
+    }
 }
 
 fn held(timeline: &Timeline, node: NodeId) -> Option<i64> {
@@ -175,7 +168,7 @@ fn role(timeline: &Timeline, node: NodeId) -> MemberRole {
     member(timeline, node).role
 }
 
-fn news(timeline: &Timeline) -> Vec<(NodeId, ReplicationEvent)> {
+fn replication_events(timeline: &Timeline) -> Vec<(NodeId, ReplicationEvent)> {
     let news = timeline
         .journal()
         .facts()
@@ -208,9 +201,9 @@ fn written(outcome: &OperationOutcome) -> WriteId {
 
 #[test]
 fn scenario_11_wait_counts_the_replicas_that_have_the_write() {
-    let mut timeline = set_of(2, |_| {});
-    let op = begin(&mut timeline, A, 2, None, waits(1, 0));
-    pass(&mut timeline, 100);
+    let mut timeline = replica_set(2, |_| {});
+    let op = begin_write(&mut timeline, A, 2, None, Some(wait_for(1, 0)));
+    advance_ms(&mut timeline, 100);
     let outcome = answer(&timeline, op).expect("one replica, one round trip");
     assert!(
         matches!(
@@ -228,11 +221,11 @@ fn scenario_11_wait_counts_the_replicas_that_have_the_write() {
 
 #[test]
 fn scenario_11_wait_for_more_than_there_are_returns_the_count_after_its_timeout() {
-    let mut timeline = set_of(2, |_| {});
-    let op = begin(&mut timeline, A, 2, None, waits(2, 1_000));
-    pass(&mut timeline, 999);
+    let mut timeline = replica_set(2, |_| {});
+    let op = begin_write(&mut timeline, A, 2, None, Some(wait_for(2, 1_000)));
+    advance_ms(&mut timeline, 999);
     assert_eq!(answer(&timeline, op), None, "it waits its whole second");
-    pass(&mut timeline, 2);
+    advance_ms(&mut timeline, 2);
     let outcome = answer(&timeline, op).expect("the second is over");
     assert!(
         matches!(
@@ -249,10 +242,10 @@ fn scenario_11_wait_for_more_than_there_are_returns_the_count_after_its_timeout(
 
 #[test]
 fn scenario_11_a_paused_replica_is_not_counted_and_nothing_is_undone() {
-    let mut timeline = set_of(2, |_| {});
-    give(&mut timeline, Command::Fault(NodeFault::Freeze, B));
-    let op = begin(&mut timeline, A, 2, None, waits(1, 1_000));
-    pass(&mut timeline, 1_001);
+    let mut timeline = replica_set(2, |_| {});
+    apply(&mut timeline, Command::Fault(NodeFault::Freeze, B));
+    let op = begin_write(&mut timeline, A, 2, None, Some(wait_for(1, 1_000)));
+    advance_ms(&mut timeline, 1_001);
     let outcome = answer(&timeline, op).expect("the second is over");
     assert!(
         matches!(
@@ -270,9 +263,10 @@ fn scenario_11_a_paused_replica_is_not_counted_and_nothing_is_undone() {
         (Some(2), None),
         "the write is kept"
     );
-    give(&mut timeline, Command::Fault(NodeFault::Thaw, B));
-    let op = begin(&mut timeline, A, 3, None, waits(1, 1_000));
-    pass(&mut timeline, 100);
+
+    apply(&mut timeline, Command::Fault(NodeFault::Thaw, B));
+    let op = begin_write(&mut timeline, A, 3, None, Some(wait_for(1, 1_000)));
+    advance_ms(&mut timeline, 100);
     let outcome = answer(&timeline, op).expect("one round trip");
     assert!(
         matches!(outcome, OperationOutcome::Waited { replicas: 1, .. }),
@@ -284,13 +278,13 @@ fn scenario_11_a_paused_replica_is_not_counted_and_nothing_is_undone() {
 
 #[test]
 fn wait_without_a_timeout_waits_for_ever() {
-    let mut timeline = set_of(2, |_| {});
+    let mut timeline = replica_set(2, |_| {});
     cut_off(&mut timeline, B);
-    let op = begin(&mut timeline, A, 2, None, waits(1, 0));
-    pass(&mut timeline, 3_600_000);
+    let op = begin_write(&mut timeline, A, 2, None, Some(wait_for(1, 0)));
+    advance_ms(&mut timeline, 3_600_000);
     assert_eq!(answer(&timeline, op), None, "an hour is not for ever");
     heal(&mut timeline);
-    pass(&mut timeline, 5_000);
+    advance_ms(&mut timeline, 5_000);
     assert!(matches!(
         answer(&timeline, op),
         Some(OperationOutcome::Waited { replicas: 1, .. })
@@ -299,25 +293,25 @@ fn wait_without_a_timeout_waits_for_ever() {
 
 #[test]
 fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
-    let mut timeline = set_of(2, |policy| {
+    let mut timeline = replica_set(2, |policy| {
         policy.min_replicas = 1;
         policy.max_lag = SimDuration::secs(10);
     });
-    pass(&mut timeline, 5_000);
+    advance_ms(&mut timeline, 5_000);
     cut_off(&mut timeline, A);
-    let mut last_heard = None;
+    let mut last_accepted_lag = None;
     for second in 1..=15 {
         // The lag counts from the replica's last report of its offset, and not from the start of
         // the partition.
         let lag = timeline.simulation().view().replicas[B.index()]
             .member
             .clone()
-            .and_then(|m| m.lag);
+            .and_then(|member| member.lag);
         let outcome = write_within(&mut timeline, A, second, 0);
         let lag = lag.expect("known to the primary");
         if lag <= SimDuration::secs(10) {
             assert!(outcome.is_ok(), "second {second}, lag {lag}: {outcome:?}");
-            last_heard = Some(lag);
+            last_accepted_lag = Some(lag);
         } else {
             assert_eq!(
                 outcome,
@@ -329,21 +323,25 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
             );
             assert!(outcome.is_refusal());
         }
-        pass(&mut timeline, 1_000);
+
+        advance_ms(&mut timeline, 1_000);
     }
+
     assert!(
-        last_heard.is_some_and(|lag| lag > SimDuration::secs(8)),
+        last_accepted_lag.is_some_and(|lag| lag > SimDuration::secs(8)),
         "it went on accepting for a while"
     );
+
     let kept = held(&timeline, A);
     assert!(
         kept.is_some_and(|kept| (9..=11).contains(&kept)),
         "{kept:?}"
     );
+
     heal(&mut timeline);
     // The connection resumes only with its next retransmission, which can take as long as the
     // partition did.
-    pass(&mut timeline, 15_000);
+    advance_ms(&mut timeline, 15_000);
     assert!(
         write(&mut timeline, A, 100).is_ok(),
         "a replica is good again"
@@ -353,48 +351,55 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
 
 #[test]
 fn scenario_18_a_write_of_one_member_is_rolled_back_after_a_failover() {
-    let mut timeline = set_of(3, elections);
+    let mut timeline = replica_set(3, elections);
     assert!(write(&mut timeline, A, 1).is_ok());
-    pass(&mut timeline, 1_000);
+
+    advance_ms(&mut timeline, 1_000);
     cut_off(&mut timeline, A);
-    let lonely = written(&write(&mut timeline, A, 2));
-    pass(&mut timeline, 30_000);
+    let unreplicated = written(&write(&mut timeline, A, 2));
+    advance_ms(&mut timeline, 30_000);
     assert_eq!(
         role(&timeline, A),
         MemberRole::Replica { of: None },
         "it cannot see a majority"
     );
-    let risen: Vec<NodeId> = timeline.simulation().primaries().collect();
-    assert_eq!(risen.len(), 1);
-    assert_ne!(risen[0], A);
-    assert!(write(&mut timeline, risen[0], 3).is_ok());
+
+    let promoted: Vec<NodeId> = timeline.simulation().primaries().collect();
+    assert_eq!(promoted.len(), 1);
+    assert_ne!(promoted[0], A);
+    assert!(write(&mut timeline, promoted[0], 3).is_ok());
+
     heal(&mut timeline);
-    pass(&mut timeline, 10_000);
-    assert_eq!(discarded(&timeline, A, DiscardReason::RolledBack), [lonely]);
+    advance_ms(&mut timeline, 10_000);
+    assert_eq!(
+        discarded(&timeline, A, DiscardReason::RolledBack),
+        [unreplicated]
+    );
     assert_eq!(
         member(&timeline, A).rolled_back,
-        (1, vec![lonely]),
+        (1, vec![unreplicated]),
         "it is in the rollback file"
     );
     assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(3); 3]);
+
     let losses = timeline.ledger().losses(timeline.simulation());
     assert_eq!(
         losses.iter().map(|loss| loss.write).collect::<Vec<_>>(),
-        [lonely],
+        [unreplicated],
         "acknowledged, and lost"
     );
 }
 
 #[test]
 fn scenario_18_a_write_of_a_majority_survives_the_failover() {
-    let mut timeline = set_of(3, elections);
-    let op = begin(&mut timeline, A, 2, Some(ConsistencyLevel::Quorum), None);
-    pass(&mut timeline, 200);
+    let mut timeline = replica_set(3, elections);
+    let op = begin_write(&mut timeline, A, 2, Some(ConsistencyLevel::Quorum), None);
+    advance_ms(&mut timeline, 200);
     assert!(answer(&timeline, op).is_some_and(|outcome| outcome.is_ok()));
     cut_off(&mut timeline, A);
-    pass(&mut timeline, 30_000);
+    advance_ms(&mut timeline, 30_000);
     heal(&mut timeline);
-    pass(&mut timeline, 10_000);
+    advance_ms(&mut timeline, 10_000);
     assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(2); 3]);
     assert!(discarded(&timeline, A, DiscardReason::RolledBack).is_empty());
     assert_ne!(role(&timeline, A), MemberRole::Primary);
@@ -403,11 +408,11 @@ fn scenario_18_a_write_of_a_majority_survives_the_failover() {
 
 #[test]
 fn scenario_18_a_timeout_of_the_write_concern_undoes_nothing() {
-    let mut timeline = set_of(3, elections);
-    give(&mut timeline, Command::Fault(NodeFault::Freeze, B));
-    give(&mut timeline, Command::Fault(NodeFault::Freeze, C));
-    let op = begin(&mut timeline, A, 2, Some(ConsistencyLevel::Quorum), None);
-    pass(&mut timeline, 2_100);
+    let mut timeline = replica_set(3, elections);
+    apply(&mut timeline, Command::Fault(NodeFault::Freeze, B));
+    apply(&mut timeline, Command::Fault(NodeFault::Freeze, C));
+    let op = begin_write(&mut timeline, A, 2, Some(ConsistencyLevel::Quorum), None);
+    advance_ms(&mut timeline, 2_100);
     let outcome = answer(&timeline, op).expect("its client has given up");
     assert_eq!(
         outcome,
@@ -416,9 +421,10 @@ fn scenario_18_a_timeout_of_the_write_concern_undoes_nothing() {
             required: 2
         }
     );
-    give(&mut timeline, Command::Fault(NodeFault::Thaw, B));
-    give(&mut timeline, Command::Fault(NodeFault::Thaw, C));
-    pass(&mut timeline, 2_000);
+
+    apply(&mut timeline, Command::Fault(NodeFault::Thaw, B));
+    apply(&mut timeline, Command::Fault(NodeFault::Thaw, C));
+    advance_ms(&mut timeline, 2_000);
     assert_eq!(
         [A, B, C].map(|node| held(&timeline, node)),
         [Some(2); 3],
@@ -428,14 +434,16 @@ fn scenario_18_a_timeout_of_the_write_concern_undoes_nothing() {
 
 #[test]
 fn a_promotion_by_hand_lets_the_others_go_on_where_they_stopped() {
-    let mut timeline = set_of(3, |_| {});
+    let mut timeline = replica_set(3, |_| {});
     assert!(write(&mut timeline, A, 2).is_ok());
-    pass(&mut timeline, 1_000);
-    give(&mut timeline, Command::Promote(B, PromotionMethod::Hand));
-    pass(&mut timeline, 3_000);
+
+    advance_ms(&mut timeline, 1_000);
+    apply(&mut timeline, Command::Promote(B, PromotionMethod::Hand));
+    advance_ms(&mut timeline, 3_000);
     assert_eq!(role(&timeline, B), MemberRole::Primary);
     assert_eq!(role(&timeline, A), MemberRole::Replica { of: Some(B) });
-    let full = news(&timeline).iter().any(|(_, news)| {
+
+    let full = replication_events(&timeline).iter().any(|(_, news)| {
         matches!(
             news,
             ReplicationEvent::Resynced {
@@ -447,7 +455,7 @@ fn a_promotion_by_hand_lets_the_others_go_on_where_they_stopped() {
     assert!(
         !full,
         "the id before the promotion is good for what was shared: {:?}",
-        news(&timeline)
+        replication_events(&timeline)
     );
     assert!(write(&mut timeline, B, 3).is_ok());
     assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(3); 3]);
@@ -459,20 +467,24 @@ fn what_a_connection_has_lost_for_good_is_sent_again_from_the_backlog_or_in_full
         (1 << 20, Resync::Partial { missed: 500 }),
         (300, Resync::Full),
     ] {
-        let mut timeline = set_of(2, |policy| policy.backlog = backlog);
+        let mut timeline = replica_set(2, |policy| policy.backlog = backlog);
         cut_off(&mut timeline, B);
         for value in 1..=5 {
             assert!(write(&mut timeline, A, value).is_ok());
         }
+
         // Wait until the connection has timed out.
-        pass(&mut timeline, 70_000);
+        advance_ms(&mut timeline, 70_000);
         heal(&mut timeline);
-        pass(&mut timeline, 5_000);
+        advance_ms(&mut timeline, 5_000);
         assert_eq!(held(&timeline, B), Some(5));
-        let how = news(&timeline).iter().find_map(|(_, news)| match news {
-            ReplicationEvent::Resynced { how, .. } => Some(*how),
-            _ => None,
-        });
+
+        let how = replication_events(&timeline)
+            .iter()
+            .find_map(|(_, news)| match news {
+                ReplicationEvent::Resynced { how, .. } => Some(*how),
+                _ => None,
+            });
         assert_eq!(how, Some(expected), "backlog of {backlog} bytes");
         assert_eq!(member(&timeline, B).offset, member(&timeline, A).offset);
     }
@@ -480,9 +492,9 @@ fn what_a_connection_has_lost_for_good_is_sent_again_from_the_backlog_or_in_full
 
 #[test]
 fn a_lost_packet_is_a_late_one() {
-    let mut timeline = set_of(2, |_| {});
-    let loss = laggard_sim::Probability::percent(40);
-    give(
+    let mut timeline = replica_set(2, |_| {});
+    let loss = Probability::percent(40);
+    apply(
         &mut timeline,
         Command::SetLink {
             scope: LinkSelector::All,
@@ -492,21 +504,22 @@ fn a_lost_packet_is_a_late_one() {
     for value in 1..=40 {
         assert!(write_within(&mut timeline, A, value, 50).is_ok());
     }
+
     // Each loss of a packet doubles the time until its retransmission, so a few packets take
     // minutes.
-    pass(&mut timeline, 300_000);
+    advance_ms(&mut timeline, 300_000);
     assert_eq!(held(&timeline, B), Some(40));
     assert_eq!(timeline.ledger().tally.lost, 0);
     assert!(
-        news(&timeline).is_empty(),
+        replication_events(&timeline).is_empty(),
         "the connection stood: {:?}",
-        news(&timeline)
+        replication_events(&timeline)
     );
 }
 
 #[test]
 fn writes_that_come_to_a_replica_are_refused_or_passed_on() {
-    let mut timeline = set_of(2, |policy| {
+    let mut timeline = replica_set(2, |policy| {
         policy.writes_elsewhere = NonPrimaryWrites::Refuse;
     });
     assert_eq!(
@@ -514,12 +527,14 @@ fn writes_that_come_to_a_replica_are_refused_or_passed_on() {
         OperationOutcome::NotPrimary { primary: Some(A) }
     );
     assert_eq!(timeline.ledger().tally.refused, 1);
-    let mut timeline = set_of(2, |_| {});
+
+    let mut timeline = replica_set(2, |_| {});
     assert!(write(&mut timeline, B, 2).is_ok());
     assert_eq!(held(&timeline, A), Some(2));
+
     cut_off(&mut timeline, B);
-    let op = begin(&mut timeline, B, 3, None, None);
-    pass(&mut timeline, 2_100);
+    let op = begin_write(&mut timeline, B, 3, None, None);
+    advance_ms(&mut timeline, 2_100);
     assert_eq!(
         answer(&timeline, op),
         Some(OperationOutcome::TimedOut {
@@ -532,9 +547,10 @@ fn writes_that_come_to_a_replica_are_refused_or_passed_on() {
 #[test]
 fn a_read_from_a_replica_may_be_stale_and_one_from_the_primary_is_not() {
     for (reads_from, found) in [(ReadPreference::Any, 1), (ReadPreference::Primary, 2)] {
-        let mut timeline = set_of(2, |policy| policy.reads_from = reads_from);
+        let mut timeline = replica_set(2, |policy| policy.reads_from = reads_from);
         assert!(write(&mut timeline, A, 1).is_ok());
-        give(
+
+        apply(
             &mut timeline,
             Command::Partition {
                 name: None,
@@ -542,10 +558,9 @@ fn a_read_from_a_replica_may_be_stale_and_one_from_the_primary_is_not() {
             },
         );
         assert!(write(&mut timeline, A, 2).is_ok());
-        let outcome = {
-            heal(&mut timeline);
-            read(&mut timeline, B)
-        };
+
+        heal(&mut timeline);
+        let outcome = read(&mut timeline, B);
         let OperationOutcome::Found(held) = outcome else {
             panic!("{outcome:?}")
         };
@@ -565,27 +580,30 @@ fn without_a_journal_a_restarted_primary_takes_its_replicas_back_with_it() {
             every: SimDuration::secs(3_600),
         };
     };
-    let mut timeline = set_of(2, snapshots);
+    let mut timeline = replica_set(2, snapshots);
     let lost = written(&write(&mut timeline, A, 2));
-    pass(&mut timeline, 1_000);
+    advance_ms(&mut timeline, 1_000);
     assert_eq!(held(&timeline, B), Some(2));
-    give(&mut timeline, Command::Fault(NodeFault::Crash, A));
+
+    apply(&mut timeline, Command::Fault(NodeFault::Crash, A));
     assert_eq!(discarded(&timeline, A, DiscardReason::Crashed), [lost]);
     assert_eq!(
         timeline.ledger().lost_writes(timeline.simulation()),
         0,
         "the replica has it"
     );
-    give(&mut timeline, Command::Fault(NodeFault::Restart, A));
-    pass(&mut timeline, 5_000);
+
+    apply(&mut timeline, Command::Fault(NodeFault::Restart, A));
+    advance_ms(&mut timeline, 5_000);
     assert_eq!([A, B].map(|node| held(&timeline, node)), [None; 2]);
     assert_eq!(discarded(&timeline, B, DiscardReason::Resynced), [lost]);
     assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 1);
-    let mut timeline = set_of(2, |_| {});
+
+    let mut timeline = replica_set(2, |_| {});
     write(&mut timeline, A, 2);
-    give(&mut timeline, Command::Fault(NodeFault::Crash, A));
-    give(&mut timeline, Command::Fault(NodeFault::Restart, A));
-    pass(&mut timeline, 5_000);
+    apply(&mut timeline, Command::Fault(NodeFault::Crash, A));
+    apply(&mut timeline, Command::Fault(NodeFault::Restart, A));
+    advance_ms(&mut timeline, 5_000);
     assert_eq!(
         [A, B].map(|node| held(&timeline, node)),
         [Some(2); 2],

@@ -26,37 +26,84 @@ fn play(yaml: &str, seed: u64) -> RunReport {
     report
 }
 
-macro_rules! as_the_real_one {
-    ($($test:ident $preset:literal)*) => {$(
-        #[test]
-        fn $test() {
-            for seed in 0..SEEDS {
-                play(include_str!(concat!("../../../../../tests/cases/", $preset, ".yaml")), seed);
-            }
-        }
-    )*};
+/// Plays `tests/cases/NAME.yaml` with every seed.
+fn play_case(name: &str) {
+    let path = laggard_testkit::repository().join(format!("tests/cases/{name}.yaml"));
+    let yaml = std::fs::read_to_string(path).expect("the case exists");
+    for seed in 0..SEEDS {
+        play(&yaml, seed);
+    }
 }
 
-as_the_real_one! {
-    redis_loses_what_the_old_primary_takes_after_the_heal "primary-after-the-heal"
-    redis_answers_nothing_while_a_new_replica_waits "new-empty-replica"
-    redis_sentinels_undo_a_promotion_by_hand "promoted-by-hand"
-    redis_disconnects_who_waits_at_a_demoted_primary "wait-then-demoted"
-    redis_without_sentinels_promotes_nobody "without-sentinel"
-    redis_replicas_refuse_once_they_have_lost_their_primary "cut-off-refuses"
-    redis_has_two_primaries_after_a_failover_of_sentinel "promoted-by-sentinel"
-    redis_hands_over_and_loses_nothing "handed-over"
-    mongodb_members_that_return_depose_nobody "cut-off-for-long"
-    cassandra_compares_the_bytes_of_numbers "equal-stamps-of-numbers"
-    cassandra_reads_what_an_expired_tombstone_covers "expired-tombstone"
-    cassandra_drops_what_waited_too_long "thawed-too-late"
-    cassandra_keeps_new_hints_in_memory "hints-in-memory"
+#[test]
+fn redis_loses_what_the_old_primary_takes_after_the_heal() {
+    play_case("primary-after-the-heal");
+}
+
+#[test]
+fn redis_answers_nothing_while_a_new_replica_waits() {
+    play_case("new-empty-replica");
+}
+
+#[test]
+fn redis_sentinels_undo_a_promotion_by_hand() {
+    play_case("promoted-by-hand");
+}
+
+#[test]
+fn redis_disconnects_a_client_that_waits_at_a_demoted_primary() {
+    play_case("wait-then-demoted");
+}
+
+#[test]
+fn redis_without_sentinels_promotes_nobody() {
+    play_case("without-sentinel");
+}
+
+#[test]
+fn redis_replicas_refuse_once_they_have_lost_their_primary() {
+    play_case("cut-off-refuses");
+}
+
+#[test]
+fn redis_has_two_primaries_after_a_failover_of_sentinel() {
+    play_case("promoted-by-sentinel");
+}
+
+#[test]
+fn redis_hands_over_and_loses_nothing() {
+    play_case("handed-over");
+}
+
+#[test]
+fn mongodb_members_that_return_depose_nobody() {
+    play_case("cut-off-for-long");
+}
+
+#[test]
+fn cassandra_compares_the_bytes_of_numbers() {
+    play_case("equal-stamps-of-numbers");
+}
+
+#[test]
+fn cassandra_reads_what_an_expired_tombstone_covers() {
+    play_case("expired-tombstone");
+}
+
+#[test]
+fn cassandra_drops_what_waited_too_long() {
+    play_case("thawed-too-late");
+}
+
+#[test]
+fn cassandra_keeps_new_hints_in_memory() {
+    play_case("hints-in-memory");
 }
 
 /// Returns the kind of each resynchronisation of `node`.
 fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
     let facts = report.timeline.journal().facts();
-    let of = |what: &EventKind| match what {
+    let of = |kind: &EventKind| match kind {
         EventKind::Replication {
             node: at,
             news: ReplicationEvent::Resynced { how, .. },
@@ -96,19 +143,20 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
 /// In 15 of 16 runs with Redis 7.0.15, the primary learned after 0.15 to 1.1 s that the replica had
 /// caught up.
 #[test]
-fn redis_writers_wait_up_to_a_second_for_the_next_word_of_who_takes_over() {
+fn redis_writers_wait_about_a_second_for_the_next_report_of_the_new_primary() {
     let preset = include_str!("../../../../../tests/cases/handed-over.yaml");
     let took_over = |seed| {
         let report = play(preset, seed);
-        let rises = |what: &EventKind| {
+        let rises = |kind: &EventKind| {
             matches!(
-                what,
+                kind,
                 EventKind::Replication {
                     node: NodeId(1),
                     news: ReplicationEvent::BecamePrimary { .. }
                 }
             )
         };
+
         let at = report
             .timeline
             .journal()
@@ -117,6 +165,7 @@ fn redis_writers_wait_up_to_a_second_for_the_next_word_of_who_takes_over() {
             .map(|fact| fact.at.at);
         at.expect("r2 becomes primary").since(SimTime::ZERO)
     };
+
     let times: Vec<SimDuration> = (0..SEEDS).map(took_over).collect();
     assert!(
         times.iter().any(|time| *time < SimDuration::millis(400)),

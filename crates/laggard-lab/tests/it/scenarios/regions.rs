@@ -17,7 +17,10 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::scenarios::support::{at, everywhere, play, scenario, values};
+use crate::{
+    scenarios::support::{everywhere, held_at, play, scenario, values},
+    support::write_action,
+};
 
 /// Two regions of three replicas, in which x holds `old`. The latency is 1 ms within a region and
 /// 80 ms between them.
@@ -39,7 +42,7 @@ clients: [{name: ann, at: u1}, {name: bob, at: e1}, {name: cid, at: u2}]
 data: {x: old}
 ";
 
-pub(crate) fn with(yaml: &str, rest: &str) -> String {
+pub(crate) fn with_script(yaml: &str, rest: &str) -> String {
     format!("{yaml}\n{rest}")
 }
 
@@ -47,7 +50,7 @@ pub(crate) fn with(yaml: &str, rest: &str) -> String {
 /// then wins.
 #[test]
 fn scenario_17_conditional_puts_in_two_regions_both_succeed_and_the_later_survives() {
-    let yaml = with(
+    let yaml = with_script(
         TABLES,
         "
 script:
@@ -71,7 +74,7 @@ expect: [converged, {lost_writes: 1}, {refused: 0}]
 /// One leader orders both puts, so it refuses the second.
 #[test]
 fn scenario_17_conditional_puts_in_one_region_only_one_succeeds() {
-    let yaml = with(
+    let yaml = with_script(
         TABLES,
         "
 script:
@@ -92,7 +95,7 @@ expect: [converged, {lost_writes: 0}, {refused: 1}]
 /// All writes arrive after the heal. Only the loser of the conflict on x is lost.
 #[test]
 fn a_stream_between_regions_resumes_after_a_cut() {
-    let yaml = with(
+    let yaml = with_script(
         TABLES,
         "
 script:
@@ -128,7 +131,7 @@ expect: [{converged: {within: 10s}}, {lost_writes: 1}]
 #[test]
 fn the_last_writer_wins_in_whatever_order_writes_come() {
     let winner = |ann: &str, bob: &str| {
-        let yaml = with(
+        let yaml = with_script(
             TABLES,
             &format!(
                 "
@@ -142,6 +145,7 @@ expect: [converged]
         );
         everywhere(play(&yaml).timeline.simulation(), "x")
     };
+
     assert_eq!(winner("2s", "1s"), ["ann"]);
     assert_eq!(winner("1s", "2s"), ["bob"]);
     assert_eq!(
@@ -152,56 +156,64 @@ expect: [converged]
 }
 
 /// A timeline that a test drives with commands.
-pub(crate) struct Run(pub(crate) Timeline);
+pub(crate) struct Run {
+    pub(crate) timeline: Timeline,
+}
 
 impl Run {
     pub(crate) fn of(yaml: &str) -> Self {
         let scenario: Scenario = scenario(yaml);
-        Self(Timeline::new(Arc::new(scenario), Seed(42)))
+        Self {
+            timeline: Timeline::new(Arc::new(scenario), Seed(42)),
+        }
     }
 
-    pub(crate) fn give(&mut self, command: Command) {
-        self.0
+    pub(crate) fn apply(&mut self, command: Command) {
+        self.timeline
             .apply(command, CommandSource::Program)
             .expect("accepted");
     }
 
-    pub(crate) fn pass(&mut self, millis: u64) {
-        self.0
-            .advance_to(self.0.position().at + SimDuration::millis(millis));
+    pub(crate) fn advance_ms(&mut self, millis: u64) {
+        self.timeline
+            .advance_to(self.timeline.position().at + SimDuration::millis(millis));
     }
 
     pub(crate) fn node(&self, name: &str) -> NodeId {
-        self.0
+        self.timeline
             .simulation()
             .scenario()
             .node_named(name)
             .expect("a replica")
     }
 
-    pub(crate) fn ask(
+    pub(crate) fn submit(
         &mut self,
-        place: &str,
-        act: KeyOperation,
+        replica: &str,
+        action: KeyOperation,
         level: Option<ReadConsistency>,
     ) -> OperationId {
-        let op = self.0.simulation().next_op();
-        let at = Some(self.node(place));
+        let op = self.timeline.simulation().next_op();
         let level = level.map(ConsistencyLevel::Fresh);
-        self.give(Command::Submit(ClientOperation {
+        self.apply(Command::Submit(ClientOperation {
             client: ClientId(0),
-            node: at,
+            node: Some(self.node(replica)),
             key: KeyId(0),
-            action: act,
+            action,
             level,
             wait: None,
         }));
         op
     }
 
-    pub(crate) fn write(&mut self, place: &str, value: i64, context: CausalContext) -> OperationId {
-        self.ask(
-            place,
+    pub(crate) fn write(
+        &mut self,
+        replica: &str,
+        value: i64,
+        context: CausalContext,
+    ) -> OperationId {
+        self.submit(
+            replica,
             KeyOperation::Write {
                 value: Value::Number(value),
                 context,
@@ -211,21 +223,24 @@ impl Run {
         )
     }
 
-    pub(crate) fn read(&mut self, place: &str, level: ReadConsistency) -> OperationId {
-        self.ask(place, KeyOperation::Read, Some(level))
+    pub(crate) fn read(&mut self, replica: &str, level: ReadConsistency) -> OperationId {
+        self.submit(replica, KeyOperation::Read, Some(level))
     }
 
-    pub(crate) fn outcome(&self, mine: OperationId) -> Option<(SimTime, OperationOutcome)> {
-        self.0.journal().facts().find_map(|fact| match &fact.kind {
-            EventKind::Answered { op, outcome } if *op == mine => {
-                Some((fact.at.at, outcome.clone()))
-            }
-            _ => None,
-        })
+    pub(crate) fn outcome(&self, submitted: OperationId) -> Option<(SimTime, OperationOutcome)> {
+        self.timeline
+            .journal()
+            .facts()
+            .find_map(|fact| match &fact.kind {
+                EventKind::Answered { op, outcome } if *op == submitted => {
+                    Some((fact.at.at, outcome.clone()))
+                }
+                _ => None,
+            })
     }
 
-    pub(crate) fn found(&self, mine: OperationId) -> Option<Vec<String>> {
-        match self.outcome(mine)?.1 {
+    pub(crate) fn found(&self, submitted: OperationId) -> Option<Vec<String>> {
+        match self.outcome(submitted)?.1 {
             OperationOutcome::Found(held) => Some(values(&held)),
             _ => None,
         }
@@ -233,7 +248,7 @@ impl Run {
 
     pub(crate) fn leads(&self, name: &str) -> bool {
         let node = self.node(name);
-        let member = self.0.simulation().view().replicas[node.index()]
+        let member = self.timeline.simulation().view().replicas[node.index()]
             .member
             .clone()
             .expect("a member");
@@ -247,15 +262,15 @@ impl Run {
 fn a_strong_read_sees_its_own_region_only() {
     let mut run = Run::of(TABLES);
     run.write("u1", 7, CausalContext::Last);
-    run.pass(10);
+    run.advance_ms(10);
     let strong = run.read("u2", ReadConsistency::Strong);
     let far = run.read("e2", ReadConsistency::Strong);
-    run.pass(10);
+    run.advance_ms(10);
     assert_eq!(run.found(strong).expect("answered"), ["7"]);
     assert_eq!(run.found(far).expect("answered"), ["old"]);
-    run.pass(200);
+    run.advance_ms(200);
     let later = run.read("e3", ReadConsistency::Strong);
-    run.pass(10);
+    run.advance_ms(10);
     assert_eq!(run.found(later).expect("answered"), ["7"]);
 }
 
@@ -265,21 +280,22 @@ fn a_strong_read_sees_its_own_region_only() {
 fn eventual_reads_pick_any_replica_of_the_region() {
     let mut run = Run::of(TABLES);
     let isolated = run.node("u3");
-    run.give(Command::Partition {
+    run.apply(Command::Partition {
         name: None,
         shape: PartitionShape::Link(run.node("u1"), isolated),
     });
     run.write("u1", 7, CausalContext::Last);
-    run.pass(20);
+    run.advance_ms(20);
     let mut seen = Vec::new();
     for _ in 0..30 {
         let read = run.read("u2", ReadConsistency::Eventual);
-        run.pass(20);
+        run.advance_ms(20);
         seen.extend(run.found(read).expect("somebody answered"));
         let strong = run.read("u2", ReadConsistency::Strong);
-        run.pass(20);
+        run.advance_ms(20);
         assert_eq!(run.found(strong).expect("a majority is there"), ["7"]);
     }
+
     let stale = seen.iter().filter(|value| *value == "old").count();
     assert!(
         (3..=17).contains(&stale),
@@ -292,33 +308,36 @@ fn eventual_reads_pick_any_replica_of_the_region() {
 fn an_isolated_leader_answers_no_strong_read() {
     let mut run = Run::of(TABLES);
     let old = run.node("u1");
-    run.give(Command::Partition {
+    run.apply(Command::Partition {
         name: None,
         shape: PartitionShape::Isolate(old),
     });
     let blind = run.read("u1", ReadConsistency::Strong);
-    run.pass(30_000);
+    run.advance_ms(30_000);
     assert!(matches!(
         run.outcome(blind),
         Some((_, OperationOutcome::TimedOut { .. }))
     ));
     assert!(!run.leads("u1"), "it stepped down");
     assert!(run.leads("u2") || run.leads("u3"));
+
     let write = run.write("u2", 8, CausalContext::Last);
-    run.pass(100);
+    run.advance_ms(100);
     assert!(matches!(
         run.outcome(write),
         Some((_, OperationOutcome::Written(_)))
     ));
-    run.pass(5_000);
+
+    run.advance_ms(5_000);
     assert_eq!(
-        values(at(run.0.simulation(), "e1", "x")),
+        values(held_at(run.timeline.simulation(), "e1", "x")),
         ["8"],
         "the new leader is connected to eu"
     );
-    run.give(Command::Heal(HealTarget::All));
-    run.pass(40_000);
-    assert_eq!(everywhere(run.0.simulation(), "x"), ["8"]);
+
+    run.apply(Command::Heal(HealTarget::All));
+    run.advance_ms(40_000);
+    assert_eq!(everywhere(run.timeline.simulation(), "x"), ["8"]);
 }
 
 /// A write that only an isolated leader has is not sent to other regions, and is lost when the
@@ -335,86 +354,90 @@ fn a_write_without_a_majority_does_not_leave_its_region() {
         ],
         vec![run.node("u2"), run.node("u3")],
     ]);
-    run.give(Command::Partition { name: None, shape });
+    run.apply(Command::Partition { name: None, shape });
     let write = run.write("u1", 9, CausalContext::Last);
-    run.pass(4_000);
+    run.advance_ms(4_000);
     assert!(matches!(
         run.outcome(write),
         Some((_, OperationOutcome::TimedOut { .. }))
     ));
-    assert_eq!(values(at(run.0.simulation(), "u1", "x")), ["9"]);
-    assert_eq!(values(at(run.0.simulation(), "e1", "x")), ["old"]);
-    run.pass(30_000);
+    assert_eq!(values(held_at(run.timeline.simulation(), "u1", "x")), ["9"]);
+    assert_eq!(
+        values(held_at(run.timeline.simulation(), "e1", "x")),
+        ["old"]
+    );
+
+    run.advance_ms(30_000);
     let other = if run.leads("u2") { "u2" } else { "u3" };
     run.write(other, 10, CausalContext::Last);
-    run.pass(1_000);
-    run.give(Command::Heal(HealTarget::All));
-    run.pass(40_000);
-    assert_eq!(everywhere(run.0.simulation(), "x"), ["10"]);
+    run.advance_ms(1_000);
+    run.apply(Command::Heal(HealTarget::All));
+    run.advance_ms(40_000);
+    assert_eq!(everywhere(run.timeline.simulation(), "x"), ["10"]);
 }
 
 /// A write with `if_version: last` succeeds only if no other write came after the client's read.
 #[test]
-fn a_version_that_was_read_can_be_held_on_to() {
+fn a_conditional_write_fails_after_another_clients_write() {
     let mut run = Run::of(TABLES);
-    let provided = CausalContext::Conditional(WritePrecondition::LastRead);
-    let act = KeyOperation::Write {
+    let if_unchanged = CausalContext::Conditional(WritePrecondition::LastRead);
+    let action = KeyOperation::Write {
         value: Value::Number(1),
-        context: provided.clone(),
+        context: if_unchanged.clone(),
         stamp: None,
     };
-    let ask = |client, act| ClientOperation {
+    let operation = |client, action| ClientOperation {
         client,
         node: None,
         key: KeyId(0),
-        action: act,
+        action,
         level: None,
         wait: None,
     };
-    let early = run.0.apply(
-        Command::Submit(ask(ClientId(0), act.clone())),
+
+    let early = run.timeline.apply(
+        Command::Submit(operation(ClientId(0), action.clone())),
         CommandSource::Program,
     );
     assert_eq!(early, Err(CommandError::NoKnownVersion));
+
     run.read("u1", ReadConsistency::Strong);
-    run.pass(10);
-    let first = run.write("u1", 1, provided.clone());
-    run.pass(10);
+    run.advance_ms(10);
+    let first = run.write("u1", 1, if_unchanged.clone());
+    run.advance_ms(10);
     assert!(matches!(
         run.outcome(first),
         Some((_, OperationOutcome::Written(_)))
     ));
+
     // Another client of the region writes, and the first client does not read that write.
-    let other = KeyOperation::Write {
-        value: Value::Number(2),
-        context: CausalContext::Last,
-        stamp: None,
-    };
-    run.give(Command::Submit(ask(ClientId(2), other)));
-    run.pass(10);
-    let second = run.write("u1", 3, provided);
-    run.pass(10);
+    let other = write_action(Value::Number(2));
+    run.apply(Command::Submit(operation(ClientId(2), other)));
+    run.advance_ms(10);
+    let second = run.write("u1", 3, if_unchanged);
+    run.advance_ms(10);
     assert!(matches!(
         run.outcome(second),
         Some((_, OperationOutcome::ConditionFailed { found: Some(_) }))
     ));
-    assert_eq!(values(at(run.0.simulation(), "u1", "x")), ["2"]);
+    assert_eq!(values(held_at(run.timeline.simulation(), "u1", "x")), ["2"]);
 }
 
 #[test]
 fn levels_of_other_protocols_are_refused() {
     let mut run = Run::of(TABLES);
-    let ask = |act, level| ClientOperation {
+    let operation = |action, level| ClientOperation {
         client: ClientId(0),
         node: None,
         key: KeyId(0),
-        action: act,
+        action,
         level,
         wait: None,
     };
-    let mut refused = |act, level| {
-        run.0.apply(
-            Command::Submit(ask(act, Some(level))),
+
+    let mut refused = |action, level| {
+        run.timeline.apply(
+            Command::Submit(operation(action, Some(level))),
             CommandSource::Program,
         )
     };
@@ -429,18 +452,20 @@ fn levels_of_other_protocols_are_refused() {
         ),
         Err(LevelError::NoSuchLevel(ReadConsistency::Session).into())
     );
-    let write = KeyOperation::Write {
-        value: Value::Number(1),
-        context: CausalContext::Last,
-        stamp: None,
-    };
+
+    let write = write_action(Value::Number(1));
     assert_eq!(
         refused(write, ConsistencyLevel::One),
         Err(LevelError::WritesByMajority.into())
     );
+
     let mut plain = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-    let mut refused =
-        |act, level| plain.apply(Command::Submit(ask(act, level)), CommandSource::Program);
+    let mut refused = |action, level| {
+        plain.apply(
+            Command::Submit(operation(action, level)),
+            CommandSource::Program,
+        )
+    };
     assert_eq!(
         refused(
             KeyOperation::Read,
@@ -448,6 +473,7 @@ fn levels_of_other_protocols_are_refused() {
         ),
         Err(LevelError::NoSuchLevel(ReadConsistency::Strong).into())
     );
+
     let context = CausalContext::Conditional(WritePrecondition::Absent);
     let write = KeyOperation::Write {
         value: Value::Number(1),

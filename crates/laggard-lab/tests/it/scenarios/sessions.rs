@@ -98,16 +98,10 @@ fn scenario_13_redirected_the_read_finds_a_and_waiting_it_finds_b_caught_up() {
   - write: {by: w, at: a, key: x, value: 2}
   - read: {by: s, at: a, key: x}
   - read: {by: s, at: b, key: x}
-  - until: {read: last, returns: 2}
+  - pause: 200ms
 ";
-    let (facts, timeline) = {
-        let rules = ", guarantees: [monotonic_reads], when_unable: wait";
-        let text = slow.replace(
-            "  - until: {read: last, returns: 2}\n",
-            "  - pause: 200ms\n",
-        );
-        run(&preset(rules, &text))
-    };
+    let rules = ", guarantees: [monotonic_reads], when_unable: wait";
+    let (facts, timeline) = run(&preset(rules, slow));
     let last = facts
         .iter()
         .rev()
@@ -315,7 +309,7 @@ fn the_same_fast_clock_loses_the_correction_without_hybrid_stamps() {
 /// not (Terry et al. 1994, §4).
 #[test]
 fn a_sticky_session_breaks_with_its_server_and_a_token_does_not() {
-    let story = |rules: &str| {
+    let script = |rules: &str| {
         preset(
             rules,
             "script:
@@ -326,13 +320,15 @@ fn a_sticky_session_breaks_with_its_server_and_a_token_does_not() {
 ",
         )
     };
-    let (_, sticky) = run(&story(", guarantees: [read_your_writes], by: sticky"));
+
+    let (_, sticky) = run(&script(", guarantees: [read_your_writes], by: sticky"));
     assert!(matches!(
         verdict(&sticky, SessionGuarantee::ReadYourWrites),
         Verdict::Violated(_)
     ));
+
     let rules = ", route: sticky, guarantees: [read_your_writes], when_unable: wait";
-    let (facts, token) = run(&story(rules));
+    let (facts, token) = run(&script(rules));
     assert!(
         facts
             .iter()
@@ -343,7 +339,7 @@ fn a_sticky_session_breaks_with_its_server_and_a_token_does_not() {
 
 #[test]
 fn a_quorum_lets_a_session_read_its_writes_anywhere() {
-    let story = "script:
+    let script = "script:
   - write: {by: s, at: a, key: x, value: 2}
   - pause: 1s
   - isolate: a
@@ -355,7 +351,7 @@ expect:
 ";
     play(&preset(
         ", guarantees: [read_your_writes], by: quorum",
-        story,
+        script,
     ));
 }
 
@@ -369,6 +365,7 @@ fn routes_go_where_they_say() {
         };
         facts.iter().filter_map(node).collect::<Vec<u16>>()
     };
+
     let read = "  - read: {by: s, key: x}\n";
     let reads = read.repeat(4);
     assert_eq!(asked("", &reads), [0, 0, 0, 0]);
@@ -377,6 +374,7 @@ fn routes_go_where_they_say() {
         asked(", route: round_robin", &format!("  - crash: b\n{reads}")),
         [0, 2, 0, 2]
     );
+
     let outage = format!("{read}  - crash: a\n{read}  - restart: a\n{read}");
     assert_eq!(asked(", route: nearest", &outage), [0, 1, 0]);
     assert_eq!(
@@ -384,6 +382,7 @@ fn routes_go_where_they_say() {
         [0, 1, 1],
         "bound anew, it stays there"
     );
+
     let random = asked(", route: random", &read.repeat(12));
     assert!((0..3).all(|node| random.contains(&node)), "{random:?}");
 }

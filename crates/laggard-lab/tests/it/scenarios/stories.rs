@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_run::RunReport;
 use laggard_sim::{
-    CommandError, EventKind, OperationOutcome, Seed, SimDuration, Simulation,
+    CommandError, EventKind, MessageView, OperationOutcome, Seed, SimDuration, Simulation,
     action::{Command, MessageFault},
     protocol::{MessageKind, primary::ReplicationEvent},
 };
@@ -187,6 +187,7 @@ script:
     ] {
         passing_runs(&format!("title: T\n{setting}{script}"));
     }
+
     let alone = "{title: T, cluster: {replicas: 1, replication: {primary: {read_concern: majority}}}, \
                  script: [{write: {key: x, value: 1}}, {read: {key: x}, claim: {read: last, returns: 1}}]}";
     passing_runs(alone);
@@ -210,8 +211,8 @@ fn the_help_for_a_read_level_under_a_primary_names_levels_that_are_accepted() {
 #[test]
 fn without_a_pre_vote_one_bad_link_deposes_the_primary_again_and_again() {
     let elections = |report: &RunReport| {
-        count_events(report, |it| {
-            matches!(it, ReplicationEvent::BecamePrimary { .. })
+        count_events(report, |event| {
+            matches!(event, ReplicationEvent::BecamePrimary { .. })
         })
     };
     for report in passing_runs(HALF_A_SWITCH) {
@@ -237,8 +238,8 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
                  [{{isolate: c}}, {{write: {{key: x, value: 1}}}}, {{heal: all, after: 25s}}, {{pause: 40s}}]}}"
             );
             for report in passing_runs(&preset) {
-                let elections = count_events(&report, |it| {
-                    matches!(it, ReplicationEvent::BecamePrimary { .. })
+                let elections = count_events(&report, |event| {
+                    matches!(event, ReplicationEvent::BecamePrimary { .. })
                 });
                 assert_eq!(elections == 0, pre_vote, "{preset}");
             }
@@ -250,8 +251,8 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
 fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
     for report in passing_runs(SLOW_RESYNC) {
         assert_eq!(
-            count_events(&report, |it| matches!(
-                it,
+            count_events(&report, |event| matches!(
+                event,
                 ReplicationEvent::StartedFullResync { .. }
             )),
             3
@@ -287,7 +288,7 @@ fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeou
 fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
     use MessageFault::{Delay, Deliver, Drop, Duplicate, Hold};
     use MessageKind::{Forward, ForwardReply, RequestVote, Vote};
-    let try_faults = |message: laggard_sim::MessageView| {
+    let try_faults = |message: MessageView| {
         for fault in [Deliver, Drop, Duplicate, Delay(SimDuration::secs(1)), Hold] {
             let result = simulation.clone().apply(
                 &Command::Message {
@@ -305,6 +306,7 @@ fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
             };
             assert_eq!(result, expected, "{fault:?} of {:?}", message.kind);
         }
+
         message.kind
     };
     simulation.messages().map(try_faults).collect()
@@ -329,6 +331,7 @@ fn only_messages_of_the_replication_connection_refuse_to_be_late() {
             }
         }
     }
+
     for kind in [
         MessageKind::ForwardReply,
         MessageKind::Vote,

@@ -33,7 +33,7 @@ pub(crate) fn values(held: &KeyState) -> Vec<String> {
 }
 
 /// Returns the state of `key` at `replica`, which are both given by name.
-pub(crate) fn at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'a KeyState {
+pub(crate) fn held_at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'a KeyState {
     let node = simulation
         .scenario()
         .node_named(replica)
@@ -43,7 +43,7 @@ pub(crate) fn at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'
         .iter()
         .position(|name| &**name == key)
         .expect("a key");
-    simulation.held(node, KeyId(u32::try_from(key).expect("few")))
+    simulation.held(node, KeyId::at(key))
 }
 
 /// Asserts that all replicas hold the same values of `key`, and returns them.
@@ -54,10 +54,10 @@ pub(crate) fn everywhere(simulation: &Simulation, key: &str) -> Vec<String> {
         .iter()
         .map(|replica| replica.name.to_string())
         .collect();
-    let first = values(at(simulation, &names[0], key));
+    let first = values(held_at(simulation, &names[0], key));
     for name in &names {
         assert_eq!(
-            values(at(simulation, name, key)),
+            values(held_at(simulation, name, key)),
             first,
             "{name} holds the same of {key}"
         );

@@ -91,6 +91,7 @@ fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
                 reads.join(", ")
             )
         };
+
         let script: Vec<String> = (1..=40).map(round).collect();
         let preset = format!(
             "title: T\ncluster: {{replication: {{{replication}}}}}\nclients: [{{name: shop, at: a}}, {{name: ann, at: b}}]\n\
@@ -106,9 +107,12 @@ fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
                     continue;
                 };
                 let value = held.versions()[0].value.clone();
-                went_back += u64::from(value < newest);
+                if value < newest {
+                    went_back += 1;
+                }
                 newest = newest.max(value);
             }
+
             assert!(went_back > 0);
             assert_eq!(breaches(&run, MonotonicReads), went_back, "{replication}");
         }
@@ -119,14 +123,17 @@ fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
 fn a_replica_without_the_initial_value_misses_it() {
     for run in runs(case!("first-values-are-never-missed")) {
         assert_eq!(run.ledger().tally.stale_reads, 1);
-        let story = explain(node('b'), X, run.simulation(), run.ledger());
-        let staleness = story.staleness.expect("stale");
+        let explanation = explain(node('b'), X, run.simulation(), run.ledger());
+        let staleness = explanation.staleness.expect("stale");
         assert_eq!(
             (staleness.versions, staleness.since, staleness.missing),
             (1, SimTime::ZERO, vec![WriteId(0)])
         );
         assert_eq!(
-            (&*story.traces[0].value, story.traces[0].coordinator),
+            (
+                &*explanation.traces[0].value,
+                explanation.traces[0].coordinator
+            ),
             ("old", None)
         );
     }
@@ -140,7 +147,7 @@ fn judgement(run: &Timeline) -> (Vec<u64>, Vec<bool>) {
     let behind = |node| {
         ledger
             .staleness(X, simulation.held(node, X), simulation)
-            .map_or(0, |it| it.versions)
+            .map_or(0, |staleness| staleness.versions)
     };
     let counts = [
         ledger.tally.stale_reads,
@@ -157,7 +164,7 @@ fn judgement(run: &Timeline) -> (Vec<u64>, Vec<bool>) {
             .into_iter()
             .chain(simulation.owners(X).map(behind))
             .collect(),
-        models.map(|it| is_violated(run, it)).into(),
+        models.map(|subject| is_violated(run, subject)).into(),
     )
 }
 
@@ -249,6 +256,7 @@ fn writes_at_one_instant_are_concurrent_unless_one_client_made_both() {
             .replace("value: 2", &format!("value: 2, by: {first}"))
             .replace("value: 1", &format!("value: 1, by: {second}"))
     };
+
     for run in runs(preset).chain(runs(&by("ann", "bob"))) {
         assert_eq!(verdict(&run, VerdictSubject::Linearizable), Verdict::Holds);
         assert_eq!(
@@ -259,6 +267,7 @@ fn writes_at_one_instant_are_concurrent_unless_one_client_made_both() {
             (0, 0)
         );
     }
+
     for run in runs(&by("bob", "bob")) {
         assert!(is_violated(&run, VerdictSubject::Linearizable) && is_violated(&run, PRAM));
     }
@@ -285,6 +294,7 @@ fn couchdb_ends_as_pouchdb_does() {
             assert_eq!(run.ledger().lost_writes(run.simulation()), 0, "{preset}");
         }
     }
+
     for run in runs(case!("couch-delete-of-nothing")) {
         let answers = run
             .history()

@@ -109,10 +109,12 @@ fn mariadb_05_after_two_minutes_at_twenty_writes_a_second_the_buffer_matters_in_
                 break;
             }
         }
+
         cluster.now() - 120.0
     };
-    let (usual, delayed): (Vec<f64>, Vec<f64>) =
-        (0..30).map(current_after).partition(|after| *after < 75.0);
+
+    let times = (0..30).map(current_after);
+    let (usual, delayed): (Vec<f64>, Vec<f64>) = times.partition(|after| *after < 75.0);
     assert_all_within(&usual, 59.9..=64.0);
     assert_all_within(&delayed, 89.0..=94.0);
     assert!(usual.len() > delayed.len());
@@ -188,7 +190,7 @@ fn mariadb_10_seconds_behind_master_is_zero_for_a_minute_of_a_partition_and_then
     let mut cluster = busy("");
     cluster.isolate(DB2);
     assert_within(
-        cluster.until(|it| seconds_behind(it) != Some(0.0)),
+        cluster.until(|cluster| seconds_behind(cluster) != Some(0.0)),
         59.9..=60.0,
     );
     for _ in 0..150 {
@@ -204,7 +206,7 @@ fn mariadb_11_seconds_behind_master_is_zero_after_a_reconnection_until_the_first
     cluster.until_event(DB2, "connected");
     assert_within(cluster.missing_at(DB2).len(), 1_400..=1_700);
     assert_within(
-        cluster.until(|it| seconds_behind(it) != Some(0.0)),
+        cluster.until(|cluster| seconds_behind(cluster) != Some(0.0)),
         9.0..=38.0,
     );
     assert_within(seconds_behind(&cluster), Some(105.0)..=Some(112.0));

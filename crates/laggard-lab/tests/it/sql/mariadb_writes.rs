@@ -256,10 +256,10 @@ fn mariadb_29_a_lost_write_counts_as_arrived_once_the_new_primary_has_used_its_n
     let row = cluster.new_row();
     cluster.write_as(IMPATIENT, Some(DB1), row);
     fail_over(&mut cluster);
-    let early = cluster.submit((IMPATIENT, Some(DB3)), row, KeyOperation::Read);
+    let early = cluster.submit(IMPATIENT, Some(DB3), row, KeyOperation::Read);
     cluster.wait(6.0);
     assert_eq!(cluster.answer(early), Some(&NOT_REACHED));
-    let late = cluster.submit((IMPATIENT, Some(DB3)), row, KeyOperation::Read);
+    let late = cluster.submit(IMPATIENT, Some(DB3), row, KeyOperation::Read);
     cluster.insert(DB2);
     cluster.wait(0.05);
     assert_eq!(cluster.found(late), None);
@@ -276,7 +276,7 @@ fn mariadb_30_waiting_for_a_write_fails_at_the_server_that_made_it() {
         }
         let write = cluster.write_as(IMPATIENT, Some(primary), row);
         let reads = [primary, DB3]
-            .map(|server| cluster.submit((IMPATIENT, Some(server)), row, KeyOperation::Read));
+            .map(|server| cluster.submit(IMPATIENT, Some(server), row, KeyOperation::Read));
         cluster.wait(6.0);
         assert_eq!(
             (cluster.answer(reads[0]), cluster.found(reads[1])),
@@ -304,6 +304,7 @@ fn mariadb_31_the_old_primary_rejoins_with_its_extra_row_unless_a_guard_stops_it
             (error, error.is_none())
         );
         assert_eq!(cluster.read(DB1, extra.row), Some(extra.value));
+
         cluster.write(DB2, extra.row);
         cluster.wait(1.0);
         assert_eq!(replication_error(&cluster, DB1), error.or(Some(1062)));

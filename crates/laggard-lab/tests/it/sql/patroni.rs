@@ -91,7 +91,7 @@ fn patroni_01_a_failover_takes_the_rest_of_the_lock_and_two_seconds() {
     });
     assert_all_within(&outages, 22.0..=32.3 + INTERVAL);
     assert!(
-        outages.iter().any(|it| *it < 25.0) && largest(&outages) > 29.0,
+        outages.iter().any(|outage| *outage < 25.0) && largest(&outages) > 29.0,
         "{outages:?}"
     );
 }
@@ -124,8 +124,11 @@ fn patroni_02_a_reader_whom_the_balancer_sends_to_a_dead_host_waits() {
     for server in [DB2, DB3] {
         cluster.fault(NodeFault::Crash, server);
     }
-    let read = cluster.submit((BALANCED, None), row, KeyOperation::Read);
-    assert_within(cluster.until(|it| it.answer(read).is_some()), 12.4..=12.6);
+    let read = cluster.submit(BALANCED, None, row, KeyOperation::Read);
+    assert_within(
+        cluster.until(|cluster| cluster.answer(read).is_some()),
+        12.4..=12.6,
+    );
     assert!(!cluster.answer(read).is_some_and(OperationOutcome::is_ok));
 }
 
@@ -151,7 +154,11 @@ fn patroni_04_without_its_patroni_a_primary_goes_on_beside_the_new_one() {
     assert_spread_over(7.0..=12.0, |seed| {
         let mut cluster = busy(REWIND, seed);
         cluster.admin(DB1, AdminTask::KillPatroni);
-        assert_within(cluster.until(|it| successor(it).is_some()), 22.0..=33.0);
+        assert_within(
+            cluster.until(|cluster| successor(cluster).is_some()),
+            22.0..=33.0,
+        );
+
         cluster.wait(20.0);
         assert_within(
             cluster.longest_outage(|write| write.server == Some(DB1)),
@@ -163,6 +170,7 @@ fn patroni_04_without_its_patroni_a_primary_goes_on_beside_the_new_one() {
                 .all(|server| cluster.view(*server).follows != Some(DB1))
         );
         assert_within(lost_writes(&cluster).len(), 100..=115);
+
         cluster.admin(DB1, AdminTask::StartPatroni);
         cluster.until_event(DB1, "demoted")
     });
@@ -220,7 +228,7 @@ fn patroni_06_the_lock_runs_out_ten_seconds_after_the_stop_also_at_the_start_of_
         let mut cluster = TestCluster::new("postgres", "failover: patroni", seed);
         cluster.admin(DB1, AdminTask::CutEtcd);
         cluster.until_event(DB1, "demoted");
-        cluster.until(|it| successor(it).is_some())
+        cluster.until(|cluster| successor(cluster).is_some())
     });
     assert_all_within(&gaps, 10.0..=10.8);
 }
@@ -234,15 +242,19 @@ fn patroni_06_while_all_of_etcd_is_down_nobody_writes() {
         }
         cluster.wait(60.0);
         assert_within(direct_outage(&cluster), 35.0..=50.0 + INTERVAL);
+
         for server in SERVERS {
             cluster.admin(server, AdminTask::HealEtcd);
         }
-        let primary = |it: &TestCluster| {
+        let primary = |cluster: &TestCluster| {
             SERVERS
                 .into_iter()
-                .find(|one| it.view(*one).role == SqlRole::Primary)
+                .find(|server| cluster.view(*server).role == SqlRole::Primary)
         };
-        assert_within(cluster.until(|it| primary(it).is_some()), 0.0..=2.0);
+        assert_within(
+            cluster.until(|cluster| primary(cluster).is_some()),
+            0.0..=2.0,
+        );
         assert_eq!(
             primary(&cluster).map(|server| cluster.missing_at(server).len()),
             Some(0)
@@ -291,7 +303,7 @@ fn patroni_09_the_balancer_offers_every_standby_that_runs() {
     cluster = crash_primary("", 1);
     cluster.fault(NodeFault::Crash, successor(&cluster).expect("a failover"));
     cluster.wait(50.0);
-    let read = cluster.submit((BALANCED, None), cluster.writes[0].row, KeyOperation::Read);
+    let read = cluster.submit(BALANCED, None, cluster.writes[0].row, KeyOperation::Read);
     assert_eq!(
         cluster.answer(read),
         Some(&OperationOutcome::Sql(SqlError::NoServer))
@@ -306,10 +318,12 @@ fn patroni_09_the_check_of_the_lag_needs_etcd() {
         cluster.insert(DB1);
         cluster.wait(5.9);
         assert!(cluster.run.offered(ServerPool::Replica).contains(&DB3));
+
         // Wait for one round of the leader, one round of the standby, and three health checks.
         cluster.wait(23.2);
         cluster.run.offered(ServerPool::Replica).contains(&DB3)
     };
+
     let lag = "replica_lag: 1MB";
     let link = || PartitionShape::Link(DB1, DB3);
     assert_eq!(over_seeds(|seed| is_offered(seed, "", link())), [true; 12]);
@@ -334,15 +348,19 @@ fn patroni_10_a_standby_may_take_over_within_a_mebibyte_of_the_position_in_etcd(
         cluster.wait(120.0);
         cluster
     };
+
     over_seeds(|seed| {
         assert_eq!(lost_writes(&crash_behind(seed, "1MiB", 15.0)).len(), 1);
         assert_eq!(lost_writes(&crash_behind(seed, "20MB", 0.0)).len(), 1);
+
         let mut cluster = crash_behind(seed, "1025KiB", 15.0);
         assert_eq!(successor(&cluster), None);
+
         cluster.heal();
         cluster.fault(NodeFault::Restart, DB1);
-        cluster.until(|it| {
-            it.view(DB1).role == SqlRole::Primary && it.view(DB1).process == ProcessState::Running
+        cluster.until(|cluster| {
+            cluster.view(DB1).role == SqlRole::Primary
+                && cluster.view(DB1).process == ProcessState::Running
         });
         cluster.until_current(DB2);
     });
@@ -365,7 +383,10 @@ fn crash_with_one_behind(
     cluster.wait(0.1);
     cluster.fault(NodeFault::Crash, DB1);
     cluster.heal();
-    assert_within(cluster.until(|it| successor(it).is_some()), 22.0..=33.0);
+    assert_within(
+        cluster.until(|cluster| successor(cluster).is_some()),
+        22.0..=33.0,
+    );
     (cluster, write)
 }
 
@@ -388,7 +409,7 @@ fn patroni_11_in_synchronous_mode_the_named_standby_takes_over_and_the_other_is_
         assert_eq!(successor(&cluster), Some(DB2));
         assert!(!cluster.is_confirmed(write));
         assert_eq!(cluster.read(DB3, write.row), Some(write.value));
-        cluster.until(|it| it.view(DB3).process != ProcessState::Running);
+        cluster.until(|cluster| cluster.view(DB3).process != ProcessState::Running);
         let away = cluster.until_event(DB3, "ready");
         assert_eq!(cluster.read(DB3, write.row), None);
         away

@@ -52,7 +52,7 @@ fn postgres_02_after_a_short_partition_all_waits_for_the_next_retransmission() {
 }
 
 #[test]
-fn postgres_03_a_write_after_the_heal_waits_behind_a_lost_note() {
+fn postgres_03_a_write_after_the_heal_waits_behind_a_dropped_background_record() {
     let delay = |seed, idle, cut| {
         let mut cluster = postgres("", seed);
         cluster.insert_everywhere();
@@ -268,9 +268,11 @@ fn postgres_13_a_standby_can_be_ahead_of_the_readers_of_its_primary() {
 fn postgres_13_two_readers_can_see_two_asynchronous_writes_in_opposite_orders() {
     let mut cluster = postgres("show_after: {uniform: {min: 0ms, max: 5ms}}", 1);
     cluster.keep_writing(Some(DB1), 0.001);
-    cluster.until(|it| {
-        let only_at = |here, there, write| it.shows(here, write) && !it.shows(there, write);
-        it.writes
+    cluster.until(|cluster| {
+        let only_at =
+            |here, there, write| cluster.shows(here, write) && !cluster.shows(there, write);
+        cluster
+            .writes
             .windows(2)
             .any(|pair| only_at(DB2, DB1, pair[0]) && only_at(DB1, DB2, pair[1]))
     });
@@ -278,7 +280,7 @@ fn postgres_13_two_readers_can_see_two_asynchronous_writes_in_opposite_orders() 
 
 /// A round is a write and five reads. It counts once for each guarantee that it breaks.
 #[test]
-fn postgres_14_by_lot_read_your_writes_breaks_more_often_than_monotonic_reads() {
+fn postgres_14_random_routing_breaks_read_your_writes_more_often_than_monotonic_reads() {
     let mut cluster = postgres("", 1);
     let row = cluster.new_row();
     let mut stale = 0.0;
@@ -288,7 +290,7 @@ fn postgres_14_by_lot_read_your_writes_breaks_more_often_than_monotonic_reads() 
         let write = cluster.write_as(BALANCED, None, row);
         let values = [(); 5].map(|()| {
             cluster.wait(ROUND_TRIP);
-            let read = cluster.submit((BALANCED, None), row, KeyOperation::Read);
+            let read = cluster.submit(BALANCED, None, row, KeyOperation::Read);
             cluster.found(read)
         });
         stale += f64::from(values.iter().any(|value| *value != Some(write.value)));
@@ -305,8 +307,8 @@ fn waits_for_own_write(settings: &str) -> Vec<f64> {
     let waits = (0..10_000).map(|_| {
         cluster.wait(0.05);
         let write = cluster.write_as(BALANCED, None, row);
-        let read = cluster.submit((BALANCED, None), row, KeyOperation::Read);
-        let wait = cluster.until(|it| it.answer(read).is_some());
+        let read = cluster.submit(BALANCED, None, row, KeyOperation::Read);
+        let wait = cluster.until(|cluster| cluster.answer(read).is_some());
         assert_eq!(cluster.found(read), Some(write.value));
         wait
     });
@@ -394,9 +396,11 @@ fn postgres_18_a_cancel_makes_a_waiting_commit_a_success_and_a_time_limit_does_n
         (cluster.view(DB1).waiting_commits, cluster.read(DB1, row)),
         (2, None)
     );
+
     cluster.admin(DB1, AdminTask::Cancel);
     assert!(cluster.is_confirmed(cancelled) && cluster.shows(DB1, cancelled));
     assert_eq!(cluster.times_of(DB1, "commit_cancelled").len(), 2);
+
     let terminated = cluster.insert(DB1);
     cluster.admin(DB1, AdminTask::Terminate);
     assert_eq!(cluster.error_code(terminated.op), Some("57P01"));
@@ -453,7 +457,7 @@ fn postgres_20_first_one_waits_a_minute_for_its_first_standby() {
         } else {
             cluster.heal();
         }
-        cluster.until(|it| it.view(DB1).synchronous == [DB2]);
+        cluster.until(|cluster| cluster.view(DB1).synchronous == [DB2]);
         assert_eq!(cluster.view(DB2).received, 2);
     }
 }

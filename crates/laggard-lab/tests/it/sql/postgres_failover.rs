@@ -148,7 +148,7 @@ fn postgres_27_a_promotion_takes_a_moment_and_interrupts_no_reader() {
 }
 
 #[test]
-fn postgres_28_a_standby_changes_sides_only_if_told_or_if_the_address_moves() {
+fn postgres_28_a_standby_changes_sides_only_if_repointed_or_if_the_address_moves() {
     let mut cluster = postgres("", 1);
     fork(&mut cluster);
     assert!(!gets_new_writes(&mut cluster, DB3));
@@ -157,23 +157,24 @@ fn postgres_28_a_standby_changes_sides_only_if_told_or_if_the_address_moves() {
         (SqlRole::Primary, Some(DB1))
     );
 
-    for (is_told, follows_after) in [(true, 0.1..=0.21), (false, 2.5..=3.2)] {
+    for (is_repointed, follows_after) in [(true, 0.1..=0.21), (false, 2.5..=3.2)] {
         assert_spread_over(follows_after, |seed| {
             let mut cluster = postgres("", seed);
             promote(&mut cluster, DB2);
             let write = cluster.insert(DB2);
-            if is_told {
+            if is_repointed {
                 cluster.repoint(DB3, AdminTask::Follow, DB2);
             } else {
                 cluster.admin(DB2, AdminTask::MoveAddress);
             }
+
             cluster.until_shown(DB3, write)
         });
     }
 }
 
 #[test]
-fn postgres_29_a_note_of_the_old_primary_strands_a_standby_that_is_told_late() {
+fn postgres_29_a_background_record_of_the_old_primary_strands_a_standby_that_is_repointed_late() {
     let follows = |seed, idle, delay| {
         let mut cluster = postgres("", seed);
         cluster.insert_everywhere();
@@ -200,11 +201,12 @@ fn postgres_30_a_stranded_standby_shows_lost_rows_for_ever_and_does_not_start_ag
     let lost = fork(&mut cluster);
     cluster.repoint(DB3, AdminTask::Follow, DB2);
     assert!(!gets_new_writes(&mut cluster, DB3));
+
     let tries: Vec<f64> = cluster
         .handshakes
         .iter()
-        .filter(|it| it.1 == DB3)
-        .map(|it| it.0)
+        .filter(|(_, sender)| *sender == DB3)
+        .map(|(at, _)| *at)
         .collect();
     assert_all_within(
         &tries
@@ -213,9 +215,11 @@ fn postgres_30_a_stranded_standby_shows_lost_rows_for_ever_and_does_not_start_ag
             .collect::<Vec<_>>(),
         5.0..=5.1,
     );
+
     cluster.wait(3_000.0);
     assert_eq!(cluster.read(DB3, lost.row), Some(lost.value));
     assert_eq!(cluster.view(DB3).fault, Some(ReplicationFault::Diverged));
+
     cluster.fault(NodeFault::Stop, DB3);
     cluster.fault(NodeFault::Restart, DB3);
     cluster.wait(60.0);
@@ -236,10 +240,12 @@ fn postgres_31_an_old_primary_follows_after_a_clean_stop_and_seldom_after_a_cras
         cluster.fault(NodeFault::Restart, DB1);
         gets_new_writes(&mut cluster, DB1)
     };
+
     assert_eq!(
         over_seeds(|seed| follows(NodeFault::Stop, seed)),
         [true; 12]
     );
+
     // This happened in 6 of 20 real runs. The 95 % confidence interval is 12 to 54 of 100.
     assert_within(
         (0..100)
@@ -332,7 +338,10 @@ fn postgres_35_feedback_spares_a_query_unless_vacuum_shortens_the_table() {
     cluster.admin(DB1, AdminTask::VacuumTruncate);
     cluster.wait(5.0);
     let read = cluster.begin_read(DB2, cluster.writes[0].row);
-    assert_within(cluster.until(|it| it.answer(read).is_some()), 24.9..=25.1);
+    assert_within(
+        cluster.until(|cluster| cluster.answer(read).is_some()),
+        24.9..=25.1,
+    );
     assert_eq!(cluster.times_of(DB2, "query_cancelled").len(), 1);
 }
 

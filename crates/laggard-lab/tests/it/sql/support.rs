@@ -54,11 +54,11 @@ pub(crate) fn assert_within<T: PartialOrd + Debug>(value: T, range: RangeInclusi
 
 #[track_caller]
 pub(crate) fn assert_all_within<T: PartialOrd + Debug>(values: &[T], range: RangeInclusive<T>) {
-    let (least, most) = range.into_inner();
-    let is_within = |value: &T| least <= *value && *value <= most;
+    let (low, high) = range.into_inner();
+    let is_within = |value: &T| low <= *value && *value <= high;
     assert!(
         !values.is_empty() && values.iter().all(is_within),
-        "{values:?} is not in {least:?}..={most:?}"
+        "{values:?} is not in {low:?}..={high:?}"
     );
 }
 
@@ -71,14 +71,12 @@ pub(crate) fn over_seeds<T>(run: impl FnMut(u64) -> T) -> Vec<T> {
 /// highest quarter.
 #[track_caller]
 pub(crate) fn assert_spread_over(range: RangeInclusive<f64>, run: impl FnMut(u64) -> f64) {
-    let (values, (least, most)) = (
-        (1..=40).map(run).collect::<Vec<_>>(),
-        range.clone().into_inner(),
-    );
+    let values: Vec<f64> = (1..=40).map(run).collect();
+    let (low, high) = range.clone().into_inner();
     assert_all_within(&values, range);
-    let quarter = (most - least) / 4.0;
+    let quarter = (high - low) / 4.0;
     assert!(
-        values.iter().any(|it| *it < least + quarter) && largest(&values) > most - quarter,
+        values.iter().any(|value| *value < low + quarter) && largest(&values) > high - quarter,
         "{values:?}"
     );
 }
@@ -89,7 +87,13 @@ pub(crate) fn largest(values: &[f64]) -> f64 {
 
 /// Runs 2,000 trials, and returns the percentage that return true.
 pub(crate) fn percentage(mut trial: impl FnMut() -> bool) -> f64 {
-    (0..2_000).map(|_| f64::from(trial())).sum::<f64>() / 20.0
+    let mut successes = 0;
+    for _ in 0..2_000 {
+        if trial() {
+            successes += 1;
+        }
+    }
+    f64::from(successes) / 20.0
 }
 
 /// A write that a client has submitted. Each has a greater value than the one before.
@@ -116,18 +120,35 @@ pub(crate) struct TestCluster {
     /// The time and the sender of each request to connect, and of each answer to one.
     pub(crate) handshakes: Vec<(f64, NodeId)>,
     writers: Vec<SteadyWriter>,
-    answers: BTreeMap<OperationId, (f64, OperationOutcome)>,
-    events: Vec<(f64, NodeId, SqlEvent)>,
+    answers: BTreeMap<OperationId, Answer>,
+    events: Vec<ServerEvent>,
+}
+
+struct Answer {
+    at: f64,
+    outcome: OperationOutcome,
+}
+
+#[derive(Debug)]
+struct ServerEvent {
+    at: f64,
+    server: NodeId,
+    kind: SqlEvent,
+}
+
+impl ServerEvent {
+    fn is(&self, server: NodeId, name: &str) -> bool {
+        self.server == server && self.kind.name() == name
+    }
 }
 
 fn number(held: &KeyState) -> Option<i64> {
-    held.versions().iter().find_map(|it| {
-        if let Value::Number(value) = it.value {
-            Some(value)
-        } else {
-            None
-        }
-    })
+    held.versions()
+        .iter()
+        .find_map(|version| match version.value {
+            Value::Number(value) => Some(value),
+            _ => None,
+        })
 }
 
 /// Methods that apply commands.
@@ -159,7 +180,7 @@ impl TestCluster {
             match kind {
                 EventKind::Answered { op, outcome } => {
                     assert!(
-                        self.answers.insert(op, (at, outcome)).is_none(),
+                        self.answers.insert(op, Answer { at, outcome }).is_none(),
                         "a second answer"
                     );
                 }
@@ -167,7 +188,11 @@ impl TestCluster {
                     node,
                     news: ReplicationEvent::Sql(event),
                 } => {
-                    self.events.push((at, node, event));
+                    self.events.push(ServerEvent {
+                        at,
+                        server: node,
+                        kind: event,
+                    });
                 }
                 EventKind::Sent {
                     from,
@@ -242,7 +267,8 @@ impl TestCluster {
 
     pub(crate) fn submit(
         &mut self,
-        (client, node): (ClientId, Option<NodeId>),
+        client: ClientId,
+        node: Option<NodeId>,
         key: KeyId,
         action: KeyOperation,
     ) -> OperationId {
@@ -270,7 +296,7 @@ impl TestCluster {
             context: CausalContext::None,
             stamp: None,
         };
-        let op = self.submit((client, server), row, action);
+        let op = self.submit(client, server, row, action);
         let write = SubmittedWrite {
             op,
             row,
@@ -305,11 +331,11 @@ impl TestCluster {
             context: CausalContext::None,
             stamp: None,
         };
-        self.submit((PATIENT, Some(server)), row, action);
+        self.submit(PATIENT, Some(server), row, action);
     }
 
     pub(crate) fn begin_read(&mut self, server: NodeId, row: KeyId) -> OperationId {
-        self.submit((PATIENT, Some(server)), row, KeyOperation::Read)
+        self.submit(PATIENT, Some(server), row, KeyOperation::Read)
     }
 
     /// Reads a row at a server that must answer at once.
@@ -345,7 +371,7 @@ impl TestCluster {
             .writers
             .iter_mut()
             .filter(|writer| writer.next <= limit)
-            .min_by_key(|it| it.next);
+            .min_by_key(|writer| writer.next);
         let until = writer.as_ref().map_or(limit, |writer| writer.next);
         if self.run.next_at().is_some_and(|at| at <= until) {
             let mut facts = Vec::new();
@@ -399,10 +425,10 @@ impl TestCluster {
     #[track_caller]
     pub(crate) fn until_event(&mut self, server: NodeId, name: &str) -> f64 {
         let seen = self.events.len();
-        self.until(|it| {
-            it.events[seen..]
+        self.until(|cluster| {
+            cluster.events[seen..]
                 .iter()
-                .any(|(_, node, event)| *node == server && event.name() == name)
+                .any(|event| event.is(server, name))
         })
     }
 
@@ -422,11 +448,11 @@ impl TestCluster {
     /// Inserts 100 rows in quick succession. At every instant `db2` must show a prefix of them.
     pub(crate) fn check_commit_order(&mut self) {
         self.keep_writing(Some(DB1), 0.001);
-        self.until(|it| {
-            let shown: Vec<bool> = it
+        self.until(|cluster| {
+            let shown: Vec<bool> = cluster
                 .writes
                 .iter()
-                .map(|write| it.shows(DB2, *write))
+                .map(|write| cluster.shows(DB2, *write))
                 .collect();
             assert!(
                 shown.is_sorted_by(|earlier, later| earlier >= later),
@@ -449,7 +475,7 @@ impl TestCluster {
     }
 
     pub(crate) fn answer(&self, op: OperationId) -> Option<&OperationOutcome> {
-        self.answers.get(&op).map(|(_, outcome)| outcome)
+        self.answers.get(&op).map(|answer| &answer.outcome)
     }
 
     /// Returns the value that a finished read has found.
@@ -472,8 +498,8 @@ impl TestCluster {
     pub(crate) fn confirmed_at(&self, write: SubmittedWrite) -> Option<f64> {
         self.answers
             .get(&write.op)
-            .filter(|(_, outcome)| outcome.is_ok())
-            .map(|(at, _)| *at)
+            .filter(|answer| answer.outcome.is_ok())
+            .map(|answer| answer.at)
     }
 
     pub(crate) fn is_confirmed(&self, write: SubmittedWrite) -> bool {
@@ -486,7 +512,7 @@ impl TestCluster {
         self.writes
             .iter()
             .copied()
-            .filter(|it| self.is_confirmed(*it) && !self.shows(server, *it))
+            .filter(|write| self.is_confirmed(*write) && !self.shows(server, *write))
             .collect()
     }
 
@@ -496,8 +522,8 @@ impl TestCluster {
         let confirmed = self
             .writes
             .iter()
-            .filter(|it| counts(it))
-            .filter_map(|it| self.confirmed_at(*it));
+            .filter(|write| counts(write))
+            .filter_map(|write| self.confirmed_at(*write));
         let mut times: Vec<f64> = confirmed.chain([self.now()]).collect();
         times.sort_by(f64::total_cmp);
         times
@@ -509,11 +535,8 @@ impl TestCluster {
 
     /// Returns the times of the events of `server` with this [`SqlEvent::name`].
     pub(crate) fn times_of(&self, server: NodeId, name: &str) -> Vec<f64> {
-        let events = self
-            .events
-            .iter()
-            .filter(|(_, node, event)| *node == server && event.name() == name);
-        events.map(|(at, ..)| *at).collect()
+        let events = self.events.iter().filter(|event| event.is(server, name));
+        events.map(|event| event.at).collect()
     }
 }
 
@@ -548,7 +571,7 @@ pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
     let commit = cluster.write(DB1, row);
     let blocked = cluster.write(DB1, row);
     assert_within(
-        cluster.until(|it| it.answer(blocked.op).is_some()),
+        cluster.until(|cluster| cluster.answer(blocked.op).is_some()),
         2.99..=3.01,
     );
     assert_eq!(cluster.error_code(blocked.op), Some(code));

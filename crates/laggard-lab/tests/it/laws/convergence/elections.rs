@@ -6,9 +6,8 @@ use std::sync::Arc;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
-        CausalContext, ClientOperation, ClientSpec, Command, FailoverMode, HealTarget,
-        KeyOperation, NodeFault, NonPrimaryWrites, PrimaryPolicy, Protocol, RegionPolicy,
-        ReplicaSet,
+        ClientOperation, ClientSpec, Command, FailoverMode, HealTarget, NodeFault,
+        NonPrimaryWrites, PrimaryPolicy, Protocol, RegionPolicy, ReplicaSet,
     },
     data::{ConflictResolution, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
@@ -16,14 +15,17 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::generate::{Dice, for_draws};
+use crate::{
+    laws::generate::{Dice, for_draws},
+    support::write_action,
+};
 
 const TIMEOUT: SimDuration = SimDuration::millis(2_000);
 
 /// Returns a random cluster of `regions` replica sets that elect their primaries.
 fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
-    let each = if regions == 1 { 3 + dice.below(3) } else { 3 };
-    let count = regions * each;
+    let members_per_region = if regions == 1 { 3 + dice.below(3) } else { 3 };
+    let count = regions * members_per_region;
     let mut scenario = Scenario::with_replicas(count);
     let mut policy = PrimaryPolicy::of(count);
     policy.failover = FailoverMode::Members { timeout: TIMEOUT };
@@ -35,12 +37,15 @@ fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     if regions > 1 {
         let group = |region: usize| {
-            let members: Vec<NodeId> = (0..each).map(|i| NodeId::at(region * each + i)).collect();
+            let members: Vec<NodeId> = (0..members_per_region)
+                .map(|i| NodeId::at(region * members_per_region + i))
+                .collect();
             ReplicaSet {
                 initial_primary: members[0],
                 members,
             }
         };
+
         policy.groups = (0..regions).map(group).collect();
         let names = (0..regions)
             .map(|region| format!("r{region}").into())
@@ -51,6 +56,7 @@ fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
         });
         scenario.settings.conflicts = ConflictResolution::LastWriteWins;
     }
+
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.clients = (0..count)
         .map(|i| ClientSpec::new(&format!("c{i}"), NodeId::at(i)))
@@ -79,7 +85,7 @@ fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
 
 /// Returns a random command. Most are one-way partitions, or writes at a member that acts as
 /// primary.
-fn any_deed(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
+fn any_action(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
     let count = simulation.scenario().replicas.len();
     let node = NodeId::at(dice.below(count));
     let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
@@ -99,17 +105,11 @@ fn any_deed(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
                 .get(dice.below(primaries.len()))
                 .copied()
                 .unwrap_or(node);
-            let act = KeyOperation::Write {
-                value: Value::Number(i64::from(other.0)),
-                context: CausalContext::Last,
-                stamp: None,
-            };
-            let client = ClientId(at.0);
             Command::Submit(ClientOperation {
-                client,
+                client: ClientId(at.0),
                 node: Some(at),
                 key: KeyId(0),
-                action: act,
+                action: write_action(Value::Number(i64::from(other.0))),
                 level: None,
                 wait: None,
             })
@@ -118,28 +118,31 @@ fn any_deed(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
 }
 
 /// Plays random runs, and checks those that settle without converging.
-fn try_to_refute(regions: usize, cases: u32, name: u64) -> (u32, u32) {
-    let judged = std::cell::Cell::new((0, 0));
+fn check_settled_runs(regions: usize, cases: u32, proptest_seed: u64) -> Coverage {
+    let mut coverage = Coverage::default();
     let draws = (
         prop::collection::vec(any::<u16>(), 24),
         prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 10..30),
     );
-    for_draws(cases, name, &draws, |(first, deeds)| {
+
+    for_draws(cases, proptest_seed, &draws, |(first, actions)| {
         let mut dice = Dice::new(&first);
         let seed = Seed(dice.below(50_000) as u64);
         let mut simulation = Simulation::new(Arc::new(members(&mut dice, regions)), seed);
         let mut facts = Vec::new();
-        for draws in deeds {
+        for draws in actions {
             let mut dice = Dice::new(&draws);
             let pause = SimDuration::millis([1, 100, 700, 3_000][dice.below(4)]);
             simulation.advance_to(simulation.position().at + pause, &mut facts);
-            let deed = any_deed(&mut dice, &simulation);
+            let action = any_action(&mut dice, &simulation);
+
             // The command may be refused, which changes nothing.
-            let _ = simulation.apply(&deed, &mut facts);
+            let _ = simulation.apply(&action, &mut facts);
             facts.clear();
         }
+
         simulation.advance_to(simulation.position().at + SimDuration::secs(5), &mut facts);
-        let mut counted = judged.get();
+
         for _ in 0..4 {
             if simulation.settled() && !simulation.converged() {
                 let mut future = simulation.clone();
@@ -154,29 +157,39 @@ fn try_to_refute(regions: usize, cases: u32, name: u64) -> (u32, u32) {
                     "settled at {:?}, but {changed:?}",
                     simulation.position()
                 );
-                counted.0 += 1;
+                coverage.settled_but_diverged += 1;
                 break;
             }
-            counted.1 += u32::from(!simulation.settled());
+
+            if !simulation.settled() {
+                coverage.unsettled += 1;
+            }
             simulation.advance_to(simulation.position().at + SimDuration::secs(7), &mut facts);
         }
-        judged.set(counted);
+
         Ok(())
     });
-    judged.get()
+    coverage
+}
+
+/// How often the random runs were found in each state.
+#[derive(Debug, Default)]
+struct Coverage {
+    settled_but_diverged: u32,
+    unsettled: u32,
 }
 
 #[test]
 fn a_settled_replica_set_stays_as_it_is_for_a_thousand_elections() {
-    let seen = try_to_refute(1, 250, 7_900);
+    let seen = check_settled_runs(1, 250, 7_900);
     assert!(
-        seen.0 > 20 && seen.1 > 5,
-        "settled and apart, not settled: {seen:?}"
+        seen.settled_but_diverged > 20 && seen.unsettled > 5,
+        "{seen:?}"
     );
 }
 
 #[test]
 fn settled_regions_stay_as_they_are_for_a_thousand_elections() {
-    let seen = try_to_refute(2, 80, 7_901);
-    assert!(seen.0 > 5, "settled and apart, not settled: {seen:?}");
+    let seen = check_settled_runs(2, 80, 7_901);
+    assert!(seen.settled_but_diverged > 5, "{seen:?}");
 }

@@ -5,12 +5,13 @@ use std::{collections::BTreeMap, sync::Arc};
 use laggard_lab::why_never;
 use laggard_run::Timeline;
 use laggard_sim::{
-    EventKind, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId,
+    EventKind, Fact, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
-        Command, ConsistencyLevel, CoordinatorRule, Durability, HealTarget, HintHolder, HintRules,
-        NodeFault, Quorum, ReadRepair, ReadTargets, TombstoneRules, WritePropagation,
+        AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel, CoordinatorRule, DigestKind,
+        Durability, HealTarget, HintHolder, HintRules, NodeFault, Quorum, ReadRepair, ReadTargets,
+        TombstoneRules, WritePropagation,
     },
-    data::{ConflictResolution, ValueKind, Version},
+    data::{ConflictResolution, Version},
     net::{LinkChange, LinkSelector, PartitionShape},
     protocol::primary::DiscardReason,
     scenario::Scenario,
@@ -18,27 +19,27 @@ use laggard_sim::{
 use proptest::prelude::*;
 
 use super::{
-    CONVERGED, POLICIES, all_hold_the_same, comes_to_agree, never::helps, quiet, under,
-    without_knobs_of_repair,
+    CONVERGED, MergePolicy, POLICIES, all_hold_the_same, check_converges_within,
+    never::suggested_commands, quiesce, remove_repair_commands, with_policy,
 };
 use crate::laws::{
-    generate::{Move, Plan, for_plans, make, play, run, run_on},
-    schedule::{crash, isolate, millis, restart, rules, write},
+    generate::{Move, Plan, for_plans, play, play_move, run, run_moves},
+    schedule::{crash, isolate, leaderless_policy, restart, wait_ms, write},
 };
 
 /// Returns the plan with direct replication, no repair of any kind, no crashes, and a fixed N.
-fn bare(mut plan: Plan) -> Plan {
-    without_knobs_of_repair(&mut plan);
+fn without_repair(mut plan: Plan) -> Plan {
+    remove_repair_commands(&mut plan);
     plan.moves.retain(|step| {
         !matches!(
             step,
-            Move::Give(Command::Fault(NodeFault::Crash | NodeFault::Destroy, _))
+            Move::Apply(Command::Fault(NodeFault::Crash | NodeFault::Destroy, _))
         )
     });
     plan.scenario.settings.propagation = WritePropagation::Direct;
     plan.scenario.settings.anti_entropy = None;
     plan.scenario.settings.truncate_at = None;
-    let rules = rules(&mut plan.scenario);
+    let rules = leaderless_policy(&mut plan.scenario);
     rules.hints = None;
     rules.retransmit = None;
     rules.tombstones = None;
@@ -49,26 +50,26 @@ fn bare(mut plan: Plan) -> Plan {
 
 /// Returns the policies whose result does not depend on the order of merging, each with its index.
 /// That excludes one version vector for all siblings.
-fn policies_of_no_order() -> impl Iterator<Item = (u64, (ConflictResolution, ValueKind))> {
+fn order_independent_policies() -> impl Iterator<Item = (u64, MergePolicy)> {
     (0..)
         .zip(POLICIES)
-        .filter(|(_, (conflicts, _))| *conflicts != ConflictResolution::VectorSiblings)
+        .filter(|(_, policy)| policy.conflicts != ConflictResolution::VectorSiblings)
 }
 
 /// The coordinator resends a write until every replica has it, which is enough unless it crashes.
 #[test]
 fn retransmission_alone_converges_where_no_coordinator_goes_down() {
-    for (index, policy) in policies_of_no_order() {
+    for (index, policy) in order_independent_policies() {
         for_plans(40, 7_700 + index, 50, |plan| {
-            let mut plan = under(policy, bare(plan));
-            rules(&mut plan.scenario).retransmit = Some(SimDuration::millis(500));
+            let mut plan = with_policy(policy, without_repair(plan));
+            leaderless_policy(&mut plan.scenario).retransmit = Some(SimDuration::millis(500));
             let mut simulation = run(&plan, |_, _| ());
-            run_on(
+            run_moves(
                 &mut simulation,
-                &quiet(&plan.scenario, Probability::percent(20)),
+                &quiesce(&plan.scenario, Probability::percent(20)),
                 |_, _| (),
             );
-            comes_to_agree(&mut simulation, 120)
+            check_converges_within(&mut simulation, 120)
         });
     }
 }
@@ -82,17 +83,17 @@ const HINTS: HintRules = HintRules {
 /// The coordinator keeps a hint for each replica that has not answered when the write times out.
 #[test]
 fn hints_alone_converge_where_no_coordinator_goes_down() {
-    for (index, policy) in policies_of_no_order() {
+    for (index, policy) in order_independent_policies() {
         for_plans(40, 7_720 + index, 50, |plan| {
-            let mut plan = under(policy, bare(plan));
-            rules(&mut plan.scenario).hints = Some(HINTS);
+            let mut plan = with_policy(policy, without_repair(plan));
+            leaderless_policy(&mut plan.scenario).hints = Some(HINTS);
             let mut simulation = run(&plan, |_, _| ());
-            run_on(
+            run_moves(
                 &mut simulation,
-                &quiet(&plan.scenario, Probability::percent(20)),
+                &quiesce(&plan.scenario, Probability::percent(20)),
                 |_, _| (),
             );
-            comes_to_agree(&mut simulation, 120)
+            check_converges_within(&mut simulation, 120)
         });
     }
 }
@@ -100,24 +101,27 @@ fn hints_alone_converge_where_no_coordinator_goes_down() {
 /// A hint reaches its target despite partitions, crashes and freezes, unless a disk is destroyed. A
 /// crash loses only the hints that the holder has not yet written to disk.
 #[test]
-fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
-    let kept = std::cell::Cell::new(0);
-    for (index, policy) in policies_of_no_order() {
+fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
+    let mut kept = 0;
+    for (index, policy) in order_independent_policies() {
         for_plans(50, 7_740 + index, 60, |mut plan| {
             let moves = std::mem::take(&mut plan.moves);
-            let mut plan = under(
+            let mut plan = with_policy(
                 policy,
                 Plan {
                     moves,
-                    ..bare(plan)
+                    ..without_repair(plan)
                 },
             );
-            without_knobs_of_repair(&mut plan);
+            remove_repair_commands(&mut plan);
             plan.moves
-                .retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _))));
-            let rules = rules(&mut plan.scenario);
-            let holder =
-                [HintHolder::Coordinator, HintHolder::Next][usize::from(plan.seed.0 % 2 == 1)];
+                .retain(|step| !matches!(step, Move::Apply(Command::Fault(NodeFault::Destroy, _))));
+            let rules = leaderless_policy(&mut plan.scenario);
+            let holder = if plan.seed.0 % 2 == 1 {
+                HintHolder::Next
+            } else {
+                HintHolder::Coordinator
+            };
             rules.hints = Some(HintRules { holder, ..HINTS });
             rules.durability = Durability::Journal;
             rules.quorum = Quorum::Strict;
@@ -126,9 +130,9 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
             let mut versions: BTreeMap<WriteId, Arc<Version>> = BTreeMap::new();
             let mut hinted: Vec<(NodeId, KeyId, WriteId)> = Vec::new();
             let mut fresh: Vec<(SimTime, NodeId, WriteId)> = Vec::new();
-            let mut note = |fact: &laggard_sim::Fact| match &fact.kind {
+            let mut note = |fact: &Fact| match &fact.kind {
                 EventKind::Accepted { version, .. } => {
-                    drop(versions.insert(version.id, Arc::clone(version)));
+                    versions.insert(version.id, Arc::clone(version));
                 }
                 EventKind::HintStored {
                     holder,
@@ -145,20 +149,22 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
                     fault: NodeFault::Crash,
                     count,
                 } if *count > 0 => {
-                    let gone = |write: &WriteId| {
-                        let young = |at: &SimTime| fact.at.at.since(*at) <= HINTS.replay_every;
-                        fresh
-                            .iter()
-                            .any(|(at, holder, it)| holder == node && it == write && young(at))
+                    let is_lost = |write: &WriteId| {
+                        let is_unsynced =
+                            |at: &SimTime| fact.at.at.since(*at) <= HINTS.replay_every;
+                        fresh.iter().any(|(at, holder, hinted_write)| {
+                            holder == node && hinted_write == write && is_unsynced(at)
+                        })
                     };
-                    hinted.retain(|(.., write)| !gone(write));
+                    hinted.retain(|(.., write)| !is_lost(write));
                 }
                 _ => {}
             };
+
             let mut simulation = run(&plan, |_, new| new.iter().for_each(&mut note));
-            let mut moves = quiet(&plan.scenario, Probability::percent(20));
+            let mut moves = quiesce(&plan.scenario, Probability::percent(20));
             moves.push(Move::Advance(SimDuration::secs(60)));
-            run_on(&mut simulation, &moves, |_, new| {
+            run_moves(&mut simulation, &moves, |_, new| {
                 new.iter().for_each(&mut note);
             });
             prop_assert!(
@@ -170,7 +176,7 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
                 let Some(version) = versions.get(&write) else {
                     continue;
                 };
-                kept.set(kept.get() + 1);
+                kept += 1;
                 let held = simulation.held(target, key);
                 let conflicts = simulation.settings().conflict_resolution(key);
                 // The hint may have arrived and still be held back, because a write that it depends
@@ -186,80 +192,90 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
             Ok(())
         });
     }
-    assert!(kept.get() > 100, "only {} hints were kept", kept.get());
+    assert!(kept > 100, "only {kept} hints were kept");
 }
 
 /// Plays `moves` and ends all faults. Asserts that the replicas still differ an hour later, and
 /// that the suggested fix is a manual repair.
-fn never_agrees(scenario: Scenario, moves: &[Move]) {
-    let last = quiet(&scenario, Probability::NEVER);
+fn assert_never_converges(scenario: Scenario, moves: &[Move]) {
+    let recovery = quiesce(&scenario, Probability::NEVER);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(5));
     play(&mut timeline, moves);
-    play(&mut timeline, &last);
-    make(&mut timeline, &Move::Advance(SimDuration::secs(30)));
+    play(&mut timeline, &recovery);
+    play_move(&mut timeline, &Move::Advance(SimDuration::secs(30)));
     assert!(
-        matches!(&helps(&timeline)[..], [Command::Repair(_)]),
+        matches!(&suggested_commands(&timeline)[..], [Command::Repair(_)]),
         "{:?}",
-        helps(&timeline)
+        suggested_commands(&timeline)
     );
     assert!(timeline.simulation().settled() && !all_hold_the_same(timeline.simulation()));
-    make(&mut timeline, &Move::Advance(SimDuration::secs(3_600)));
+    play_move(&mut timeline, &Move::Advance(SimDuration::secs(3_600)));
     assert!(!all_hold_the_same(timeline.simulation()), "never");
 }
 
 fn with_hints(hints: HintRules) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
-    rules(&mut scenario).hints = Some(hints);
+    leaderless_policy(&mut scenario).hints = Some(hints);
     scenario
 }
 
 #[test]
-fn where_a_hint_is_gone_or_never_was_the_promise_of_hints_ends() {
-    let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
+fn hints_do_not_converge_if_the_hint_is_lost_or_never_stored() {
+    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
+
     // The holder's disk is destroyed, with the hint and the holder's own copy.
-    let destroyed = Move::Give(Command::Fault(NodeFault::Destroy, NodeId(0)));
-    let moves = [crash(2), written(), millis(3_000), destroyed];
-    never_agrees(with_hints(HINTS), &moves);
+    let destroyed = Move::Apply(Command::Fault(NodeFault::Destroy, NodeId(0)));
+    let moves = [crash(2), written(), wait_ms(3_000), destroyed];
+    assert_never_converges(with_hints(HINTS), &moves);
+
     // The target had been down for longer than the hint window when the write came.
     let short = HintRules {
         window: SimDuration::secs(10),
         ..HINTS
     };
-    let moves = [crash(2), millis(11_000), written(), millis(3_000)];
-    never_agrees(with_hints(short), &moves);
+    let moves = [crash(2), wait_ms(11_000), written(), wait_ms(3_000)];
+    assert_never_converges(with_hints(short), &moves);
+
     // The coordinator crashes before the write times out, so it never stores a hint.
-    let moves = [isolate(2), written(), millis(500), crash(0), millis(3_000)];
-    never_agrees(with_hints(HINTS), &moves);
+    let moves = [
+        isolate(2),
+        written(),
+        wait_ms(500),
+        crash(0),
+        wait_ms(3_000),
+    ];
+    assert_never_converges(with_hints(HINTS), &moves);
+
     // The hint becomes older than `gc_grace`. It is discarded, because it could bring back deleted
     // data.
     let mut scenario = with_hints(HINTS);
-    rules(&mut scenario).tombstones = Some(TombstoneRules {
+    leaderless_policy(&mut scenario).tombstones = Some(TombstoneRules {
         gc_grace: SimDuration::secs(20),
         compact_every: SimDuration::secs(5),
     });
-    let moves = [crash(2), written(), millis(30_000)];
-    never_agrees(scenario, &moves);
+    let moves = [crash(2), written(), wait_ms(30_000)];
+    assert_never_converges(scenario, &moves);
 }
 
 #[test]
 fn the_same_schedules_converge_where_the_premise_holds() {
-    let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
+    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
     for moves in [
-        vec![crash(2), written(), millis(3_000), crash(0), restart(0)],
-        vec![crash(2), millis(9_000), written(), millis(3_000)],
+        vec![crash(2), written(), wait_ms(3_000), crash(0), restart(0)],
+        vec![crash(2), wait_ms(9_000), written(), wait_ms(3_000)],
         vec![
             isolate(2),
             written(),
-            millis(3_500),
+            wait_ms(3_500),
             crash(0),
-            millis(3_000),
+            wait_ms(3_000),
         ],
     ] {
         let scenario = with_hints(HintRules {
             window: SimDuration::secs(10),
             ..HINTS
         });
-        let last = quiet(&scenario, Probability::NEVER);
+        let recovery = quiesce(&scenario, Probability::NEVER);
         let mut simulation = run(
             &Plan {
                 scenario,
@@ -268,26 +284,33 @@ fn the_same_schedules_converge_where_the_premise_holds() {
             },
             |_, _| (),
         );
-        run_on(&mut simulation, &last, |_, _| ());
-        comes_to_agree(&mut simulation, 30).expect("hints are enough");
+        run_moves(&mut simulation, &recovery, |_, _| ());
+        check_converges_within(&mut simulation, 30).expect("hints are enough");
     }
 }
 
 /// A coordinator keeps the writes that it has to resend only in memory.
 #[test]
-fn where_the_coordinator_crashes_the_promise_of_retransmission_ends() {
+fn retransmission_does_not_survive_a_crash_of_the_coordinator() {
     let mut scenario = Scenario::with_replicas(3);
-    rules(&mut scenario).retransmit = Some(SimDuration::millis(500));
-    let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
-    let moves = [isolate(2), written(), millis(3_200), crash(0), millis(500)];
-    never_agrees(scenario.clone(), &moves);
+    leaderless_policy(&mut scenario).retransmit = Some(SimDuration::millis(500));
+    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
     let moves = [
         isolate(2),
         written(),
-        millis(3_000),
-        Move::Give(Command::Fault(NodeFault::Freeze, NodeId(0))),
+        wait_ms(3_200),
+        crash(0),
+        wait_ms(500),
     ];
-    let last = quiet(&scenario, Probability::NEVER);
+    assert_never_converges(scenario.clone(), &moves);
+
+    let moves = [
+        isolate(2),
+        written(),
+        wait_ms(3_000),
+        Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(0))),
+    ];
+    let recovery = quiesce(&scenario, Probability::NEVER);
     let mut simulation = run(
         &Plan {
             scenario,
@@ -296,37 +319,41 @@ fn where_the_coordinator_crashes_the_promise_of_retransmission_ends() {
         },
         |_, _| (),
     );
-    run_on(&mut simulation, &last, |_, _| ());
-    comes_to_agree(&mut simulation, 30).expect("a frozen process forgets nothing");
+    run_moves(&mut simulation, &recovery, |_, _| ());
+    check_converges_within(&mut simulation, 30).expect("a frozen process forgets nothing");
 }
 
 /// If a fault blocks the repair, the diagnosis suggests undoing that fault.
 #[test]
-fn what_waits_is_told_with_what_it_waits_for() {
-    let told = |scenario: &Scenario, moves: &[Move], undo: Command| {
+fn the_diagnosis_names_the_fault_that_blocks_the_repair() {
+    let check_suggestion = |scenario: &Scenario, moves: &[Move], undo: Command| {
         let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(5));
         play(&mut timeline, moves);
-        make(&mut timeline, &millis(5_000));
-        let [hand] = &helps(&timeline)[..] else {
-            panic!("{:?}", helps(&timeline))
+        play_move(&mut timeline, &wait_ms(5_000));
+        let [suggestion] = &suggested_commands(&timeline)[..] else {
+            panic!("{:?}", suggested_commands(&timeline))
         };
+
         // A manual repair that bypasses the fault is also a valid suggestion.
-        let repairs = matches!(hand, Command::Repair(_));
+        let repairs = matches!(suggestion, Command::Repair(_));
         assert!(
-            repairs || std::mem::discriminant(hand) == std::mem::discriminant(&undo),
-            "{hand:?}, not {undo:?}"
+            repairs || std::mem::discriminant(suggestion) == std::mem::discriminant(&undo),
+            "{suggestion:?}, not {undo:?}"
         );
-        make(&mut timeline, &Move::Give(undo));
+
+        play_move(&mut timeline, &Move::Apply(undo));
         assert_eq!(why_never(&CONVERGED, &timeline), None);
-        make(&mut timeline, &millis(20_000));
+
+        play_move(&mut timeline, &wait_ms(20_000));
         assert!(all_hold_the_same(timeline.simulation()));
     };
-    let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
+
+    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
     let partition = vec![isolate(2), written()];
     let heal = Command::Heal(HealTarget::All);
     let hints = with_hints(HINTS);
-    told(&hints, &partition, heal.clone());
-    told(
+    check_suggestion(&hints, &partition, heal.clone());
+    check_suggestion(
         &hints,
         &[crash(2), written()],
         Command::Fault(NodeFault::Restart, NodeId(2)),
@@ -334,12 +361,12 @@ fn what_waits_is_told_with_what_it_waits_for() {
     let holder = [
         isolate(2),
         written(),
-        millis(3_500),
+        wait_ms(3_500),
         crash(0),
-        millis(500),
-        Move::Give(heal.clone()),
+        wait_ms(500),
+        Move::Apply(heal.clone()),
     ];
-    told(
+    check_suggestion(
         &hints,
         &holder,
         Command::Fault(NodeFault::Restart, NodeId(0)),
@@ -352,32 +379,32 @@ fn what_waits_is_told_with_what_it_waits_for() {
         scope: link,
         change: LinkChange::Loss(loss),
     };
-    told(
+    check_suggestion(
         &hints,
-        &[Move::Give(lossy(Probability::ALWAYS)), written()],
+        &[Move::Apply(lossy(Probability::ALWAYS)), written()],
         lossy(Probability::NEVER),
     );
 
-    let mut again = Scenario::with_replicas(3);
-    rules(&mut again).retransmit = Some(SimDuration::millis(500));
-    told(&again, &partition, heal.clone());
+    let mut retransmitting = Scenario::with_replicas(3);
+    leaderless_policy(&mut retransmitting).retransmit = Some(SimDuration::millis(500));
+    check_suggestion(&retransmitting, &partition, heal.clone());
     // No repair is needed here, because the message waits at the frozen replica.
     let frozen = [
-        Move::Give(Command::Fault(NodeFault::Freeze, NodeId(2))),
+        Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(2))),
         written(),
     ];
-    told(
+    check_suggestion(
         &Scenario::with_replicas(3),
         &frozen,
         Command::Fault(NodeFault::Thaw, NodeId(2)),
     );
     // A partition between two other replicas is not the cause.
     let mut lossy_gossip = Scenario::with_replicas(3);
-    lossy_gossip.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
+    lossy_gossip.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::millis(200),
-        style: laggard_sim::action::AntiEntropyMode::PushPull,
+        style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
     let all = |loss| Command::SetLink {
         scope: LinkSelector::All,
@@ -385,28 +412,29 @@ fn what_waits_is_told_with_what_it_waits_for() {
     };
     let link = PartitionShape::Link(NodeId(0), NodeId(1));
     let partition_elsewhere = [
-        Move::Give(Command::Partition {
+        Move::Apply(Command::Partition {
             name: None,
             shape: link,
         }),
-        Move::Give(all(Probability::ALWAYS)),
+        Move::Apply(all(Probability::ALWAYS)),
         written(),
     ];
-    told(&lossy_gossip, &partition_elsewhere, all(Probability::NEVER));
+    check_suggestion(&lossy_gossip, &partition_elsewhere, all(Probability::NEVER));
 }
 
 /// With read repair alone, the replicas converge only after a client reads the key.
 #[test]
-fn where_only_reads_repair_it_is_never_by_itself() {
+fn read_repair_alone_converges_only_after_a_read() {
     let mut scenario = Scenario::with_replicas(3);
-    rules(&mut scenario).read_repair = ReadRepair::Async;
+    leaderless_policy(&mut scenario).read_repair = ReadRepair::Async;
     let moves = [
         isolate(2),
-        Move::Give(write(0, "jam", ConsistencyLevel::One)),
-        millis(3_000),
+        Move::Apply(write(0, "jam", ConsistencyLevel::One)),
+        wait_ms(3_000),
     ];
-    never_agrees(scenario.clone(), &moves);
-    let last = quiet(&scenario, Probability::NEVER);
+    assert_never_converges(scenario.clone(), &moves);
+
+    let recovery = quiesce(&scenario, Probability::NEVER);
     let mut simulation = run(
         &Plan {
             scenario,
@@ -415,30 +443,31 @@ fn where_only_reads_repair_it_is_never_by_itself() {
         },
         |_, _| (),
     );
-    run_on(&mut simulation, &last, |_, _| ());
-    run_on(
+    run_moves(&mut simulation, &recovery, |_, _| ());
+    run_moves(
         &mut simulation,
-        &[Move::Give(crate::laws::schedule::read(
+        &[Move::Apply(crate::laws::schedule::read(
             0,
             ConsistencyLevel::All,
         ))],
         |_, _| (),
     );
-    comes_to_agree(&mut simulation, 10).expect("read repair");
+    check_converges_within(&mut simulation, 10).expect("read repair");
 }
 
 /// A clean shutdown keeps all data, however rarely the disk is synced.
 #[test]
 fn a_clean_shutdown_loses_nothing() {
-    let stops = std::cell::Cell::new(0);
+    let mut stops = 0;
     for_plans(300, 7_830, 40, |mut plan| {
         for step in &mut plan.moves {
-            if let Move::Give(Command::Fault(fault @ (NodeFault::Crash | NodeFault::Destroy), _)) =
+            if let Move::Apply(Command::Fault(fault @ (NodeFault::Crash | NodeFault::Destroy), _)) =
                 step
             {
                 *fault = NodeFault::Stop;
             }
         }
+
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         play(&mut timeline, &plan.moves);
         for fact in timeline.journal().facts() {
@@ -457,9 +486,11 @@ fn a_clean_shutdown_loses_nothing() {
                     ..
                 }
             );
-            stops.set(stops.get() + u32::from(stopped));
+            if stopped {
+                stops += 1;
+            }
         }
         Ok(())
     });
-    assert!(stops.get() > 100, "{}", stops.get());
+    assert!(stops > 100, "{stops}");
 }

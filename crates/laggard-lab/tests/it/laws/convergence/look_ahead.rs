@@ -2,13 +2,11 @@
 //! number of steps. The answer must depend only on the run, and must allow for changes after that
 //! limit.
 
-use std::cell::Cell;
-
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, Probability, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
-        DigestKind, FailureDetectorRules, HealTarget, HintRules, KeyOperation, TombstoneRules,
+        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
+        FailureDetectorRules, HealTarget, HintRules, TombstoneRules,
     },
     data::Value,
     net::{LinkChange, LinkSelector, PartitionShape},
@@ -16,20 +14,21 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Move, for_plans, run, run_on},
-    schedule::{isolate, millis, plan_of, write},
+use crate::{
+    laws::{
+        generate::{Move, for_plans, run, run_moves},
+        schedule::{isolate, plan_of, wait_ms, write},
+    },
+    support::write_action,
 };
 
 fn with_push_gossip(every: SimDuration) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
-    let style = AntiEntropyMode::Push;
-    let digest = DigestKind::Full;
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every,
-        style,
+        style: AntiEntropyMode::Push,
         fan_out: 1,
-        digest,
+        digest: DigestKind::Full,
     });
     scenario
 }
@@ -42,8 +41,8 @@ fn after(scenario: Scenario, moves: Vec<Move>) -> Simulation {
 fn missed_write() -> Vec<Move> {
     vec![
         isolate(2),
-        Move::Give(write(0, "jam", ConsistencyLevel::One)),
-        millis(6_000),
+        Move::Apply(write(0, "jam", ConsistencyLevel::One)),
+        wait_ms(6_000),
     ]
 }
 
@@ -70,7 +69,9 @@ fn earlier_questions_do_not_change_the_answer() {
 /// time.
 #[test]
 fn hints_stay_as_they_are_once_no_status_may_change() {
-    let seen = Cell::new((0, 0));
+    let mut unstable_runs = 0;
+    let mut stable_runs = 0;
+
     for_plans(600, 7_951, 40, |mut plan| {
         plan.scenario.workload = None;
         let mut simulation = run(&plan, |_, _| ());
@@ -79,12 +80,14 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
             return Ok(());
         }
         let may_change = simulation.status_may_change();
-        seen.set((
-            seen.get().0 + u32::from(may_change),
-            seen.get().1 + u32::from(!may_change),
-        ));
+        if may_change {
+            unstable_runs += 1;
+        } else {
+            stable_runs += 1;
+        }
+
         let mut has_changed = false;
-        run_on(&mut simulation, &[millis(300_000)], |_, facts| {
+        run_moves(&mut simulation, &[wait_ms(300_000)], |_, facts| {
             has_changed |= facts.iter().any(|fact| {
                 use EventKind::{HintDelivered, HintExpired, HintStored};
                 matches!(
@@ -93,10 +96,15 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
                 )
             });
         });
+
         prop_assert!(may_change || !has_changed);
         Ok(())
     });
-    assert!(seen.get().0 > 10 && seen.get().1 > 10, "{seen:?}");
+
+    assert!(
+        unstable_runs > 10 && stable_runs > 10,
+        "{unstable_runs} unstable, {stable_runs} stable"
+    );
 }
 
 #[test]
@@ -111,7 +119,7 @@ fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
             Command::Heal(HealTarget::All),
         ];
         let mut moves = missed_write();
-        moves.extend(lossy.map(Move::Give));
+        moves.extend(lossy.map(Move::Apply));
         let simulation = after(with_push_gossip(SimDuration::secs(3_600)), moves);
         assert_eq!(
             (simulation.converged(), simulation.settled()),
@@ -137,13 +145,13 @@ fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
     });
     let mut simulation = after(scenario, missed_write());
     assert!(simulation.settled(), "the partition stands");
-    run_on(
+    run_moves(
         &mut simulation,
-        &[Move::Give(Command::Heal(HealTarget::All))],
+        &[Move::Apply(Command::Heal(HealTarget::All))],
         |_, _| (),
     );
     assert!(!simulation.settled());
-    run_on(&mut simulation, &[millis(7_300_000)], |_, _| ());
+    run_moves(&mut simulation, &[wait_ms(7_300_000)], |_, _| ());
     assert!(simulation.converged() && simulation.settled());
 }
 
@@ -156,7 +164,10 @@ fn a_hint_that_expires_in_ten_days_is_foreseen() {
         rules.tombstones = tombstones;
         let simulation = after(
             scenario,
-            missed_write().into_iter().chain([millis(60_000)]).collect(),
+            missed_write()
+                .into_iter()
+                .chain([wait_ms(60_000)])
+                .collect(),
         );
         assert_eq!(simulation.status_may_change(), tombstones.is_some());
     }
@@ -178,23 +189,20 @@ fn a_value_that_resurrects_in_ten_days_is_foreseen() {
                 from: NodeId(from),
                 to: NodeId(2),
             };
-            Move::Give(Command::Partition { name: None, shape })
+            Move::Apply(Command::Partition { name: None, shape })
         };
+
         let delete = Command::Submit(ClientOperation {
             client: ClientId(0),
             node: Some(NodeId(0)),
             key: KeyId(0),
-            action: KeyOperation::Write {
-                value: Value::Tombstone,
-                context: CausalContext::Last,
-                stamp: None,
-            },
+            action: write_action(Value::Tombstone),
             level: None,
             wait: None,
         });
         let simulation = after(
             scenario,
-            vec![cut(0), cut(1), Move::Give(delete), millis(10_000)],
+            vec![cut(0), cut(1), Move::Apply(delete), wait_ms(10_000)],
         );
         assert_eq!(simulation.settled(), tombstones.is_none());
     }

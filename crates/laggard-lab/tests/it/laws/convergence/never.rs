@@ -1,7 +1,7 @@
 //! Checks the claim that a cluster will never converge, and the fix that is suggested with it. Each
 //! claim is tested by running a copy of the simulation from that moment.
 
-use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_lab::{
     diagnosis::{Diagnosis, RepairPlan},
@@ -11,9 +11,9 @@ use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{
-        CausalContext, ClientOperation, Command, Durability, FailoverMode, HealTarget,
-        KeyOperation, MonitorRules, NodeFault, PrimaryPolicy, Protocol, SettingChange,
-        TombstoneRules, WritePropagation,
+        ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode, HealTarget,
+        MonitorRules, NodeFault, PrimaryPolicy, Protocol, SettingChange, TombstoneRules,
+        WritePropagation,
     },
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
@@ -21,20 +21,23 @@ use laggard_sim::{
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use super::{CONVERGED, for_deeds};
-use crate::laws::{
-    experiments::everything,
-    generate::{Dice, Move, Plan, any_delay, durable, for_plans, make},
-    schedule::{isolate, millis, write},
+use super::{CONVERGED, for_replica_set_plans};
+use crate::{
+    laws::{
+        experiments::all_fixes,
+        generate::{Dice, Move, Plan, any_delay, durable, for_plans, play_move},
+        schedule::{isolate, wait_ms, write},
+    },
+    support::write_action,
 };
 
 /// Returns true if a copy of the simulation converges within this time after the commands.
-fn agree(simulation: &Simulation, hands: &[Command], within: SimDuration) -> bool {
+fn converges_after(simulation: &Simulation, commands: &[Command], within: SimDuration) -> bool {
     let mut copy = simulation.clone();
     let mut facts = Vec::new();
-    for hand in hands {
+    for command in commands {
         // A command is refused if the fault that it would undo is absent.
-        let _ = copy.apply(hand, &mut facts);
+        let _ = copy.apply(command, &mut facts);
     }
     let end = copy.position().at + within;
     while !copy.converged() && copy.next_at().is_some_and(|at| at <= end) {
@@ -46,38 +49,44 @@ fn agree(simulation: &Simulation, hands: &[Command], within: SimDuration) -> boo
 
 /// Asserts that the cluster will not converge by itself, and returns the commands that the
 /// diagnosis suggests.
-pub(super) fn helps(timeline: &Timeline) -> Vec<Command> {
+pub(super) fn suggested_commands(timeline: &Timeline) -> Vec<Command> {
     assert!(why_never(&CONVERGED, timeline).is_some());
     match Diagnosis::for_convergence(timeline).finish().repair {
-        Some(RepairPlan::Commands(hands, _)) => hands,
+        Some(RepairPlan::Commands(commands, _)) => commands,
         _ => Vec::new(),
     }
 }
 
 /// Checks that the cluster does not converge by itself within `span`, and that the suggested fix
 /// works. Returns the names of the suggested commands.
-fn is_true(timeline: &Timeline, span: SimDuration) -> Result<String, TestCaseError> {
+fn check_diagnosis(timeline: &Timeline, span: SimDuration) -> Result<String, TestCaseError> {
     let simulation = timeline.simulation();
     prop_assert!(
-        !agree(simulation, &[], span),
+        !converges_after(simulation, &[], span),
         "they came to agree by themselves"
     );
+
     let remedy = Diagnosis::for_convergence(timeline).finish().repair;
     match &remedy {
-        Some(RepairPlan::Commands(hands, after)) => {
-            prop_assert!(agree(simulation, hands, *after), "{:?}", remedy);
-            let name = |hand: &Command| {
-                format!("{hand:?}")
+        Some(RepairPlan::Commands(commands, after)) => {
+            prop_assert!(
+                converges_after(simulation, commands, *after),
+                "{:?}",
+                remedy
+            );
+            let name = |command: &Command| {
+                format!("{command:?}")
                     .split(['(', ' '])
                     .next()
                     .unwrap_or_default()
                     .to_owned()
             };
-            Ok(hands.iter().map(name).collect::<Vec<_>>().join(" "))
+
+            Ok(commands.iter().map(name).collect::<Vec<_>>().join(" "))
         }
         Some(RepairPlan::Nothing) => {
             prop_assert!(
-                !agree(simulation, &everything(simulation), span),
+                !converges_after(simulation, &all_fixes(simulation), span),
                 "something helps"
             );
             Ok("nothing".into())
@@ -88,26 +97,24 @@ fn is_true(timeline: &Timeline, span: SimDuration) -> Result<String, TestCaseErr
 
 /// Plays the plan, and checks the diagnosis after every `every` moves and at the end. Counts the
 /// fixes in `suggestions`.
-fn along(
+fn check_along_plan(
     plan: &Plan,
     every: usize,
     span: SimDuration,
-    told: &RefCell<BTreeMap<String, u32>>,
+    suggestions: &mut BTreeMap<String, u32>,
 ) -> Result<(), TestCaseError> {
     let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
     for (index, step) in plan.moves.iter().enumerate() {
-        make(&mut timeline, step);
+        play_move(&mut timeline, step);
         if index % every == every - 1 || index + 1 == plan.moves.len() {
             // Let the messages in flight arrive first.
-            make(&mut timeline, &Move::Advance(SimDuration::secs(3)));
+            play_move(&mut timeline, &Move::Advance(SimDuration::secs(3)));
             if timeline.simulation().converged() {
                 continue;
             }
             if why_never(&CONVERGED, &timeline).is_some() {
-                *told
-                    .borrow_mut()
-                    .entry(is_true(&timeline, span)?)
-                    .or_default() += 1;
+                let suggestion = check_diagnosis(&timeline, span)?;
+                *suggestions.entry(suggestion).or_default() += 1;
             }
         }
     }
@@ -115,13 +122,13 @@ fn along(
 }
 
 #[test]
-fn never_is_said_of_leaderless_replicas_only_where_it_is_true_and_what_is_said_to_help_helps() {
-    let told = RefCell::default();
-    for_plans(300, 7_800, 40, |plan| {
-        let mut plan = plan;
+fn never_converges_is_true_of_leaderless_clusters_and_the_suggested_fix_works() {
+    let mut suggestions = BTreeMap::new();
+    for_plans(300, 7_800, 40, |mut plan| {
         plan.scenario.workload = None;
-        along(&plan, 8, SimDuration::secs(120), &told)
+        check_along_plan(&plan, 8, SimDuration::secs(120), &mut suggestions)
     });
+
     // These plans have no anti-entropy. Some of them have retransmission, hints or read repair.
     for_plans(300, 7_801, 40, |mut plan| {
         plan.scenario.workload = None;
@@ -130,19 +137,19 @@ fn never_is_said_of_leaderless_replicas_only_where_it_is_true_and_what_is_said_t
         plan.moves.retain(|step| {
             !matches!(
                 step,
-                Move::Give(Command::Set(SettingChange::AntiEntropy(_)))
+                Move::Apply(Command::Set(SettingChange::AntiEntropy(_)))
             )
         });
-        along(&durable(plan), 8, SimDuration::secs(120), &told)
+        check_along_plan(&durable(plan), 8, SimDuration::secs(120), &mut suggestions)
     });
-    let told = told.into_inner();
+
     assert!(
-        told.len() >= 8 && told.values().sum::<u32>() > 150,
-        "{told:#?}"
+        suggestions.len() >= 8 && suggestions.values().sum::<u32>() > 150,
+        "{suggestions:#?}"
     );
 }
 
-fn set_of(dice: &mut Dice<'_>, failover: fn(usize) -> FailoverMode) -> Scenario {
+fn any_replica_set(dice: &mut Dice<'_>, failover: fn(usize) -> FailoverMode) -> Scenario {
     let count = 2 + dice.below(4);
     let mut scenario = Scenario::with_replicas(count);
     let mut policy = PrimaryPolicy::of(count);
@@ -166,33 +173,33 @@ fn set_of(dice: &mut Dice<'_>, failover: fn(usize) -> FailoverMode) -> Scenario 
 }
 
 #[test]
-fn never_is_said_of_replica_sets_only_where_it_is_true_and_what_is_said_to_help_helps() {
+fn never_converges_is_true_of_replica_sets_and_the_suggested_fix_works() {
     let manual: fn(usize) -> FailoverMode = |_| FailoverMode::Manual;
     let members: fn(usize) -> FailoverMode = |_| FailoverMode::Members {
         timeout: SimDuration::secs(2),
     };
     let monitors: fn(usize) -> FailoverMode = |count| {
-        let quorum = u16::try_from(count / 2 + 1).expect("few");
-        let places = (0..count).map(NodeId::at).collect();
+        let quorum = u16::try_from(count / 2 + 1).expect("a small number");
         FailoverMode::Monitors(MonitorRules {
             down_after: SimDuration::secs(3),
             quorum,
-            nodes: places,
+            nodes: (0..count).map(NodeId::at).collect(),
         })
     };
-    for (index, failover, sentences) in [(0, manual, 3), (1, monitors, 2), (2, members, 3)] {
-        let told = RefCell::default();
-        for_deeds(
+
+    for (index, failover, min_distinct) in [(0, manual, 3), (1, monitors, 2), (2, members, 3)] {
+        let mut suggestions = BTreeMap::new();
+        for_replica_set_plans(
             40,
             7_810 + index,
             30,
-            |dice| set_of(dice, failover),
-            |plan| along(&plan, 16, SimDuration::secs(600), &told),
+            |dice| any_replica_set(dice, failover),
+            |plan| check_along_plan(&plan, 16, SimDuration::secs(600), &mut suggestions),
         );
-        let told = told.into_inner();
+
         assert!(
-            told.len() >= sentences && told.values().sum::<u32>() > 15,
-            "{told:#?}"
+            suggestions.len() >= min_distinct && suggestions.values().sum::<u32>() > 15,
+            "{suggestions:#?}"
         );
     }
 }
@@ -201,23 +208,24 @@ fn never_is_said_of_replica_sets_only_where_it_is_true_and_what_is_said_to_help_
 /// replication.
 #[test]
 fn a_replica_set_without_a_primary_says_what_would_make_one() {
-    let told = |policy: PrimaryPolicy, commands: &[Command]| {
+    let suggest = |policy: PrimaryPolicy, commands: &[Command]| {
         let mut scenario = Scenario::with_replicas(3);
         scenario.settings.protocol = Protocol::Primary(Box::new(policy));
         scenario.settings.conflicts = ConflictResolution::LogOrder;
         let mut timeline = Timeline::new(Arc::new(scenario), Seed(5));
         for command in commands {
-            make(&mut timeline, &Move::Give(command.clone()));
-            make(&mut timeline, &millis(500));
+            play_move(&mut timeline, &Move::Apply(command.clone()));
+            play_move(&mut timeline, &wait_ms(500));
         }
-        make(&mut timeline, &millis(30_000));
-        helps(&timeline)
+        play_move(&mut timeline, &wait_ms(30_000));
+        suggested_commands(&timeline)
     };
+
     let partition = |from, to| Command::Partition {
         name: None,
         shape: PartitionShape::Link(NodeId(from), NodeId(to)),
     };
-    let jam = write(0, "jam", laggard_sim::action::ConsistencyLevel::One);
+    let jam = write(0, "jam", ConsistencyLevel::One);
     let manual = PrimaryPolicy::of(3);
     let orphaned = [
         Command::Fault(NodeFault::Crash, NodeId(2)),
@@ -232,27 +240,29 @@ fn a_replica_set_without_a_primary_says_what_would_make_one() {
         ..manual.clone()
     };
     assert_eq!(
-        told(manual.clone(), &orphaned),
+        suggest(manual.clone(), &orphaned),
         [Command::Fault(NodeFault::Restart, NodeId(0))],
     );
+
     let alone = [
         Command::Fault(NodeFault::Crash, NodeId(2)),
         jam.clone(),
         Command::Fault(NodeFault::Crash, NodeId(1)),
     ];
     assert_eq!(
-        told(elected.clone(), &alone),
+        suggest(elected.clone(), &alone),
         [Command::Fault(NodeFault::Restart, NodeId(2))],
     );
+
     let split: Vec<Command> = vec![partition(0, 2), jam, partition(0, 1), partition(1, 2)];
-    assert_eq!(told(elected, &split), [Command::Heal(HealTarget::All)],);
-    assert_eq!(told(manual, &split), [Command::Heal(HealTarget::All)]);
+    assert_eq!(suggest(elected, &split), [Command::Heal(HealTarget::All)],);
+    assert_eq!(suggest(manual, &split), [Command::Heal(HealTarget::All)]);
 }
 
 /// Only the crashed replica has the tombstone. After its restart it purges the tombstone, and the
 /// replicas are equal.
 #[test]
-fn what_is_forgotten_in_good_order_is_waited_for() {
+fn convergence_may_wait_for_the_purge_of_a_tombstone() {
     let mut scenario = Scenario::with_replicas(3);
     let rules = scenario.settings.leaderless_mut().expect("leaderless");
     rules.tombstones = Some(TombstoneRules {
@@ -260,38 +270,34 @@ fn what_is_forgotten_in_good_order_is_waited_for() {
         compact_every: SimDuration::secs(1),
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
-    let act = KeyOperation::Write {
-        value: Value::Tombstone,
-        context: CausalContext::Last,
-        stamp: None,
-    };
     let delete = ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(2)),
         key: KeyId(0),
-        action: act,
+        action: write_action(Value::Tombstone),
         level: None,
         wait: None,
     };
     let moves = [
         isolate(2),
-        Move::Give(Command::Submit(delete)),
-        millis(1_000),
-        Move::Give(Command::Fault(NodeFault::Crash, NodeId(2))),
-        Move::Give(Command::Heal(HealTarget::All)),
-        millis(5_000),
+        Move::Apply(Command::Submit(delete)),
+        wait_ms(1_000),
+        Move::Apply(Command::Fault(NodeFault::Crash, NodeId(2))),
+        Move::Apply(Command::Heal(HealTarget::All)),
+        wait_ms(5_000),
     ];
     for step in &moves {
-        make(&mut timeline, step);
+        play_move(&mut timeline, step);
     }
     assert_eq!(
-        helps(&timeline),
+        suggested_commands(&timeline),
         [Command::Fault(NodeFault::Restart, NodeId(2))]
     );
-    make(
+
+    play_move(
         &mut timeline,
-        &Move::Give(Command::Fault(NodeFault::Restart, NodeId(2))),
+        &Move::Apply(Command::Fault(NodeFault::Restart, NodeId(2))),
     );
-    make(&mut timeline, &millis(12_000));
+    play_move(&mut timeline, &wait_ms(12_000));
     assert!(timeline.simulation().converged(), "all have nothing");
 }

@@ -27,7 +27,7 @@ pub(crate) fn any_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
     match dice.below(6) {
         0 | 1 => Move::Advance(SimDuration::micros(1 + dice.below_u64(65_000) * 10)),
         2 => Move::Steps(dice.below_u64(12)),
-        _ => Move::Give(any_command(dice, scenario)),
+        _ => Move::Apply(any_command(dice, scenario)),
     }
 }
 
@@ -72,13 +72,13 @@ pub(crate) fn command_kind(command: &Command) -> usize {
 
 pub(crate) fn command_of_kind(kind: usize, dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     match kind {
-        0 => Command::Submit(any_ask(dice, scenario)),
+        0 => Command::Submit(any_operation(dice, scenario)),
         1 => Command::AddKey(format!("k{}", dice.below(8)).into()),
         2 => Command::Partition {
             name: any_partition_name(dice),
             shape: any_partition_shape(dice, scenario),
         },
-        3 => Command::Heal(any_mend(dice)),
+        3 => Command::Heal(any_heal_target(dice)),
         4 => Command::Fault(NodeFault::Crash, node(dice, scenario)),
         5 => Command::Fault(NodeFault::Restart, node(dice, scenario)),
         6 => Command::Fault(NodeFault::Freeze, node(dice, scenario)),
@@ -103,8 +103,8 @@ pub(crate) fn command_of_kind(kind: usize, dice: &mut Dice<'_>, scenario: &Scena
     }
 }
 
-fn any_ask(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientOperation {
-    let act = match dice.below(3) {
+fn any_operation(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientOperation {
+    let action = match dice.below(3) {
         0 => KeyOperation::Read,
         _ => KeyOperation::Write {
             value: any_value(dice),
@@ -114,30 +114,34 @@ fn any_ask(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientOperation {
                 .then(|| Timestamp::at(dice.signed(3_000) * 1_000_000)),
         },
     };
-    let ask = ask_for(dice, scenario, act);
-    let kind = scenario.settings.kind(ask.key);
-    match &ask.action {
+    let operation = operation_with(dice, scenario, action);
+    let kind = scenario.settings.kind(operation.key);
+    match &operation.action {
         KeyOperation::Write { .. } if kind.is_crdt() => ClientOperation {
             action: KeyOperation::Update(any_update(dice)),
-            ..ask
+            ..operation
         },
-        KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_) => ask,
+        KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_) => operation,
     }
 }
 
-fn ask_for(dice: &mut Dice<'_>, scenario: &Scenario, act: KeyOperation) -> ClientOperation {
-    let operation = act.kind();
+fn operation_with(
+    dice: &mut Dice<'_>,
+    scenario: &Scenario,
+    action: KeyOperation,
+) -> ClientOperation {
+    let kind = action.kind();
     ClientOperation {
         client: any_client_id(dice, scenario),
         node: dice.one_in(2).then(|| node(dice, scenario)),
         // The key may be one past the scenario's last. It exists only if an `AddKey` came earlier.
-        key: KeyId(u32::from(
-            dice.small(u16::try_from(scenario.keys.len()).expect("few") + 1),
-        )),
-        action: act,
+        key: KeyId(u32::from(dice.small(
+            u16::try_from(scenario.keys.len()).expect("a small number") + 1,
+        ))),
+        action,
         level: dice
             .one_in(3)
-            .then(|| any_level(dice, &scenario.settings, operation)),
+            .then(|| any_level(dice, &scenario.settings, kind)),
         wait: None,
     }
 }
@@ -192,6 +196,7 @@ fn any_partition_shape(dice: &mut Dice<'_>, scenario: &Scenario) -> PartitionSha
                     group.push(NodeId::at(index));
                 }
             }
+
             PartitionShape::Groups(groups)
         }
         1 => PartitionShape::Isolate(node(dice, scenario)),
@@ -214,20 +219,20 @@ fn any_partition_shape(dice: &mut Dice<'_>, scenario: &Scenario) -> PartitionSha
     shape
 }
 
-fn any_mend(dice: &mut Dice<'_>) -> HealTarget {
+fn any_heal_target(dice: &mut Dice<'_>) -> HealTarget {
     let kind = dice.below(3);
-    let mend = match kind {
+    let target = match kind {
         0 => HealTarget::All,
         1 => HealTarget::One(PartitionId(u32::from(dice.small(6)))),
         _ => HealTarget::Named(format!("partition {}", dice.below(2)).into()),
     };
-    let generated = match &mend {
+    let generated = match &target {
         HealTarget::All => 0,
         HealTarget::One(_) => 1,
         HealTarget::Named(_) => 2,
     };
-    assert_eq!(kind, generated, "every mend is generated");
-    mend
+    assert_eq!(kind, generated, "every heal target is generated");
+    target
 }
 
 pub(super) fn any_scope(dice: &mut Dice<'_>, scenario: &Scenario) -> LinkSelector {

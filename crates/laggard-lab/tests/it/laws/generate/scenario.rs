@@ -42,6 +42,7 @@ pub(super) fn any_level(
         6 => ConsistencyLevel::Any,
         _ => ConsistencyLevel::Exactly(1 + dice.small(settings.copies)),
     };
+
     // This match fails to compile when a level is added, as a reminder to generate it above.
     match level {
         ConsistencyLevel::Any
@@ -70,16 +71,18 @@ pub(super) fn any_level(
 pub(super) fn any_copies(dice: &mut Dice<'_>, scenario: &Scenario) -> ReplicationFactor {
     let count = scenario.replicas.len();
     if scenario.settings.per_zone.is_empty() {
-        return ReplicationFactor::InAll(1 + dice.small(u16::try_from(count).expect("few")));
+        return ReplicationFactor::InAll(
+            1 + dice.small(u16::try_from(count).expect("a small number")),
+        );
     }
     let topology = scenario.topology();
     let members = |zone| {
         topology
-            .members(ZoneId(u16::try_from(zone).expect("few")))
+            .members(ZoneId(u16::try_from(zone).expect("a small number")))
             .len()
     };
     let mut zones: Vec<u16> = (0..topology.zones().len())
-        .map(|zone| u16::try_from(dice.below(members(zone) + 1)).expect("few"))
+        .map(|zone| u16::try_from(dice.below(members(zone) + 1)).expect("a small number"))
         .collect();
     zones[0] = zones[0].max(1);
     ReplicationFactor::PerZone(zones)
@@ -93,47 +96,51 @@ pub(crate) fn any_delay(dice: &mut Dice<'_>) -> LatencyDistribution {
 }
 
 fn delay_of_kind(kind: usize, dice: &mut Dice<'_>) -> LatencyDistribution {
-    let mut millis = |bound: u64| SimDuration::millis(1 + dice.below_u64(bound));
+    let mut any_millis = |bound: u64| SimDuration::millis(1 + dice.below_u64(bound));
     match kind {
-        0 => LatencyDistribution::Fixed(millis(100)),
+        0 => LatencyDistribution::Fixed(any_millis(100)),
         1 => {
-            let min = millis(50);
+            let min = any_millis(50);
             LatencyDistribution::Uniform {
                 min,
-                max: SimDuration(min.0 + millis(100).0),
+                max: SimDuration(min.0 + any_millis(100).0),
             }
         }
-        2 => LatencyDistribution::Exponential { mean: millis(60) },
+        2 => LatencyDistribution::Exponential {
+            mean: any_millis(60),
+        },
         3 => LatencyDistribution::Normal {
-            mean: millis(60),
-            deviation: millis(60),
+            mean: any_millis(60),
+            deviation: any_millis(60),
         },
         4 => LatencyDistribution::Lognormal {
-            median: millis(40),
+            median: any_millis(40),
             sigma: 0.7,
         },
         5 => LatencyDistribution::Pareto {
-            scale: millis(20),
+            scale: any_millis(20),
             shape: 1.5,
         },
         6 => LatencyDistribution::Mixture(
             [
                 (
                     Probability::percent(80),
-                    LatencyDistribution::Fixed(millis(20)),
+                    LatencyDistribution::Fixed(any_millis(20)),
                 ),
                 (
                     Probability::percent(20),
-                    LatencyDistribution::Fixed(millis(400)),
+                    LatencyDistribution::Fixed(any_millis(400)),
                 ),
             ]
             .into(),
         ),
-        7 => LatencyDistribution::Empirical([millis(10), millis(50), millis(300)].into()),
+        7 => {
+            LatencyDistribution::Empirical([any_millis(10), any_millis(50), any_millis(300)].into())
+        }
         _ => LatencyDistribution::Quantiles(
             [
                 (Probability::NEVER, SimDuration::ZERO),
-                (Probability::ALWAYS, millis(200)),
+                (Probability::ALWAYS, any_millis(200)),
             ]
             .into(),
         ),
@@ -199,12 +206,13 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
         let change = any_link_change(dice);
         scenario.network.change(scope, &change);
     }
+
     let copies = if dice.one_in(2) {
         1 + dice.below(count)
     } else {
         count
     };
-    let copies = u16::try_from(copies).expect("few");
+    let copies = u16::try_from(copies).expect("a small number");
     scenario.settings.copies = copies;
     if dice.one_in(3) {
         for replica in &mut scenario.replicas {
@@ -214,6 +222,7 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
         let copies = any_copies(dice, &scenario);
         scenario.settings.set_copies(&copies);
     }
+
     scenario.settings.write_level = any_level(dice, &scenario.settings, OperationKind::Write);
     scenario.settings.read_level = any_level(dice, &scenario.settings, OperationKind::Read);
     scenario.settings.timeout = SimDuration::millis(200 + dice.below_u64(3_000));
@@ -244,9 +253,10 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
     for replica in &mut scenario.replicas {
         if dice.one_in(3) {
             replica.skew = dice.signed(5_000) * 1_000_000;
-            replica.drift = i32::try_from(dice.signed(50_000)).expect("small");
+            replica.drift = i32::try_from(dice.signed(50_000)).expect("a small number");
         }
     }
+
     scenario.clients = (0..=dice.below(3))
         .map(|i| any_client(dice, i, &scenario))
         .collect();
@@ -299,6 +309,7 @@ fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
             Quorum::Strict
         },
     };
+
     // This match fails to compile when a variant is added, as a reminder to generate it above.
     match (rules.asks, rules.coordinator, rules.quorum) {
         (
@@ -360,19 +371,19 @@ fn any_client(dice: &mut Dice<'_>, index: usize, scenario: &Scenario) -> ClientS
         .then(|| SimDuration::millis(1 + dice.below_u64(900)));
     client.policy.guarantees = some_guarantees(dice, 4);
     if dice.one_in(3) {
-        client.policy.mechanism = any_means(dice);
-        client.policy.when_unable = any_when_unable(dice);
+        client.policy.mechanism = any_mechanism(dice);
+        client.policy.when_unable = any_fallback(dice);
         client.policy.route = dice.pick(&RoutingPolicy::ALL);
     }
     client
 }
 
 /// Returns a client that may join a run. Its name may already be taken.
-pub(crate) fn guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
+pub(crate) fn any_guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
     let mut guest = ClientSpec::new(&format!("guest {}", dice.below(4)), node(dice, scenario));
     guest.policy.guarantees = some_guarantees(dice, 3);
     if !guest.policy.guarantees.is_empty() {
-        guest.policy.when_unable = any_when_unable(dice);
+        guest.policy.when_unable = any_fallback(dice);
     }
     guest.timeout = dice
         .one_in(4)
@@ -382,43 +393,46 @@ pub(crate) fn guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
 
 /// Picks each session guarantee with a probability of 1 in `one_in`.
 fn some_guarantees(dice: &mut Dice<'_>, one_in: usize) -> Vec<SessionGuarantee> {
-    SessionGuarantee::ALL
-        .into_iter()
-        .filter(|_| dice.one_in(one_in))
-        .collect()
+    let mut guarantees = Vec::new();
+    for guarantee in SessionGuarantee::ALL {
+        if dice.one_in(one_in) {
+            guarantees.push(guarantee);
+        }
+    }
+    guarantees
 }
 
-fn any_means(dice: &mut Dice<'_>) -> SessionMechanism {
-    let means = dice.pick(&[
+fn any_mechanism(dice: &mut Dice<'_>) -> SessionMechanism {
+    let mechanism = dice.pick(&[
         SessionMechanism::Token,
         SessionMechanism::Sticky,
         SessionMechanism::Quorum,
     ]);
-    match means {
-        SessionMechanism::Token | SessionMechanism::Sticky | SessionMechanism::Quorum => means,
+    match mechanism {
+        SessionMechanism::Token | SessionMechanism::Sticky | SessionMechanism::Quorum => mechanism,
     }
 }
 
-pub(crate) fn any_when_unable(dice: &mut Dice<'_>) -> GuaranteeFallback {
-    let when = dice.pick(&[
+pub(crate) fn any_fallback(dice: &mut Dice<'_>) -> GuaranteeFallback {
+    let fallback = dice.pick(&[
         GuaranteeFallback::Fail,
         GuaranteeFallback::Redirect,
         GuaranteeFallback::Wait,
     ]);
-    match when {
-        GuaranteeFallback::Fail | GuaranteeFallback::Redirect | GuaranteeFallback::Wait => when,
+    match fallback {
+        GuaranteeFallback::Fail | GuaranteeFallback::Redirect | GuaranteeFallback::Wait => fallback,
     }
 }
 
 pub(super) fn any_client_id(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientId {
-    ClientId(dice.small(u16::try_from(scenario.clients.len()).expect("few")))
+    ClientId(dice.small(u16::try_from(scenario.clients.len()).expect("a small number")))
 }
 
 pub(super) fn any_client_change(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientChange {
     ClientChange {
         guarantees: dice.one_in(2).then(|| some_guarantees(dice, 2)),
-        mechanism: dice.one_in(2).then(|| any_means(dice)),
-        when_unable: dice.one_in(2).then(|| any_when_unable(dice)),
+        mechanism: dice.one_in(2).then(|| any_mechanism(dice)),
+        when_unable: dice.one_in(2).then(|| any_fallback(dice)),
         route: dice.one_in(2).then(|| dice.pick(&RoutingPolicy::ALL)),
         node: dice.one_in(4).then(|| node(dice, scenario)),
     }
@@ -429,9 +443,7 @@ fn any_workload(dice: &mut Dice<'_>, keys: usize) -> WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::millis(5 + dice.below_u64(200)),
         reads: Probability::percent(u32::from(dice.small(100))),
-        keys: (0..keys)
-            .map(|i| KeyId(u32::try_from(i).expect("few")))
-            .collect(),
+        keys: (0..keys).map(KeyId::at).collect(),
         skew: if dice.one_in(2) { 1.0 } else { 0.0 },
         stop_at: dice
             .one_in(2)
@@ -446,33 +458,36 @@ fn any_kinds(dice: &mut Dice<'_>, scenario: &Scenario) -> Arc<[ValueKind]> {
     if !everywhere || dice.one_in(2) {
         return [].into();
     }
-    let mut kind = || {
-        let number = dice.below(7);
-        let kind = match number {
-            0 => ValueKind::Value,
-            1 => ValueKind::Register(ConflictResolution::LastWriteWins),
-            2 => ValueKind::Register(ConflictResolution::Siblings),
-            3 => ValueKind::Register(ConflictResolution::VectorSiblings),
-            4 => ValueKind::GrowCounter,
-            5 => ValueKind::Counter,
-            _ => ValueKind::Set,
-        };
-        let generated = match kind {
-            ValueKind::Value => 0,
-            ValueKind::Register(ConflictResolution::LastWriteWins) => 1,
-            ValueKind::Register(ConflictResolution::Siblings) => 2,
-            ValueKind::Register(ConflictResolution::VectorSiblings) => 3,
-            ValueKind::Register(ConflictResolution::Winner | ConflictResolution::LogOrder) => {
-                unreachable!("each has laws of its own")
-            }
-            ValueKind::GrowCounter => 4,
-            ValueKind::Counter => 5,
-            ValueKind::Set => 6,
-        };
-        assert_eq!(number, generated, "every kind is generated");
-        kind
+    let mut kinds = vec![ValueKind::Value];
+    for _ in 1..scenario.keys.len() {
+        kinds.push(any_kind(dice));
+    }
+    kinds.into()
+}
+
+fn any_kind(dice: &mut Dice<'_>) -> ValueKind {
+    let number = dice.below(7);
+    let kind = match number {
+        0 => ValueKind::Value,
+        1 => ValueKind::Register(ConflictResolution::LastWriteWins),
+        2 => ValueKind::Register(ConflictResolution::Siblings),
+        3 => ValueKind::Register(ConflictResolution::VectorSiblings),
+        4 => ValueKind::GrowCounter,
+        5 => ValueKind::Counter,
+        _ => ValueKind::Set,
     };
-    (0..scenario.keys.len())
-        .map(|key| if key == 0 { ValueKind::Value } else { kind() })
-        .collect()
+    let generated = match kind {
+        ValueKind::Value => 0,
+        ValueKind::Register(ConflictResolution::LastWriteWins) => 1,
+        ValueKind::Register(ConflictResolution::Siblings) => 2,
+        ValueKind::Register(ConflictResolution::VectorSiblings) => 3,
+        ValueKind::Register(ConflictResolution::Winner | ConflictResolution::LogOrder) => {
+            unreachable!("each has laws of its own")
+        }
+        ValueKind::GrowCounter => 4,
+        ValueKind::Counter => 5,
+        ValueKind::Set => 6,
+    };
+    assert_eq!(number, generated, "every kind is generated");
+    kind
 }

@@ -7,8 +7,8 @@ use std::{
 };
 
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, SimDuration, SimTime,
-    Simulation, WriteId,
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, RunPosition,
+    SimDuration, SimTime, Simulation, WriteId,
     action::{KeyOperation, NodeFault, SessionGuarantee},
     data::{ConflictResolution, KeyState, Version},
 };
@@ -19,12 +19,12 @@ pub(super) struct Write {
     pub(super) client: ClientId,
     /// When the client submitted the write. `None` if the client had given up before it was
     /// accepted.
-    pub(super) asked: Option<(SimTime, u64)>,
+    pub(super) asked: Option<RunPosition>,
     pub(super) accepted: SimTime,
     /// The step that accepted it.
     pub(super) step: u64,
     /// The acknowledgement, if the client has received one.
-    pub(super) acked: Option<(usize, SimTime, u64)>,
+    pub(super) acked: Option<Acknowledgement>,
     pub(super) reflected: Vec<NodeId>,
     /// The first step in which a replica rejected the write because it had a newer one.
     pub(super) beaten: Option<u64>,
@@ -34,6 +34,55 @@ pub(super) struct Write {
     /// True if the write was superseded and vanished in the same step. The oracle looks only
     /// between steps, so it cannot tell which came first.
     pub(super) doubtful: bool,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Acknowledgement {
+    /// The position among the acknowledgements of the key, counted from 1.
+    number: usize,
+    at: SimTime,
+    step: u64,
+}
+
+/// How far a read is behind.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Staleness {
+    pub(super) versions: u64,
+    /// When the oldest missing write was acknowledged.
+    pub(super) since: SimTime,
+}
+
+pub(super) struct JudgedRead {
+    pub(super) op: OperationId,
+    /// `None` if the read was fresh.
+    pub(super) staleness: Option<Staleness>,
+}
+
+#[derive(Debug, Default, Clone, Copy)]
+pub(super) struct GuaranteeCounts {
+    /// The reads to which the guarantee applied.
+    pub(super) times: u64,
+    pub(super) broken: u64,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Request {
+    client: ClientId,
+    at: RunPosition,
+}
+
+#[derive(Debug)]
+struct ReadAnswer {
+    step: u64,
+    held: KeyState,
+}
+
+/// A finished operation in which a client wrote or read one version.
+struct Access {
+    is_write: bool,
+    version: WriteId,
+    first_step: u64,
+    last_step: u64,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,7 +100,7 @@ pub(super) struct Read {
     pub(super) asked: u64,
     /// The number of writes of the key that were acknowledged before the read began.
     pub(super) acks: usize,
-    pub(super) answered: Option<(u64, KeyState)>,
+    answered: Option<ReadAnswer>,
 }
 
 /// The complete history of a run, from which it computes what the ledger should report.
@@ -60,7 +109,7 @@ pub(super) struct Oracle {
     pub(super) writes: Vec<Write>,
     /// What the replicas held before the run began.
     pub(super) initial: BTreeMap<KeyId, Arc<Version>>,
-    pub(super) asked: BTreeMap<OperationId, (ClientId, SimTime, u64)>,
+    asked: BTreeMap<OperationId, Request>,
     pub(super) answered: BTreeSet<OperationId>,
     pub(super) reads: BTreeMap<OperationId, Read>,
     pub(super) acks: BTreeMap<KeyId, usize>,
@@ -69,7 +118,7 @@ pub(super) struct Oracle {
     pub(super) times: Vec<SimDuration>,
     pub(super) stale_reads: u64,
     /// How often each guarantee was checked and broken, for each client.
-    pub(super) guarantees: BTreeMap<(ClientId, SessionGuarantee), (u64, u64)>,
+    pub(super) guarantees: BTreeMap<(ClientId, SessionGuarantee), GuaranteeCounts>,
 }
 
 /// Returns true if `held` contains `write` or something newer.
@@ -79,10 +128,11 @@ pub(super) fn supersedes(held: &KeyState, write: &Version, conflicts: ConflictRe
         // read saw.
         return held.history().includes(&write.context) && held.history().covers(write.dot);
     }
-    held.versions().iter().any(|v| {
-        v.id == write.id
-            || v.context.covers(write.dot)
-            || conflicts == ConflictResolution::LastWriteWins && v.last_write_order(write).is_gt()
+    held.versions().iter().any(|version| {
+        version.id == write.id
+            || version.context.covers(write.dot)
+            || conflicts == ConflictResolution::LastWriteWins
+                && version.last_write_order(write).is_gt()
     })
 }
 
@@ -90,15 +140,15 @@ pub(super) fn supersedes(held: &KeyState, write: &Version, conflicts: ConflictRe
 pub(super) fn is_held(simulation: &Simulation, version: &Version) -> bool {
     let holds = |held: &KeyState| match held.as_crdt() {
         Some(state) => state.seen().covers(version.dot),
-        None => held.versions().iter().any(|v| v.id == version.id),
+        None => held.versions().iter().any(|other| other.id == version.id),
     };
-    let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
+    let mut nodes = simulation.node_ids();
     nodes.any(|node| holds(simulation.held(node, version.key)))
 }
 
 /// Returns true if a replica holds `version` back until its dependencies arrive.
-pub(super) fn waits(simulation: &Simulation, version: &Version) -> bool {
-    let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
+pub(super) fn is_held_back(simulation: &Simulation, version: &Version) -> bool {
+    let mut nodes = simulation.node_ids();
     nodes.any(|node| {
         simulation
             .held_back(node)
@@ -110,19 +160,19 @@ impl Write {
     /// Returns true if the same client made both writes, and submitted this one after `other` was
     /// acknowledged.
     pub(super) fn knows(&self, other: &Self) -> bool {
-        let (Some((_, began)), Some((_, _, done))) = (self.asked, other.acked) else {
+        let (Some(began), Some(done)) = (self.asked, other.acked) else {
             return false;
         };
-        self.client == other.client && other.asked.is_some() && done < began
+        self.client == other.client && other.asked.is_some() && done.step < began.step
     }
 
     /// Returns true if this write began after `other` was acknowledged, as an outside observer sees
     /// it.
     pub(super) fn follows(&self, other: &Self) -> bool {
-        let (Some((began, _)), Some((_, done, _))) = (self.asked, other.acked) else {
+        let (Some(began), Some(done)) = (self.asked, other.acked) else {
             return false;
         };
-        began > done || self.knows(other)
+        began.at > done.at || self.knows(other)
     }
 }
 
@@ -140,12 +190,8 @@ impl Oracle {
         }
     }
 
-    #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
-    pub(super) fn watch(
-        &mut self,
-        simulation: &Simulation,
-        new: &[Fact],
-    ) -> Vec<(OperationId, Option<(u64, SimTime)>)> {
+    /// Records the facts of one step, and returns the reads that were answered in it.
+    pub(super) fn watch(&mut self, simulation: &Simulation, new: &[Fact]) -> Vec<JudgedRead> {
         let mut judged = Vec::new();
         for fact in new {
             let step = fact.at.step;
@@ -158,61 +204,27 @@ impl Oracle {
                     op,
                     client,
                     key,
-                    action: act,
+                    action,
                     ..
                 } => {
-                    self.asked.insert(*op, (*client, now, step));
-                    if **act == KeyOperation::Read {
-                        let acks = self.acks.get(key).copied().unwrap_or(0);
-                        let key = *key;
-                        let client = *client;
-                        let asked = step;
-                        self.reads.insert(
-                            *op,
-                            Read {
-                                key,
-                                client,
-                                asked,
-                                acks,
-                                answered: None,
-                            },
-                        );
+                    let request = Request {
+                        client: *client,
+                        at: fact.at,
+                    };
+                    self.asked.insert(*op, request);
+                    if **action == KeyOperation::Read {
+                        let read = Read {
+                            key: *key,
+                            client: *client,
+                            asked: step,
+                            acks: self.acks.get(key).copied().unwrap_or(0),
+                            answered: None,
+                        };
+                        self.reads.insert(*op, read);
                     }
                 }
                 EventKind::Accepted { op, version, .. } => {
-                    let (client, at, asked) = self.asked[op];
-                    let waits = !self.answered.contains(op);
-                    let adds_up = simulation.settings().is_crdt(version.key);
-                    for write in self
-                        .writes
-                        .iter_mut()
-                        .filter(|w| w.version.key == version.key)
-                    {
-                        // A write that was accepted and rejected within this step no longer exists.
-                        let there = write.spread != Spread::Vanished
-                            && (write.step < step || write.beaten.is_none());
-                        let own = waits
-                            && !adds_up
-                            && write.client == client
-                            && write.asked.is_some()
-                            && write.acked.is_some_and(|(_, _, acked)| acked < asked);
-                        if there && (own || version.context.covers(write.version.dot)) {
-                            write.superseded.get_or_insert(step);
-                        }
-                    }
-                    self.writes.push(Write {
-                        version: Arc::clone(version),
-                        client,
-                        asked: waits.then_some((at, asked)),
-                        accepted: now,
-                        step,
-                        beaten: None,
-                        acked: None,
-                        reflected: Vec::new(),
-                        spread: Spread::UnderWay,
-                        superseded: None,
-                        doubtful: false,
-                    });
+                    self.record_write(*op, version, fact.at, simulation);
                 }
                 EventKind::Answered {
                     outcome: OperationOutcome::Written(write),
@@ -221,39 +233,37 @@ impl Oracle {
                     let write = self
                         .writes
                         .iter_mut()
-                        .find(|w| w.version.id == *write)
+                        .find(|known| known.version.id == *write)
                         .expect("accepted before");
                     let acks = self.acks.entry(write.version.key).or_default();
                     *acks += 1;
-                    write.acked = Some((*acks, now, step));
+                    write.acked = Some(Acknowledgement {
+                        number: *acks,
+                        at: now,
+                        step,
+                    });
                 }
                 EventKind::Answered {
                     op,
                     outcome: OperationOutcome::Found(held),
                 } => {
-                    judged.push((*op, self.judge_read(*op, held, simulation)));
-                    self.reads.get_mut(op).expect("asked before").answered =
-                        Some((step, held.clone()));
+                    let staleness = self.judge_read(*op, held, simulation);
+                    judged.push(JudgedRead { op: *op, staleness });
+                    self.reads.get_mut(op).expect("asked before").answered = Some(ReadAnswer {
+                        step,
+                        held: held.clone(),
+                    });
                 }
                 EventKind::Rejected { write, .. } => {
-                    for written in self.writes.iter_mut().filter(|w| w.version.id == *write) {
+                    for written in self
+                        .writes
+                        .iter_mut()
+                        .filter(|known| known.version.id == *write)
+                    {
                         written.beaten.get_or_insert(step);
                     }
                 }
-                EventKind::Purged { key, write, .. } => {
-                    let purged = self
-                        .writes
-                        .iter()
-                        .find(|w| w.version.id == *write)
-                        .expect("accepted before");
-                    let known = self
-                        .forgotten
-                        .entry(*key)
-                        .or_insert_with(|| Arc::clone(&purged.version));
-                    if purged.version.last_write_order(known).is_gt() {
-                        *known = Arc::clone(&purged.version);
-                    }
-                }
+                EventKind::Purged { key, write, .. } => self.record_purge(*key, *write),
                 EventKind::NodeFault {
                     fault: NodeFault::Destroy,
                     node,
@@ -275,12 +285,74 @@ impl Oracle {
                 _ => {}
             }
         }
-        self.ask_every_replica(simulation);
+
+        self.update_spread(simulation);
         judged
     }
 
+    /// Records an accepted write, and marks the earlier writes that it supersedes.
+    fn record_write(
+        &mut self,
+        op: OperationId,
+        version: &Arc<Version>,
+        now: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let request = self.asked[&op];
+        let client_waits = !self.answered.contains(&op);
+        let is_crdt = simulation.settings().is_crdt(version.key);
+
+        for earlier in &mut self.writes {
+            if earlier.version.key != version.key {
+                continue;
+            }
+
+            // A write that was accepted and rejected within this step no longer exists.
+            let exists = earlier.spread != Spread::Vanished
+                && (earlier.step < now.step || earlier.beaten.is_none());
+            let is_replaced_by_its_writer = client_waits
+                && !is_crdt
+                && earlier.client == request.client
+                && earlier.asked.is_some()
+                && earlier.acked.is_some_and(|ack| ack.step < request.at.step);
+            if exists && (is_replaced_by_its_writer || version.context.covers(earlier.version.dot))
+            {
+                earlier.superseded.get_or_insert(now.step);
+            }
+        }
+
+        self.writes.push(Write {
+            version: Arc::clone(version),
+            client: request.client,
+            asked: client_waits.then_some(request.at),
+            accepted: now.at,
+            step: now.step,
+            beaten: None,
+            acked: None,
+            reflected: Vec::new(),
+            spread: Spread::UnderWay,
+            superseded: None,
+            doubtful: false,
+        });
+    }
+
+    fn record_purge(&mut self, key: KeyId, tombstone: WriteId) {
+        let purged = Arc::clone(&self.write(tombstone).expect("accepted before").version);
+        let newest = self
+            .forgotten
+            .entry(key)
+            .or_insert_with(|| Arc::clone(&purged));
+        if purged.last_write_order(newest).is_gt() {
+            *newest = purged;
+        }
+    }
+
+    fn write(&self, id: WriteId) -> Option<&Write> {
+        self.writes.iter().find(|write| write.version.id == id)
+    }
+
     /// Updates how far each write has spread, from the current state of the replicas.
-    pub(super) fn ask_every_replica(&mut self, simulation: &Simulation) {
+    pub(super) fn update_spread(&mut self, simulation: &Simulation) {
         for write in self
             .writes
             .iter_mut()
@@ -301,12 +373,14 @@ impl Oracle {
                     }
                 }
             }
+
             if !missing {
                 write.spread = Spread::Everywhere;
                 self.times
                     .push(simulation.position().at.since(write.accepted));
             }
         }
+
         for write in self
             .writes
             .iter_mut()
@@ -325,10 +399,12 @@ impl Oracle {
         op: OperationId,
         held: &KeyState,
         simulation: &Simulation,
-    ) -> Option<(u64, SimTime)> {
+    ) -> Option<Staleness> {
         let stale = self.staleness(self.reads[&op].key, held, self.reads[&op].acks, simulation);
-        self.stale_reads += u64::from(stale.is_some());
-        let held = &self.in_full(self.reads[&op].key, held);
+        if stale.is_some() {
+            self.stale_reads += 1;
+        }
+        let held = &self.with_purged_tombstone(self.reads[&op].key, held);
         let read = &self.reads[&op];
         let client = read.client;
         let key = read.key;
@@ -337,22 +413,24 @@ impl Oracle {
         let own: Vec<bool> = self
             .writes
             .iter()
-            .filter(|w| w.version.key == key && w.client == client)
-            .filter(|w| w.acked.is_some_and(|(_, _, step)| step < asked))
-            .map(|w| supersedes(held, &w.version, conflicts))
+            .filter(|write| write.version.key == key && write.client == client)
+            .filter(|write| write.acked.is_some_and(|ack| ack.step < asked))
+            .map(|write| supersedes(held, &write.version, conflicts))
             .collect();
         let earlier: Vec<bool> = self
             .reads
             .values()
-            .filter(|r| r.key == key && r.client == client)
-            .filter_map(|r| r.answered.as_ref().filter(|(step, _)| *step < asked))
-            .flat_map(|(_, seen)| {
-                seen.versions()
+            .filter(|read| read.key == key && read.client == client)
+            .filter_map(|read| read.answered.as_ref().filter(|answer| answer.step < asked))
+            .flat_map(|answer| {
+                answer
+                    .held
+                    .versions()
                     .iter()
-                    .map(|v| supersedes(held, v, conflicts))
+                    .map(|version| supersedes(held, version, conflicts))
             })
             .collect();
-        let back = self.goes_back(client, (key, asked), held);
+        let back = self.goes_back(read, held);
         for (guarantee, mut kept) in [
             (SessionGuarantee::ReadYourWrites, own),
             (SessionGuarantee::MonotonicReads, earlier),
@@ -361,9 +439,11 @@ impl Oracle {
                 kept.push(false);
             }
             if !kept.is_empty() {
-                let (times, broken) = self.guarantees.entry((client, guarantee)).or_default();
-                *times += 1;
-                *broken += u64::from(kept.contains(&false));
+                let counts = self.guarantees.entry((client, guarantee)).or_default();
+                counts.times += 1;
+                if kept.contains(&false) {
+                    counts.broken += 1;
+                }
             }
         }
         stale
@@ -374,66 +454,81 @@ impl Oracle {
     ///
     /// A version is newer if the client wrote it after seeing the returned one, if it was written
     /// on top of the returned one, or if the same writer made it later.
-    pub(super) fn goes_back(
-        &self,
-        client: ClientId,
-        (key, asked): (KeyId, u64),
-        held: &KeyState,
-    ) -> Option<SessionGuarantee> {
+    fn goes_back(&self, read: &Read, held: &KeyState) -> Option<SessionGuarantee> {
         let KeyState::One(found) = held else {
             return None;
         };
-        let write_of = |id: WriteId| self.writes.iter().find(|write| write.version.id == id);
-        let found = write_of(found.id)?;
-        let wrote = self
-            .writes
-            .iter()
-            .filter(|w| w.client == client && w.version.key == key);
-        let wrote = wrote.filter_map(|w| Some((true, w.version.id, w.asked?.1, w.acked?.2)));
-        let read = self
-            .reads
-            .values()
-            .filter(|r| r.client == client && r.key == key);
-        let read = read.filter_map(|r| match r.answered.as_ref()? {
-            (step, KeyState::One(version)) => Some((false, version.id, r.asked, *step)),
-            _ => None,
-        });
-        let steps: Vec<(bool, WriteId, u64, u64)> = wrote.chain(read).collect();
-        let is_past = |id: WriteId| {
-            id == found.version.id || write_of(id).is_some_and(|later| later.knows(found))
+        let found = self.write(found.id)?;
+        let accesses = self.accesses(read.client, read.key);
+
+        let is_found_or_later = |id: WriteId| {
+            id == found.version.id || self.write(id).is_some_and(|later| later.knows(found))
         };
-        let on_top = |id: WriteId| {
-            write_of(id).is_some_and(|it| it.version.context.covers(found.version.dot))
-        };
-        let newer = steps.iter().filter(|(own, id, from, until)| {
-            let known = || {
-                steps
-                    .iter()
-                    .any(|(_, other, _, done)| done < from && is_past(*other))
+        let mut broken = None;
+        for access in &accesses {
+            if access.last_step >= read.asked || access.version == found.version.id {
+                continue;
+            }
+            let builds_on_found = if access.is_write {
+                accesses.iter().any(|earlier| {
+                    earlier.last_step < access.first_step && is_found_or_later(earlier.version)
+                })
+            } else {
+                self.write(access.version)
+                    .is_some_and(|write| write.version.context.covers(found.version.dot))
             };
-            *until < asked
-                && *id != found.version.id
-                && (is_past(*id) || if *own { known() } else { on_top(*id) })
-        });
-        let own = newer.map(|(own, ..)| *own).max()?;
-        Some(if own {
-            SessionGuarantee::ReadYourWrites
-        } else {
-            SessionGuarantee::MonotonicReads
-        })
+            if builds_on_found || is_found_or_later(access.version) {
+                if access.is_write {
+                    return Some(SessionGuarantee::ReadYourWrites);
+                }
+                broken = Some(SessionGuarantee::MonotonicReads);
+            }
+        }
+        broken
+    }
+
+    /// Returns the acknowledged writes of `client` to `key`, and its reads that found one version.
+    fn accesses(&self, client: ClientId, key: KeyId) -> Vec<Access> {
+        let mut accesses = Vec::new();
+        for write in &self.writes {
+            if write.client == client
+                && write.version.key == key
+                && let Some(asked) = write.asked
+                && let Some(acked) = write.acked
+            {
+                accesses.push(Access {
+                    is_write: true,
+                    version: write.version.id,
+                    first_step: asked.step,
+                    last_step: acked.step,
+                });
+            }
+        }
+
+        for read in self.reads.values() {
+            if read.client == client
+                && read.key == key
+                && let Some(answer) = &read.answered
+                && let KeyState::One(version) = &answer.held
+            {
+                accesses.push(Access {
+                    is_write: false,
+                    version: version.id,
+                    first_step: read.asked,
+                    last_step: answer.step,
+                });
+            }
+        }
+        accesses
     }
 
     /// Returns `held`, or the key's purged tombstone if `held` is empty, because that is what an
     /// empty result then means.
-    pub(super) fn in_full(&self, key: KeyId, held: &KeyState) -> KeyState {
-        let forgotten = self
-            .forgotten
-            .get(&key)
-            .filter(|_| *held == KeyState::Empty);
-        forgotten.map_or_else(
-            || held.clone(),
-            |tombstone| KeyState::One(Arc::clone(tombstone)),
-        )
+    pub(super) fn with_purged_tombstone(&self, key: KeyId, held: &KeyState) -> KeyState {
+        match self.forgotten.get(&key) {
+            Some(tombstone) if *held == KeyState::Empty => KeyState::One(Arc::clone(tombstone)),
+            _ => held.clone(),
+        }
     }
 
     /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
@@ -444,11 +539,11 @@ impl Oracle {
         held: &KeyState,
         acks: usize,
         simulation: &Simulation,
-    ) -> Option<(u64, SimTime)> {
-        let held = &self.in_full(key, held);
+    ) -> Option<Staleness> {
+        let held = &self.with_purged_tombstone(key, held);
         let conflicts = simulation.settings().conflict_resolution(key);
         let is_newer = |write: &Write, shown: &Version| {
-            let Some(other) = self.writes.iter().find(|w| w.version.id == shown.id) else {
+            let Some(other) = self.write(shown.id) else {
                 return true;
             };
             let overlap = !write.follows(other) && !other.follows(write);
@@ -460,40 +555,44 @@ impl Oracle {
             };
             write.version.context.covers(shown.dot) || write.follows(other) || overlap && wins
         };
+
         let kept = |write: &Write| {
             is_held(simulation, &write.version)
                 || simulation.may_still_spread(&write.version)
                 || simulation.is_hinted(&write.version)
         };
-        let comes = |write: &Write| {
-            let heir = |heir: &&Write| {
-                heir.version.key == key
-                    && (heir.version.context.covers(write.version.dot) || heir.knows(write))
+        let can_arrive = |write: &Write| {
+            let successor = |successor: &&Write| {
+                successor.version.key == key
+                    && (successor.version.context.covers(write.version.dot)
+                        || successor.knows(write))
             };
-            kept(write) || write.superseded.is_some() && self.writes.iter().filter(heir).any(kept)
+            kept(write)
+                || write.superseded.is_some() && self.writes.iter().filter(successor).any(kept)
         };
+
         let register = held.as_crdt().is_none();
         let mut newer: Vec<&Write> = self
             .writes
             .iter()
-            .filter(|w| w.version.key == key)
-            .filter(|w| w.acked.is_some_and(|(ack, _, _)| ack <= acks))
-            .filter(|w| {
-                !held
-                    .versions()
-                    .iter()
-                    .any(|v| v.id == w.version.id || v.context.covers(w.version.dot))
+            .filter(|write| write.version.key == key)
+            .filter(|write| write.acked.is_some_and(|ack| ack.number <= acks))
+            .filter(|write| {
+                !held.versions().iter().any(|version| {
+                    version.id == write.version.id || version.context.covers(write.version.dot)
+                })
             })
-            .filter(|w| !register || held.versions().iter().all(|shown| is_newer(w, shown)))
-            .filter(|w| comes(w))
+            .filter(|write| !register || held.versions().iter().all(|shown| is_newer(write, shown)))
+            .filter(|write| can_arrive(write))
             .collect();
-        newer.sort_by_key(|w| w.acked);
+        newer.sort_by_key(|write| write.acked.map(|ack| ack.number));
         let misses_initial = self.misses_initial(key, held, simulation);
         let since = if misses_initial {
             SimTime::ZERO
         } else {
-            newer.first()?.acked?.1
+            newer.first()?.acked?.at
         };
+
         // Concurrent writes count as one version. A write on top of one of them begins the next.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
         for write in newer {
@@ -503,7 +602,12 @@ impl Oracle {
                 None => steps.push(vec![write]),
             }
         }
-        Some((steps.len() as u64 + u64::from(misses_initial), since))
+
+        let mut versions = steps.len() as u64;
+        if misses_initial {
+            versions += 1;
+        }
+        Some(Staleness { versions, since })
     }
 
     /// Returns true if `held` lacks an initial value that could still arrive. That value counts as
@@ -512,22 +616,22 @@ impl Oracle {
         let Some(initial) = self.initial.get(&key) else {
             return false;
         };
-        let has = |held: &KeyState| {
-            held.as_crdt()
-                .map_or(!held.is_empty(), |it| it.includes_initial_value())
+        let has = |held: &KeyState| match held.as_crdt() {
+            Some(state) => state.includes_initial_value(),
+            None => !held.is_empty(),
         };
         let writes = self
             .writes
             .iter()
             .map(|write| &write.version)
             .filter(|version| version.key == key);
-        let travels = |version: &Arc<Version>| {
+        let is_in_flight = |version: &Arc<Version>| {
             simulation.may_still_spread(version) || simulation.is_hinted(version)
         };
         let is_kept = simulation
             .node_ids()
             .any(|node| has(simulation.held(node, key)))
-            || !simulation.settings().is_crdt(key) && writes.chain([initial]).any(travels);
+            || !simulation.settings().is_crdt(key) && writes.chain([initial]).any(is_in_flight);
         !has(held) && is_kept
     }
 
@@ -535,25 +639,25 @@ impl Oracle {
     pub(super) fn lost(&self, simulation: &Simulation) -> Vec<WriteId> {
         let lost = |write: &&Write| {
             let version = &write.version;
-            let gone = !is_held(simulation, version) && !waits(simulation, version);
+            let gone = !is_held(simulation, version) && !is_held_back(simulation, version);
             write.acked.is_some() && write.superseded.is_none() && gone
         };
         self.writes
             .iter()
             .filter(lost)
-            .map(|w| w.version.id)
+            .map(|write| write.version.id)
             .collect()
     }
 
     pub(super) fn doubtful(&self, write: WriteId) -> bool {
         self.writes
             .iter()
-            .any(|w| w.version.id == write && w.doubtful)
+            .any(|known| known.version.id == write && known.doubtful)
     }
 
     /// Returns true if the ledger still has all writes of the key, and none of them is doubtful.
-    pub(super) fn is_sure_of(&self, key: KeyId) -> bool {
-        let writes = || self.writes.iter().filter(|w| w.version.key == key);
+    pub(super) fn is_comparable(&self, key: KeyId) -> bool {
+        let writes = || self.writes.iter().filter(|write| write.version.key == key);
         writes().count() <= 16 && !writes().any(|write| write.doubtful)
     }
 }

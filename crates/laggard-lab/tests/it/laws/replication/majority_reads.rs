@@ -9,19 +9,16 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use super::{KEYS, Kind, Watched, for_sets, nodes};
+use super::{CheckedRun, FailoverKind, KEYS, for_replica_sets, nodes};
 
 /// Returns the version that a majority read at `node` would return at once, if there is one.
 fn majority_read(simulation: &Simulation, node: NodeId, key: KeyId) -> Option<Arc<Version>> {
-    let client = ClientId(0);
-    let node = Some(node);
-    let level = Some(ConsistencyLevel::Majority);
     let read = ClientOperation {
-        client,
-        node,
+        client: ClientId(0),
+        node: Some(node),
         key,
         action: KeyOperation::Read,
-        level,
+        level: Some(ConsistencyLevel::Majority),
         wait: None,
     };
     let mut facts = Vec::new();
@@ -40,14 +37,14 @@ fn majority_read(simulation: &Simulation, node: NodeId, key: KeyId) -> Option<Ar
 
 #[test]
 fn no_election_rolls_back_what_a_majority_read_returned() {
-    for_sets(150, 505, Kind::Members, |mut plan| {
+    for_replica_sets(150, 505, FailoverKind::Members, |mut plan| {
         if let Protocol::Primary(policy) = &mut plan.scenario.settings.protocol {
             policy.pre_vote = plan.seed.0 % 2 == 0;
             policy.sync_duration = SimDuration::secs(plan.seed.0 % 3 * 4);
         }
-        let mut watched = Watched::new(&plan);
+        let mut checked = CheckedRun::new(&plan);
         let keys = |node| (0..KEYS).map(move |key| (node, KeyId(key)));
-        let places: Vec<_> = nodes(&watched.simulation).flat_map(keys).collect();
+        let places: Vec<_> = nodes(&checked.simulation).flat_map(keys).collect();
         let mut returned = Vec::new();
         let faults = [
             MessageFault::Delay(SimDuration::secs(12)),
@@ -55,26 +52,29 @@ fn no_election_rolls_back_what_a_majority_read_returned() {
             MessageFault::Deliver,
         ];
         for ((pause, command), fault) in plan.moves.iter().zip(faults.into_iter().cycle()) {
-            watched.go_on(*pause);
-            watched.give(command);
-            if let Some(id) = watched
+            checked.advance(*pause);
+            checked.apply(command);
+            if let Some(id) = checked
                 .simulation
                 .messages()
                 .map(|message| message.id)
                 .min()
             {
-                watched.give(&Command::Message { id, fault });
+                checked.apply(&Command::Message { id, fault });
             }
+
             returned.extend(
                 places
                     .iter()
-                    .filter_map(|(node, key)| majority_read(&watched.simulation, *node, *key)),
+                    .filter_map(|(node, key)| majority_read(&checked.simulation, *node, *key)),
             );
         }
-        watched.calm_down();
-        watched.no_mistakes()?;
-        let simulation = &watched.simulation;
+
+        checked.quiesce();
+        checked.check_no_mistakes()?;
+        let simulation = &checked.simulation;
         prop_assert!(simulation.converged());
+
         let primary = simulation.primaries().next().expect("a primary");
         for version in returned {
             let held = simulation.held(primary, version.key);
