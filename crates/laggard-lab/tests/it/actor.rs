@@ -14,7 +14,7 @@ macro_rules! assert_status {
     }};
 }
 
-mod stage;
+mod support;
 
 mod calls;
 mod clock;

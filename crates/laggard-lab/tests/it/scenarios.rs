@@ -12,7 +12,7 @@ mod coordination;
 mod joining;
 mod one_log;
 mod primary;
-mod real_ones;
+mod real_systems;
 mod regions;
 mod sessions;
 mod stories;

@@ -16,7 +16,7 @@ use laggard_sim::{
 use tokio::task::JoinHandle;
 
 use crate::{
-    actor::stage::{TestActor, held, scripted, three_replicas, wall_ms, write},
+    actor::support::{TestActor, held, scripted, three_replicas, wall_ms, write},
     support::write_action,
 };
 

@@ -7,7 +7,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector},
 };
 
-use crate::actor::stage::{
+use crate::actor::support::{
     TestActor, all_held, event_lines, held, latency, ms, three_replicas, wall_ms, write,
 };
 

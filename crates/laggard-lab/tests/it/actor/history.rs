@@ -15,7 +15,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::actor::stage::{
+use crate::actor::support::{
     TestActor, all_held, event_lines, gossiping, held, ms, read, submit, three_replicas, wall_ms,
     write,
 };

@@ -11,7 +11,7 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 
-use crate::actor::stage::{
+use crate::actor::support::{
     TestActor, X, all_held, event_lines, gossiping, ms, three_replicas, wall_ms, write,
 };
 

@@ -25,7 +25,7 @@ use proptest::{
 };
 
 use crate::{
-    actor::stage::{TestActor, latency, read, write},
+    actor::support::{TestActor, latency, read, write},
     support::built_in_preset,
 };
 

@@ -19,7 +19,7 @@ use laggard_sim::{
 };
 
 use crate::{
-    actor::stage::{TestActor, X, all_held, ms, read, scripted, submit, wall_ms, write},
+    actor::support::{TestActor, X, all_held, ms, read, scripted, submit, wall_ms, write},
     support::{built_in_preset, write_action},
 };
 

@@ -14,7 +14,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
 
-use crate::actor::stage::{
+use crate::actor::support::{
     TestActor, X, all_held, gossiping, ms, read, three_replicas, wall_ms, write,
 };
 

@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{Command, SettingChange},
 };
 
-use crate::actor::stage::TestActor;
+use crate::actor::support::TestActor;
 
 fn start(preset: &str) -> TestActor {
     TestActor::new(laggard_preset::parse("preset", preset.as_bytes()).expect("a preset"))

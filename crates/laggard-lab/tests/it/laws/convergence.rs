@@ -3,7 +3,7 @@
 //! and every system.
 
 mod elections;
-mod handed;
+mod handoff;
 mod look_ahead;
 mod never;
 
