@@ -1,39 +1,26 @@
-//! Workload W1: 1,000 Poisson writes a second to random coordinators, 100 keys, last-write-wins, exponential delays.
+//! The workload W1 as a scenario, and the number of steps that its messages take.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
-use laggard_sim::{
-    KeyId, Probability, SimDuration,
-    net::{LatencyDistribution, LinkProfile, Network},
-    scenario::{Scenario, WorkloadSpec},
-};
+use laggard_sim::{Probability, SimDuration, scenario::Scenario};
 
-pub(crate) const KEYS: usize = 100;
+pub(crate) const KEYS: usize = laggard_testkit::W1_KEYS;
 
-/// Each operation is one step, and each message is one. W2 has ten operations for each write.
+/// Returns W1 on this many replicas, with exponential delays of the given mean.
+pub(crate) fn w1(replicas: usize, mean: SimDuration) -> Arc<Scenario> {
+    let text = laggard_testkit::w1_preset(replicas, Duration::from_nanos(mean.0));
+    Arc::new(laggard_preset::parse("w1", text.as_bytes()).expect("W1 is a valid preset"))
+}
+
+/// Returns the number of steps in which W1 or W2 delivers this many messages.
+///
+/// Each message is one step, and so is each operation. W2 has nine reads for each write.
 pub(crate) fn steps_for(messages: u64, scenario: &Scenario) -> u64 {
     let has_reads = scenario
         .workload
         .as_ref()
         .is_some_and(|workload| workload.reads != Probability::NEVER);
-    messages
-        + messages / (2 * (scenario.replicas.len() as u64 - 1)) * if has_reads { 10 } else { 1 }
-}
-
-pub(crate) fn w1(replicas: usize, mean: SimDuration) -> Arc<Scenario> {
-    let mut scenario = Scenario::with_replicas(replicas);
-    scenario.keys = (0..KEYS).map(|i| format!("k{i}").into()).collect();
-    scenario.network = Network::new(
-        replicas,
-        LinkProfile::plain(LatencyDistribution::Exponential { mean }),
-    );
-    scenario.workload = Some(WorkloadSpec {
-        max_operations: None,
-        mean_interval: SimDuration::millis(1),
-        reads: Probability::NEVER,
-        keys: (0..).take(KEYS).map(KeyId).collect(),
-        skew: 0.0,
-        stop_at: None,
-    });
-    Arc::new(scenario)
+    let operations_per_write = if has_reads { 10 } else { 1 };
+    let messages_per_write = 2 * (scenario.replicas.len() as u64 - 1);
+    messages + messages / messages_per_write * operations_per_write
 }

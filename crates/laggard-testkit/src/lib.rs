@@ -1,9 +1,11 @@
-//! What the tests of several crates share: the number of random cases, the presets of the repository, and the
-//! table of keys.
+//! Helpers for the tests of several crates: the number of random cases, the presets of the
+//! repository, the table of keys and the workload of the benchmarks.
 
 pub mod keys;
 mod presets;
 mod runs;
+mod workload;
 
 pub use presets::{lesson_names, preset_names, preset_text, repository};
 pub use runs::runs;
+pub use workload::{W1_KEYS, w1_preset};

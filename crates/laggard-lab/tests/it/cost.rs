@@ -3,10 +3,7 @@
 //! Unlike time, these counts are the same on every machine, and most slowdowns of the engine's loop
 //! also allocate. `docs/performance.md` has the times.
 
-#[path = "../../../../benches/w1.rs"]
-mod w1;
-
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use allocation_counter::{AllocationInfo, measure};
 use laggard_lab::{
@@ -30,10 +27,12 @@ const KNOWN_ALLOCATIONS: u64 = 344;
 
 #[test]
 fn a_message_allocates_no_more_than_it_did() {
-    let scenario = w1::w1(5, SimDuration::millis(10));
-    let mut timeline = Timeline::new(scenario.clone(), Seed(42));
-    let mut run_to = |messages| {
-        while timeline.position().step < w1::steps_for(messages, &scenario) {
+    let text = laggard_testkit::w1_preset(5, Duration::from_millis(10));
+    let scenario = laggard_preset::parse("w1", text.as_bytes()).expect("W1 is a valid preset");
+    let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
+    let mut run_to = |messages: u64| {
+        // Each message is one step, and so is each write, which causes eight messages.
+        while timeline.position().step < messages + messages / 8 {
             timeline.step_within(SimTime(u64::MAX));
         }
     };
