@@ -1,4 +1,4 @@
-# A client's request on its way to the primary is a message, and can be late (Amazon DynamoDB, 2025).
+# A client's request to the primary is a message, so it can be delayed (Amazon DynamoDB, 2025).
 title: One request comes late
 cluster:
   replicas: [dns, copy]

@@ -1,4 +1,4 @@
-# A handout shows the other run of a `compare` step: below a plain sentence, and below one that explains an answer.
+# A handout shows the other run of a `compare` step, both after a plain sentence and after the explanation of an answer.
 title: Compared
 cluster:
   replicas: [a, b, c]

@@ -1,4 +1,4 @@
-# x is on b and c, z on c and a. The slow gossip from c to a carries both, but a takes only z.
+# Replicas b and c hold x, and c and a hold z. The slow gossip from c to a carries both keys, but a stores only z.
 title: a loss that waits for gossip to a replica of another key
 cluster: {replicas: [a, b, c], replication: {leaderless: {n: 2, write: one, read: one, anti_entropy: {every: 50ms, style: push, digest: full}}}}
 network: {latency: 200ms, links: [{from: c, to: a, latency: 5s}]}

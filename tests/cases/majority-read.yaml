@@ -1,4 +1,4 @@
-# A deposed primary has a write that no majority has. A local read returns it, and the value later goes back.
+# A deposed primary has a write that no majority has. A local read returns it, although it is later rolled back.
 # A majority read never returns it.
 title: A metric that goes back
 system: mongodb

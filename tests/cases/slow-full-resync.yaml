@@ -1,4 +1,4 @@
-# Each emptied replica needs the whole time for its copy, and a restart begins it again (GitLab, 2017).
+# Each emptied replica needs a slow full copy, which starts over if the replica restarts (GitLab, 2017).
 title: A copy that takes time
 cluster:
   replicas: [a, b, c]

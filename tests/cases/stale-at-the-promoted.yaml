@@ -1,5 +1,5 @@
 # GitHub, 2012 and 2018. A replica that missed an acknowledged write is promoted. The write is still on the old primary.
-# Whoever reads at the new primary reads an old value, as before the promotion: stale, 1 version behind.
+# A read at the new primary is therefore stale by one version, as it was before the promotion.
 title: A promotion makes nobody fresh
 seed: 1
 cluster:

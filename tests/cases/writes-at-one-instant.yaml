@@ -1,4 +1,4 @@
-# The two writes touch, so they are concurrent. Their timestamps are equal, and the larger value wins.
+# The two writes happen at the same instant, so they are concurrent. Their timestamps are equal, and the larger value wins.
 title: Two writes at one instant
 cluster: {replicas: [a, b]}
 script:
