@@ -1,11 +1,13 @@
-//! What each action does with the state of the screen.
+//! Carries out the actions of the registry: each one changes the state of the screen, or returns
+//! effects for the event loop.
 //!
 //! ```text
-//! cluster    writes, reads, faults, messages      lesson     last page, hints, questions to the class
-//! time       clock, script, branches, marks       look       views, layout, theme, help
-//! typing     prompts and lists                    copy       clipboard
-//! mouse      clicks and the wheel                 snapshot   what a new snapshot changes
-//! lanes      the luck curve
+//! cluster      writes, reads, faults, messages    lesson     summary page, hints, questions
+//! time         clock, script, branches, marks     look       views, theme, help
+//! typing       prompts and lists                  copy       clipboard
+//! mouse        clicks and the wheel               snapshot   what a new snapshot changes
+//! explanation  the panels of `e` and Enter        settings   the settings panel
+//! lanes        the curve over other seeds
 //! ```
 
 mod cluster;
@@ -34,6 +36,7 @@ use super::{
 };
 
 impl Ui {
+    /// Carries out `action`, and returns what the event loop must do for it.
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         self.status.clear();
         // The join page would cover the next sentence or question.
@@ -47,16 +50,7 @@ impl Ui {
         ) {
             self.views.join.is_open = false;
         }
-        if action == Action::Close && !self.status.warnings.is_empty() {
-            self.status.warnings.remove(0);
-            return Vec::new();
-        }
-        let closes = action == Action::Close && !self.overlay.is_typing();
-        if self
-            .watch_notice
-            .take_if(|notice| closes && matches!(notice, WatchNotice::Problems(_)))
-            .is_some()
-        {
+        if action == Action::Close && self.close_notice() {
             return Vec::new();
         }
         self.close_explanation_before(action);
@@ -69,12 +63,13 @@ impl Ui {
         if let Some(why) = self.fog.hides(action, &self.selection, snapshot) {
             return self.refuse_action(why);
         }
-        let view = self.view;
 
+        let view = self.view;
         let mut effects = self
             .dispatch(action, snapshot)
             .unwrap_or_else(|why| self.refuse_action(why));
-        // The fog hides every other view, and an explanation knows everything.
+        // The fog exists only in the Replicas view, and an explanation shows what the fog would
+        // hide.
         let explains = matches!(action, Action::Explain | Action::Inspect);
         if explains || (self.view != view && action != Action::Fog) {
             self.fog = FogMode::Off;
@@ -87,31 +82,54 @@ impl Ui {
         effects
     }
 
+    /// Closes the oldest warning, or else the problems of a watched preset. Returns false if neither is shown.
+    fn close_notice(&mut self) -> bool {
+        if !self.status.warnings.is_empty() {
+            self.status.warnings.remove(0);
+            return true;
+        }
+        let shows_problems = matches!(self.watch_notice, Some(WatchNotice::Problems(_)));
+        if shows_problems && !self.overlay.is_typing() {
+            self.watch_notice = None;
+            return true;
+        }
+        false
+    }
+
+    /// Offers an action to the open panel, and then to the view. Returns `None` if neither handles it.
+    fn offer_to_panel_or_view(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<ActionResult> {
+        if self.overlay.is_open() {
+            // The table of operations can be scrolled while its filter is being typed.
+            if self.is_filtering() && matches!(action, Action::Up | Action::Down) {
+                return views::on_action(self, action, snapshot).map(Ok);
+            }
+            return None;
+        }
+        if self.side_panel == SidePanel::Settings
+            && !self.views.join.is_open
+            && let Some(result) = self.on_settings_action(action, snapshot)
+        {
+            return Some(result);
+        }
+        if let Some(effects) = self.on_panel_action(action, snapshot) {
+            return Some(Ok(effects));
+        }
+        views::on_action(self, action, snapshot).map(Ok)
+    }
+
     #[cfg_attr(
         not(test),
         expect(clippy::enum_glob_use, reason = "its arms name every action")
     )]
-    #[expect(clippy::too_many_lines, reason = "one arm for each action")]
     fn dispatch(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
         use Action::*;
-        if self.side_panel == SidePanel::Settings
-            && !self.overlay.is_open()
-            && !self.views.join.is_open
-            && let Some(result) = self.on_settings_action(action, snapshot)
-        {
+
+        if let Some(result) = self.offer_to_panel_or_view(action, snapshot) {
             return result;
-        }
-        if !self.overlay.is_open()
-            && let Some(effects) = self.on_panel_action(action, snapshot)
-        {
-            return Ok(effects);
-        }
-        // The table can be scrolled while its filter is typed.
-        let scrolls = self.is_filtering() && matches!(action, Up | Down);
-        if (scrolls || !self.overlay.is_open())
-            && let Some(effects) = views::on_action(self, action, snapshot)
-        {
-            return Ok(effects);
         }
         let selection = &self.selection;
         Ok(match action {
@@ -172,7 +190,6 @@ impl Ui {
             JoinPage => self.toggle_join_page(),
             Fog => self.cycle_fog(snapshot),
             NextTheme => self.set_theme(self.theme.next()),
-
             Names => self.toggle_names(),
             Big => self.toggle_big(),
             Help => self.open_help(snapshot),

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! app        the game in the event loop       state          selection, log and votes
-//! draw       one frame                        animation      the story between two turns
+//! draw       one frame                        animation      the script between two turns
 //! rows       the rows of each part            menu           the choices
 //! text       paragraphs and the log           join_page      the QR code for a class
 //! lines      the game for `--linear`          progress_file  the solved levels

@@ -1,5 +1,6 @@
-//! The laboratory in plain lines, for screen readers and pipes. Each line gets an answer in sentences, without colours and
-//! positions. There is no clock: time passes only where a line lets it, so the same lines always get the same answers.
+//! The laboratory as lines of text, for screen readers and pipes. Each typed line is answered in
+//! plain sentences. Time passes only when a line asks for it, so the same input always gives the
+//! same output.
 //!
 //! ```text
 //! > w                          0s ann wrote green at ams (v2)
@@ -7,8 +8,8 @@
 //! > status                     At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.
 //! ```
 //!
-//! A line is a command of `words`, or an action of the registry: [`Ui`](super::ui::Ui) does the same with it as for a key on the
-//! screen.
+//! A line is either a command from the module `words`, or an action of the registry.
+//! [`Ui`](super::ui::Ui) handles an action as it does on the screen.
 
 mod ask;
 mod state;
@@ -27,13 +28,14 @@ use words::ReplCommand;
 
 use super::{
     registry::{self, Action},
-    ui::{Overlay, SidePanel},
+    ui::{Effect, Overlay, SidePanel},
 };
 
-/// In bytes.
+/// The longest accepted line, in bytes.
 const MAX_LINE_LENGTH: usize = 4_096;
 
 impl Repl {
+    /// Returns the lines that introduce the preset at the start of a session.
     pub fn greeting(&mut self) -> String {
         let snapshot = self.snapshot();
         let clients: Vec<&str> = snapshot
@@ -67,7 +69,8 @@ impl Repl {
             .collect()
     }
 
-    /// Executes a line. `say` gets the answer, one sentence a line. Breaks if the user quits.
+    /// Executes a line, and passes each line of the answer to `say`. Returns `Break` if the user
+    /// quits.
     pub fn execute(&mut self, line: &str, say: LineOutput<'_>) -> ControlFlow<()> {
         let say = &mut |text: &str| text.lines().for_each(|line| say(&to_plain_text(line)));
         let line = line.trim();
@@ -104,7 +107,7 @@ impl Repl {
             ReplCommand::Act(action, arguments) => {
                 self.run_action(action, arguments, &snapshot, say);
             }
-            ReplCommand::Unknown(help) => say(&help),
+            ReplCommand::Invalid(error) => say(&error.to_string()),
         }
         if let Some(before) = state::describe_attempt(&snapshot)
             && let Some(now) =
@@ -115,7 +118,8 @@ impl Repl {
         ControlFlow::Continue(())
     }
 
-    /// The choice comes after everything that the script has selected so far.
+    /// Selects a replica. The snapshot is applied first, so that the script's selection does not
+    /// override this one.
     fn pick(&mut self, node: NodeId, snapshot: &Snapshot) {
         self.ui.on_snapshot(snapshot);
         self.ui.select_replica(node.index());
@@ -129,18 +133,64 @@ impl Repl {
         say: LineOutput<'_>,
     ) {
         if let Some(why) = words::why_unavailable(action, self.ui.layer()) {
-            return say(&why);
+            return say(&why.to_string());
         }
         let action = match action {
             Action::Write if !arguments.is_empty() => Action::WriteTyped,
             Action::Read if !arguments.is_empty() => Action::ReadTyped,
             action => action,
         };
-        let name = registry::entry(action).map_or("that", |entry| entry.name);
-        let before = self.ui.selection.replica;
+        let replica_before = self.ui.selection.replica;
         let key_before = self.ui.selection.key(snapshot);
+
         self.ui.on_snapshot(snapshot);
         let mut effects = self.ui.on_action(action, snapshot);
+        effects.extend(self.pass_arguments(action, arguments, snapshot, say));
+        // Only a question stays open after its line.
+        if !matches!(self.ui.overlay, Overlay::Question) {
+            self.ui.overlay = Overlay::None;
+        }
+
+        let key = self.ui.selection.key(snapshot);
+        if key != key_before && key != snapshot.focus {
+            say(&format!("the key is {}", snapshot.key_name(key)));
+        }
+        self.run_effects(effects, say);
+        if self.ui.side_panel == SidePanel::Explanation {
+            self.explain(say);
+        }
+        if matches!(
+            action,
+            Action::Answer(_) | Action::MoreHands | Action::FewerHands
+        ) {
+            self.print_marked_answer(say);
+        }
+        let selects = matches!(
+            action,
+            Action::Pick(_) | Action::Left | Action::Right | Action::Up | Action::Down
+        );
+        let replica = self.ui.selection.replica;
+        if selects || replica != replica_before {
+            say(&format!(
+                "{} is selected",
+                self.snapshot().replica_name(replica)
+            ));
+        }
+        if let Some(status) = self.ui.status.line.take() {
+            say(&status.to_string());
+        }
+    }
+
+    /// Enters `arguments` into the prompt or the list that `action` has opened.
+    fn pass_arguments(
+        &mut self,
+        action: Action,
+        arguments: &str,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) -> Vec<Effect> {
+        let name = registry::entry(action).map_or("that", |entry| entry.name);
+        let mut effects = Vec::new();
         match &self.ui.overlay {
             Overlay::Prompt(prompt) if arguments.is_empty() => {
                 say(&format!("{name} takes words: {}", prompt.kind.usage()));
@@ -158,47 +208,22 @@ impl Repl {
                 ));
             }
         }
-        // Only a question stays open after its line.
-        if !matches!(self.ui.overlay, Overlay::Question) {
-            self.ui.overlay = Overlay::None;
-        }
-        let key = self.ui.selection.key(snapshot);
-        if key != key_before && key != snapshot.focus {
-            say(&format!("the key is {}", snapshot.key_name(key)));
-        }
-        self.run_effects(effects, say);
-        if self.ui.side_panel == SidePanel::Explanation {
-            self.explain(say);
-        }
-        if let (Action::Answer(_) | Action::MoreHands | Action::FewerHands, Some(marked)) =
-            (action, self.ui.question.marked)
-        {
-            let hands = self
-                .ui
-                .question
-                .hands
-                .get(usize::from(marked))
-                .copied()
-                .unwrap_or(0);
-            let letter = char::from(b'a' + marked.min(4));
-            say(&format!(
-                "{letter} is marked: {}",
-                pluralize(hands.into(), "hand")
-            ));
-        }
-        let selects = matches!(
-            action,
-            Action::Pick(_) | Action::Left | Action::Right | Action::Up | Action::Down
-        );
-        if selects || self.ui.selection.replica != before {
-            say(&format!(
-                "{} is selected",
-                self.snapshot().replica_name(self.ui.selection.replica)
-            ));
-        }
-        if let Some(status) = self.ui.status.line.take() {
-            say(&status.to_string());
-        }
+        effects
+    }
+
+    fn print_marked_answer(&self, say: LineOutput<'_>) {
+        let question = &self.ui.question;
+        let Some(marked) = question.marked else {
+            return;
+        };
+        let count = question
+            .hands
+            .get(usize::from(marked))
+            .copied()
+            .unwrap_or(0);
+        let hands = pluralize(count.into(), "hand");
+        let letter = char::from(b'a' + marked.min(4));
+        say(&format!("{letter} is marked: {hands}"));
     }
 }
 

@@ -1,45 +1,43 @@
 //! Every action with its keys. Dispatch, key hints, help and the README read this registry.
 //!
-//! A layer has the keyboard. A key means one action in a layer, and may mean another one in another layer.
+//! At any time one layer of the key map receives the keys. A key has one action in a layer, and may
+//! have another in a different layer.
 
 mod keys;
 mod table;
 
 use std::fmt::Write;
 
-use crate::system::events::KeyEvent;
-
 use keys::KeyPress;
 pub use keys::{ActionGroup, HintVisibility, KeyChord, KeymapLayer};
 use strum::VariantArray;
 pub use table::{Action, ActionEntry, TABLE};
 
-/// The action of a pressed key. A release has none, and modifiers must match exactly.
+use crate::system::events::KeyEvent;
+
+/// Returns the action of a pressed key. A release has none, and modifiers must match exactly.
 pub fn lookup(layer: KeymapLayer, event: KeyEvent) -> Option<Action> {
     let press = KeyPress::of(event)?;
-    let bound = TABLE.iter().find_map(|entry| {
-        let bound = entry
-            .keys
-            .iter()
-            .filter(|(bound, _)| bound.contains(&layer));
-        let offset = bound
-            .flat_map(|(_, chords)| *chords)
-            .find_map(|chord| chord.offset_of(press))?;
-        Some(entry.action.with_number(offset))
-    });
-    bound.or_else(|| lookup(layer.fallback()?, event))
+    for entry in &*TABLE {
+        let mut chords = entry.own_keys_in(layer);
+        if let Some(offset) = chords.find_map(|chord| chord.offset_of(press)) {
+            return Some(entry.action.with_number(offset));
+        }
+    }
+    lookup(layer.fallback()?, event)
 }
 
-/// The character that a key types, if [`lookup`] finds no action.
+/// Returns the character that a key types. It applies if [`lookup`] finds no action.
 pub fn typed_char(event: KeyEvent) -> Option<char> {
     KeyPress::of(event)?.typed_char()
 }
 
+/// Returns the row of the table for an action.
 pub fn entry(action: Action) -> Option<&'static ActionEntry> {
     TABLE.iter().find(|entry| entry.action.is_kind_of(action))
 }
 
-/// The action with a command name, also with an old one.
+/// Returns the action with this command name. `cut-link` is the former name of `partition-link`.
 pub fn named(name: &str) -> Option<Action> {
     let name = if name == "cut-link" {
         "partition-link"
@@ -52,7 +50,8 @@ pub fn named(name: &str) -> Option<Action> {
         .map(|entry| entry.action)
 }
 
-/// The action of a key in a layer. The key is written as in the table: `w`, `Enter`, `Ctrl-R`, `3` of a range, or `:redo`.
+/// Returns the action of a key in a layer. The key is written as in the table: `w`, `Enter`,
+/// `Ctrl-R`, `3` of a range, or `:redo`.
 pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
     if let Some(action) = key.strip_prefix(':').and_then(named) {
         return Some(action);
@@ -63,11 +62,9 @@ pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
             (chord.to_string() == key).then_some(0)
         }
     };
-    TABLE.iter().find_map(|it| {
-        Some(
-            it.action
-                .with_number(it.keys_in(layer).iter().find_map(offset)?),
-        )
+    TABLE.iter().find_map(|entry| {
+        let offset = entry.keys_in(layer).iter().find_map(offset)?;
+        Some(entry.action.with_number(offset))
     })
 }
 
@@ -76,39 +73,35 @@ pub fn keys_of(action: Action) -> String {
     entry(action).map_or_else(String::new, |entry| entry.key_names().join(" "))
 }
 
-/// The key that a hint shows for an action in a layer, if it has one there.
-/// An action without a key gives `:name` in the layers that can open the palette.
+/// Returns the key that a hint shows for an action in a layer, if it has one there. An action
+/// without a key gives `:name` in the layers that can open the palette.
 pub fn key_in(layer: KeymapLayer, action: Action) -> Option<String> {
     if let Some(command) = entry(action)?.palette_command()
         && entry(Action::Palette)?.is_bound_in(layer)
     {
         return Some(command);
     }
-    let is_hidden = |chord: &KeyChord| {
-        TABLE
+    // A key from the fallback layer does not work if this layer binds it to another action.
+    let is_shadowed = |chord: &KeyChord| {
+        let mut others = TABLE
             .iter()
-            .filter(|other| !other.action.is_kind_of(action))
-            .any(|other| {
-                other
-                    .keys
-                    .iter()
-                    .any(|(bound, chords)| bound.contains(&layer) && chords.contains(chord))
-            })
+            .filter(|other| !other.action.is_kind_of(action));
+        others.any(|other| other.own_keys_in(layer).any(|own| own == *chord))
     };
-    entry(action)?
-        .keys_in(layer)
-        .iter()
-        .find(|chord| !is_hidden(chord))
+    let mut chords = entry(action)?.keys_in(layer).iter();
+    chords
+        .find(|chord| !is_shadowed(chord))
         .map(KeyChord::to_string)
 }
 
-/// The key of an action while nothing lies over the view, for a sentence that names it.
-/// An action without a key gives `:name`.
+/// Returns the key of an action on the main screen, for a sentence that names it. An action without
+/// a key gives `:name`.
 pub(crate) fn main_key(action: Action) -> String {
     key_in(KeymapLayer::Main, action).unwrap_or_default()
 }
 
-/// The actions for the line of key hints, the most useful first. Those that only this layer has come before all others.
+/// Returns the actions for the line of key hints, the most useful first. Those that are specific to
+/// this layer come before all others.
 pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
     let is_main = matches!(
         layer,
@@ -122,7 +115,7 @@ pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
         };
         is_visible && entry.is_bound_in(layer)
     };
-    let is_own = |entry: &&ActionEntry| {
+    let is_specific = |entry: &&ActionEntry| {
         matches!(
             entry.group,
             ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
@@ -130,15 +123,17 @@ pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
     };
     let shown = move || TABLE.iter().filter(is_shown);
     shown()
-        .filter(is_own)
-        .chain(shown().filter(move |entry| !is_own(entry)))
+        .filter(is_specific)
+        .chain(shown().filter(move |entry| !is_specific(entry)))
 }
 
+/// Returns the actions of a group, in the order of the table.
 pub fn group(group: ActionGroup) -> impl Iterator<Item = &'static ActionEntry> {
     TABLE.iter().filter(move |entry| entry.group == group)
 }
 
-/// The table of the README: key, command and sentence, with a heading for each group.
+/// Returns a Markdown table of each action's keys, command name and description, with a heading for
+/// each group.
 pub fn markdown_table() -> String {
     let mut table = String::from("| key | command | does |\n|---|---|---|\n");
     for &heading in ActionGroup::VARIANTS {

@@ -1,23 +1,20 @@
-//! The settings: every setting that a user can turn while a run goes on, and those that only a preset sets, in one table. A
-//! row has the name of a setting, its state with the commands that turn it, and the parser of a typed value.
+//! The table of settings: those that the user can change during a run, and those that only a preset
+//! sets. A row has the name of a setting, the function that reads its state, and the parser of a
+//! typed value.
 
 mod dial;
+mod error;
+mod fixed;
 mod links;
 mod repair;
 mod requests;
 mod restart;
 mod sql;
 
+use dial::rule_state;
 pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
-use dial::{fixed, leaderless, protocol, rule_state};
-use laggard_lab::{
-    Snapshot,
-    sentences::{
-        NO_LEADER, NOT_IN_SYSTEM,
-        Setting::{self, Detector, OtherWrites, ReadsAsk, SloppyQuorum, Tombstones},
-        clock_setting, failover_setting,
-    },
-};
+pub(super) use error::{MissingSetting, ValueError};
+use laggard_lab::Snapshot;
 use laggard_sim::{
     SharedSort,
     action::{
@@ -30,14 +27,14 @@ pub(super) use restart::{
     CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, parse_replica_count,
 };
 
-/// `SettingId "name" state, parser;`
+/// Defines [`SettingId`] from rows of the form `Variant "name" state_function, parser;`.
 macro_rules! settings {
-    ($($setting:ident $name:literal $state:expr, $typed:expr;)*) => {
+    ($($setting:ident $name:literal $state:expr, $parser:expr;)*) => {
         #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
         pub(crate) enum SettingId { #[default] $($setting),* }
 
         impl SettingId {
-            /// All of them, as they stand on the screen.
+            /// All settings, in the order of the screen.
             pub(super) const ALL: &[Self] = &[$(Self::$setting),*];
 
             pub(super) fn name(self) -> &'static str {
@@ -49,9 +46,10 @@ macro_rules! settings {
                 state(snapshot)
             }
 
-            /// How it may be typed; `None`: it can only be turned.
+            /// Returns the parser of a typed value, or `None` if only the arrow keys change the
+            /// setting.
             pub(super) fn parser(self) -> Option<SettingParser> {
-                match self { $(Self::$setting => $typed),* }
+                match self { $(Self::$setting => $parser),* }
             }
         }
     };
@@ -65,17 +63,17 @@ settings! {
     StandbyNames "sync standbys" sql::standby_names, None;
     SemiSyncMode "semi-sync" sql::rule::<SemiSyncMode>, None;
     Copies "copies (N)" requests::copies, Some(requests::COPIES);
-    Asks "reads ask" |it| fixed(ReadsAsk(leaderless(it)?.read_targets(), protocol(it).speculative())), None;
-    Quorum "quorums" |it| fixed(SloppyQuorum(leaderless(it)?.has_sloppy_quorum())), None;
+    Asks "reads ask" fixed::read_targets, None;
+    Quorum "quorums" fixed::sloppy_quorum, None;
     CoordinatorRule "coordinator" rule_state::<CoordinatorRule>, None;
-    Timeout "timeout" requests::timeout, Some(requests::TIMEOUT);
+    Timeout "timeout" |snapshot| Ok(requests::timeout(snapshot)), Some(requests::TIMEOUT);
     MinReplicas "min replicas" repair::min_replicas, None;
     MaxLag "  max lag" repair::max_lag, Some(repair::MAX_LAG);
-    ReadPreference "reads from" |it| sql::reads_from(it).or_else(|_| repair::primary_rule::<ReadPreference>(it)), None;
+    ReadPreference "reads from" read_preference, None;
     PrimaryAccess "access" repair::primary_rule::<PrimaryAccess>, None;
-    Elsewhere "other writes" |it| fixed(OtherWrites(repair::single_primary(it)?.writes_elsewhere)), None;
-    Failover "failover" |it| fixed(failover_setting(protocol(it)).ok_or(NO_LEADER)?), None;
-    Durability "durability" repair::durability, None;
+    Elsewhere "other writes" fixed::writes_elsewhere, None;
+    Failover "failover" fixed::failover, None;
+    Durability "durability" fixed::durability, None;
     ReadRepair "read repair" rule_state::<ReadRepair>, None;
     Hints "hints" repair::hints, Some(repair::HINTS);
     HintHolder "  kept by" repair::hint_holder, None;
@@ -83,27 +81,32 @@ settings! {
     Style "  its style" repair::style, None;
     FanOut "  its fan-out" repair::fan_out, None;
     Digest "  compares" repair::digest, None;
-    Retransmission "sent again" |it| fixed(Setting::Retransmission(leaderless(it)?.retransmit())), None;
-    Tombstones "tombstones" |it| fixed(Tombstones(leaderless(it)?.tombstones().map(|it| it.gc_grace))), None;
-    Detector "detector" |it| fixed(Detector(leaderless(it)?.failure_detector().map(|it| it.timeout))), None;
-    Clocks "clocks" |it| fixed(clock_setting(it.view.settings.clocks)), None;
-    Latency "latency" links::latency, Some(links::LATENCY);
-    Loss "loss" links::loss, Some(links::LOSS);
-    Duplication "duplication" links::duplication, Some(links::DUPLICATION);
-    Order "order" links::order, None;
+    Retransmission "sent again" fixed::retransmission, None;
+    Tombstones "tombstones" fixed::tombstones, None;
+    Detector "detector" fixed::failure_detector, None;
+    Clocks "clocks" |snapshot| Ok(fixed::clocks(snapshot)), None;
+    Latency "latency" |snapshot| Ok(links::latency(snapshot)), Some(links::LATENCY);
+    Loss "loss" |snapshot| Ok(links::loss(snapshot)), Some(links::LOSS);
+    Duplication "duplication" |snapshot| Ok(links::duplication(snapshot)), Some(links::DUPLICATION);
+    Order "order" |snapshot| Ok(links::order(snapshot)), None;
 }
 
 impl SettingId {
-    /// Those of this cluster, then those that it lacks, with how each stands.
+    /// Returns the settings with their states. Those that this cluster lacks come last, and those
+    /// of other databases are left out.
     pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, SettingResult)> {
         let mut settings: Vec<_> = Self::ALL
             .iter()
             .map(|setting| (*setting, setting.state(snapshot)))
             .collect();
-        settings.retain(|(_, state)| !matches!(state, Err(NOT_IN_SYSTEM)));
+        settings.retain(|(_, state)| !matches!(state, Err(MissingSetting::NotInSystem)));
         settings.shared_sort_by_key(|(_, state)| state.is_err());
         settings
     }
+}
+
+fn read_preference(snapshot: &Snapshot) -> SettingResult {
+    sql::reads_from(snapshot).or_else(|_| repair::primary_rule::<ReadPreference>(snapshot))
 }
 
 #[cfg(test)]

@@ -1,13 +1,13 @@
-//! The state of the screen. The simulation need not know it, and nothing here judges a run.
+//! The state of the screen. The simulation does not depend on it, and nothing here judges a run.
 //!
-//! Each part is a type in a file of its own and knows nothing of the others. [`Ui`] puts them together; `act` says what each key
-//! does with them.
+//! Each part of the state is a type in its own file. [`Ui`] holds them all, and the module `act`
+//! changes them.
 //!
 //! ```text
 //! selection        replica, client and key that keys act on
 //! status_area      answer to the last key, warnings
 //! watch_notice     mistakes of a watched preset
-//! last_frame       positions in the last picture, for the mouse and the arrow keys
+//! last_frame       positions in the last frame, for the mouse and the arrow keys
 //! fog_mode         fog of war
 //! question_panel   votes of the class
 //! explanation_panel
@@ -50,7 +50,7 @@ pub(super) use admin_list::admin_entries;
 use calm_picture::CalmPicture;
 pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
 pub use effect::Effect;
-pub(super) use effect::{ActionResult, request_from_key};
+pub(super) use effect::{ActionResult, refusal, request_from_key};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
@@ -90,6 +90,7 @@ use crate::{
     terminal::theme::{Glyphs, Styles, Theme},
 };
 
+/// Everything that the screen remembers between two frames.
 #[derive(Debug, Default)]
 pub struct Ui {
     pub(crate) selection: Selection,
@@ -108,20 +109,21 @@ pub struct Ui {
     pub(crate) question: QuestionPanel,
     /// The participants with phones. The server shares it.
     pub(crate) class: Arc<Classroom>,
-    /// The preset as the command line names it, if it can.
+    /// The name or path of the open preset, or `None` if it cannot be opened again by a name.
     pub(crate) preset: Option<String>,
     /// The focus of the last script step that the screen followed.
     pub(crate) step_focus: Option<StepFocus>,
     pub(crate) summary_page: SummaryPage,
-    /// The number of the hint shown in place of the goal; 0: the goal.
+    /// The number of the hint that is shown in place of the goal, counted from 1. It is 0 while the
+    /// goal is shown.
     pub(crate) hint: usize,
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
-
     pub(crate) colours: ColourAssignment,
     pub(crate) calm_picture: CalmPicture,
     pub(crate) options: UiOptions,
-    /// Set while a picture is drawn for a file or a page: it has no keys and no advice.
+    /// Set while a frame is drawn for a file or a web page. Such a frame has no key hints and no
+    /// advice.
     pub(crate) export: Option<ExportLayout>,
 }
 
@@ -137,7 +139,7 @@ pub(crate) enum SummaryPage {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ExportLayout {
-    /// Rows for the text of the preset.
+    /// The number of rows for the sentence of the script.
     pub(crate) sentence: u16,
 }
 
@@ -146,7 +148,7 @@ pub(crate) struct ExportLayout {
 pub(crate) enum SidePanel {
     #[default]
     Closed,
-    /// Why the selected replica is stale.
+    /// The explanation of an anomaly or of the selected replica.
     Explanation,
     /// Everything about the selected replica.
     Inspector,
@@ -171,8 +173,9 @@ impl Ui {
     #[must_use]
     pub fn with_preset(self, name: &str) -> Self {
         // `-` was read from a pipe and cannot be read again. A link is too long for a name.
+        let is_name = name != "-" && !RunLink::is_link(name);
         Self {
-            preset: Some(name.to_owned()).filter(|name| name != "-" && !RunLink::is_link(name)),
+            preset: is_name.then(|| name.to_owned()),
             ..self
         }
     }
@@ -193,15 +196,20 @@ impl Ui {
         self.status.clear();
     }
 
-    /// After a reload, forgets what names steps, messages or replicas of the old run. The user keeps looking at the same things.
+    /// Forgets everything that refers to steps, messages or replicas of the run before a reload.
+    /// The view and the selection stay.
     pub(crate) fn forget_old_run(&mut self) {
         self.class.reset();
-        (self.question, self.partition_editor, self.views.operations) = Default::default();
+        self.question = QuestionPanel::default();
+        self.partition_editor = PartitionEditor::default();
+        self.views.operations = ViewStates::default().operations;
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
         }
-        // No line has this number, so only the times of the marks count.
-        self.marks.iter_mut().for_each(|mark| mark.line = u64::MAX);
+        // No branch has this generation, so from now on only the times of the marks count.
+        for mark in &mut self.marks {
+            mark.generation = u64::MAX;
+        }
     }
 
     /// Gives colours to the values that the next frame shows.
@@ -219,12 +227,12 @@ impl Ui {
         }
     }
 
-    /// The fog has no big mode.
+    /// Returns true if the big mode is on. It does not apply in the fog.
     pub(crate) fn is_big(&self) -> bool {
         self.options.big == Toggle::On && self.fog == FogMode::Off
     }
 
-    /// The layer of the registry that has the keyboard.
+    /// Returns the layer of the key map that receives keys now.
     pub fn layer(&self) -> KeymapLayer {
         match self.overlay {
             Overlay::None => self.base_layer(),
@@ -236,7 +244,7 @@ impl Ui {
         }
     }
 
-    /// The layer below an overlay.
+    /// Returns the layer that receives keys when no overlay is open.
     pub(crate) fn base_layer(&self) -> KeymapLayer {
         match self.options.remote {
             Toggle::On => KeymapLayer::Remote,
@@ -245,33 +253,37 @@ impl Ui {
         }
     }
 
-    /// A published snapshot, with answers about the key that the screen shows. Pictures and keys need this one.
+    /// Returns a copy of `published` that is focused on the key that the screen shows. Drawing and
+    /// actions need this copy.
     pub fn shown(&self, published: &Snapshot) -> Snapshot {
         published.with_focus(self.selection.key(published))
     }
 
-    /// Returns the request that makes the laboratory explain what the panel is open on, unless it does already.
+    /// Returns the request that makes the laboratory's explanation match the panel, or `None` if it
+    /// matches already.
     pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
         if self.side_panel != SidePanel::Explanation {
             return snapshot.explained.map(|_| LaboratoryRequest::Explain(None));
         }
-        let place = (self.selection.replica, snapshot.focus);
+        let replica = self.selection.replica;
+        let key = snapshot.focus;
         let follows_latest = self.explanation.follows_latest;
-        if snapshot.explained == Some(place) && snapshot.explains_latest == follows_latest {
+        if snapshot.explained == Some((replica, key)) && snapshot.explains_latest == follows_latest
+        {
             None
         } else if follows_latest {
-            Some(LaboratoryRequest::ExplainLatest(place.0, place.1))
+            Some(LaboratoryRequest::ExplainLatest(replica, key))
         } else {
-            Some(LaboratoryRequest::Explain(Some(place)))
+            Some(LaboratoryRequest::Explain(Some((replica, key))))
         }
     }
 
-    /// True if the open explanation has changes that Enter lists with their prices.
+    /// Returns true if an explanation is open and offers fixes to choose from.
     pub(crate) fn offers_cures(&self, snapshot: &Snapshot) -> bool {
         self.side_panel == SidePanel::Explanation && snapshot.explanation.choice_count() > 0
     }
 
-    /// An open explanation goes on with the new replica.
+    /// Selects a replica. An open explanation switches to it.
     pub(crate) fn select_replica(&mut self, index: usize) -> Vec<Effect> {
         self.explanation.restart();
         self.selection.replica = NodeId::at(index);
@@ -296,7 +308,7 @@ impl Ui {
         self.open_overlay(Overlay::Prompt(Prompt::new(kind, text.into())))
     }
 
-    /// Says what a key did that asks nothing of the actor.
+    /// Shows the confirmation of an action that has no effect outside the screen.
     pub(crate) fn done(&mut self, text: impl Into<String>) -> Vec<Effect> {
         self.status.show(text);
         Vec::new()

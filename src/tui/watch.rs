@@ -1,7 +1,8 @@
-//! `--watch`: looks at the file of the open preset a few times a second. After a save, the laboratory plays the run again.
+//! `--watch` polls the file of the open preset a few times a second. After a save, the laboratory
+//! plays the run again.
 //!
-//! Editors save in steps: they empty the file or move it away, then write. So a file counts only when it has stopped
-//! changing, and a broken or cut file only after a second.
+//! Editors save in steps: they empty the file or move it away, and then write it. So a file is
+//! loaded only when it has stopped changing, and a broken or truncated file only after a second.
 
 use std::{
     fs,
@@ -21,26 +22,33 @@ pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(150);
 /// A file that may be incomplete must stay the same for this many polls.
 const PATIENT_POLLS: u32 = 7;
 
+/// Reloads the open preset when its file changes.
 #[derive(Debug)]
 pub struct PresetWatcher {
-    /// As the command line names them. Only the open one is read.
+    /// The watched files, as the command line names them. Only the open one is read.
     files: Vec<String>,
-    /// `None`: the seed of the preset.
+    /// The seed from the command line, which overrides that of the preset.
     seed: Option<Seed>,
-    /// The file at the last poll, and the number of polls since it changed.
-    seen: Option<(FileVersion, u32)>,
+    /// The file at the last poll.
+    seen: Option<FileVersion>,
+    /// The number of polls since `seen` changed, up to [`PATIENT_POLLS`].
+    unchanged_polls: u32,
     /// The last file that was loaded or refused.
     judged: Option<FileVersion>,
     /// The contents of the last good file.
     good: Vec<u8>,
-    /// The preset and the report of the last snapshot.
+    /// The preset of the last snapshot.
     shown: Option<Arc<Scenario>>,
+    /// The reload report of the last snapshot.
     report: Option<Arc<ReloadReport>>,
     /// The key that the screen showed before the reload.
     key: Option<Arc<str>>,
 }
 
-/// Both are empty if the file cannot be read. The time lets a save without a change count: a file of latencies may be new.
+/// The state of a file. Both fields are empty if it cannot be read.
+///
+/// The time makes a save without changes count too, because a file of latencies that the preset
+/// refers to may have changed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct FileVersion {
     bytes: Vec<u8>,
@@ -56,31 +64,31 @@ pub(super) enum WatchEvent {
 }
 
 impl FileVersion {
-    /// `None` if the path is no regular file: a pipe could block the screen.
+    /// Reads the file. Returns `None` if it is not a regular file, because reading a pipe could
+    /// block the screen.
     fn read(path: &str) -> Option<Self> {
         let Ok(metadata) = fs::metadata(path) else {
             return Some(Self::default());
         };
-        let bytes = metadata.is_file().then(|| read_bytes(Path::new(path)))?;
-        Some(
-            bytes
-                .map(|bytes| Self {
-                    bytes,
-                    modified: metadata.modified().ok(),
-                })
-                .unwrap_or_default(),
-        )
+        if !metadata.is_file() {
+            return None;
+        }
+        let Ok(bytes) = read_bytes(Path::new(path)) else {
+            return Some(Self::default());
+        };
+        let modified = metadata.modified().ok();
+        Some(Self { bytes, modified })
     }
 
-    /// True if it is shorter than `before` and has another last line. The first half of a preset is often valid.
-    fn may_be_cut(&self, before: &[u8]) -> bool {
-        let last_line = |bytes| {
-            <[u8]>::trim_ascii_end(bytes)
-                .rsplit(|byte| *byte == b'\n')
-                .next()
-        };
+    /// Returns true if the file is shorter than `before` and has another last line. Parsing cannot
+    /// detect this, because the first half of a preset is often valid.
+    fn may_be_truncated(&self, before: &[u8]) -> bool {
         self.bytes.len() < before.len() && last_line(&self.bytes) != last_line(before)
     }
+}
+
+fn last_line(bytes: &[u8]) -> Option<&[u8]> {
+    bytes.trim_ascii_end().rsplit(|byte| *byte == b'\n').next()
 }
 
 impl PresetWatcher {
@@ -89,6 +97,7 @@ impl PresetWatcher {
             files,
             seed,
             seen: None,
+            unchanged_polls: 0,
             judged: None,
             good: Vec::new(),
             shown: None,
@@ -97,24 +106,27 @@ impl PresetWatcher {
         }
     }
 
-    /// Call it every [`POLL_INTERVAL`].
+    /// Looks at the file once. The event loop calls this every [`POLL_INTERVAL`].
     pub(super) fn poll(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
-        let path = ui
-            .preset
-            .clone()
-            .filter(|open| self.files.contains(open) && snapshot.replay_status.is_none())?;
+        let path = ui.preset.clone()?;
+        if !self.files.contains(&path) || snapshot.replay_status.is_some() {
+            return None;
+        }
+
         let version = FileVersion::read(&path)?;
-        let polls = self
-            .seen
-            .take()
-            .filter(|(seen, _)| *seen == version)
-            .map_or(0, |(_, polls)| polls + 1);
-        self.seen = Some((version.clone(), polls.min(PATIENT_POLLS)));
-        let is_final = polls >= PATIENT_POLLS;
-        let is_due = is_final || (polls == 1 && !version.may_be_cut(&self.good));
+        if self.seen.as_ref() == Some(&version) {
+            self.unchanged_polls = (self.unchanged_polls + 1).min(PATIENT_POLLS);
+        } else {
+            self.seen = Some(version.clone());
+            self.unchanged_polls = 0;
+        }
+        let is_final = self.unchanged_polls == PATIENT_POLLS;
+        let is_due =
+            is_final || (self.unchanged_polls == 1 && !version.may_be_truncated(&self.good));
         if !is_due || self.judged.as_ref() == Some(&version) {
             return None;
         }
+
         let loaded = find_preset(&path);
         if FileVersion::read(&path)? != version || (loaded.is_err() && !is_final) {
             return None;
@@ -129,15 +141,28 @@ impl PresetWatcher {
             }
         };
         self.good = version.bytes;
-        let mistake = ui
-            .watch_notice
-            .take_if(|notice| matches!(notice, WatchNotice::Mistake(_)));
+        self.on_good_file(scenario, ui, snapshot)
+    }
+
+    /// Removes the notice of an earlier mistake, and reloads the run if the preset has changed.
+    fn on_good_file(
+        &mut self,
+        scenario: Scenario,
+        ui: &mut Ui,
+        snapshot: &Snapshot,
+    ) -> Option<WatchEvent> {
+        let had_mistake = matches!(ui.watch_notice, Some(WatchNotice::Mistake(_)));
         if scenario.text == snapshot.scenario.text {
-            // The problems of this run count again.
-            return mistake.map(|_| {
-                ui.watch_notice = self.report.as_deref().and_then(WatchNotice::of_report);
-                WatchEvent::Redraw
-            });
+            if !had_mistake {
+                return None;
+            }
+            // The run stays as it is, so its problems are shown again.
+            ui.watch_notice = self.report.as_deref().and_then(WatchNotice::of_report);
+            return Some(WatchEvent::Redraw);
+        }
+
+        if had_mistake {
+            ui.watch_notice = None;
         }
         self.key = snapshot
             .view
@@ -166,15 +191,13 @@ impl PresetWatcher {
         };
         ui.forget_old_run();
         ui.watch_notice = WatchNotice::of_report(report);
-        // A sentence shows the key that it is about.
-        let key = self.key.take().filter(|_| snapshot.script.said.is_none());
-        if let Some(key) = snapshot
-            .view
-            .keys
-            .iter()
-            .position(|name| Some(name) == key.as_ref())
+
+        // Show the same key as before, unless a sentence of the script decides which key is shown.
+        if let Some(name) = self.key.take()
+            && snapshot.script.said.is_none()
+            && let Some(index) = snapshot.view.keys.iter().position(|key| *key == name)
         {
-            ui.selection.choose_key(KeyId::at(key), snapshot);
+            ui.selection.choose_key(KeyId::at(index), snapshot);
         }
     }
 }

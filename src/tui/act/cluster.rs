@@ -22,14 +22,11 @@ impl Ui {
         operation: KeyOperation,
         snapshot: &Snapshot,
     ) -> Vec<Effect> {
-        request_from_key(
-            action,
-            vec![Command::Submit(
-                self.selection.operation(operation, snapshot),
-            )],
-        )
+        let operation = self.selection.operation(operation, snapshot);
+        request_from_key(action, vec![Command::Submit(operation)])
     }
 
+    /// Sends the commands of `plan`, and shows its confirmation once they are executed.
     pub(super) fn execute(
         &mut self,
         action: Action,
@@ -61,15 +58,12 @@ impl Ui {
         )
     }
 
-    /// Where monitors watch the primary, the user chooses between three methods.
+    /// Promotes the selected replica. If monitors watch the primary, lists three methods to choose
+    /// from.
     pub(super) fn promote(&mut self, snapshot: &Snapshot) -> ActionResult {
         CommandPlan::check_promotion(&self.selection, snapshot)?;
-        if snapshot
-            .view
-            .settings
-            .primary()
-            .is_none_or(|policy| policy.monitors().is_none())
-        {
+        let policy = snapshot.view.settings.primary();
+        if policy.is_none_or(|policy| policy.monitors().is_none()) {
             return Ok(self.promote_by(PromotionMethod::Hand, snapshot));
         }
         let methods = [
@@ -148,7 +142,7 @@ impl Ui {
         ))
     }
 
-    /// The list stays open until the partition is complete.
+    /// Moves a replica to the other side in the partition editor, which stays open.
     pub(super) fn move_to_other_side(&mut self, node: NodeId, snapshot: &Snapshot) -> Vec<Effect> {
         self.partition_editor.move_replica(node);
         if let Some(list) = self.overlay.list_of(ListKind::PartitionSides) {
@@ -158,17 +152,16 @@ impl Ui {
         Vec::new()
     }
 
-    /// Pauses the clock, so that the messages in the list stay on their way.
+    /// Lists the messages in flight, and pauses the clock so that they do not arrive meanwhile.
     pub(super) fn open_messages(&mut self, snapshot: &Snapshot) -> ActionResult {
         if snapshot.view.messages.is_empty() {
             return Err(Refusal::NoMessage);
         }
         self.overlay = Overlay::list(ListKind::Messages, message_entries(snapshot));
-        Ok(snapshot
-            .is_running()
-            .then_some(Effect::Request(LaboratoryRequest::Pause))
-            .into_iter()
-            .collect())
+        if snapshot.is_running() {
+            return Ok(vec![Effect::Request(LaboratoryRequest::Pause)]);
+        }
+        Ok(Vec::new())
     }
 
     pub(super) fn open_message_faults(
@@ -176,12 +169,8 @@ impl Ui {
         id: MessageId,
         snapshot: &Snapshot,
     ) -> ActionResult {
-        if snapshot
-            .view
-            .messages
-            .iter()
-            .all(|message| message.id != id)
-        {
+        let messages = &snapshot.view.messages;
+        if messages.iter().all(|message| message.id != id) {
             return Err(Refusal::MessageGone);
         }
         Ok(self.open_list(ListKind::MessageFault, message_fault_entries(id, snapshot)))

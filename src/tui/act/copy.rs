@@ -21,7 +21,7 @@ impl Ui {
         Ok(vec![Effect::Copy { what, text }])
     }
 
-    /// A text, and what it is.
+    /// Returns a description of what is selected, and then its text.
     fn selected_text(&self, snapshot: &Snapshot) -> Option<(String, String)> {
         if let Overlay::Choice(_, list) = &self.overlay {
             let entry = *list.filtered().get(list.selected)?;
@@ -50,12 +50,12 @@ impl Ui {
         }
         let mut given = snapshot.run.log().iter().take(snapshot.commands.0);
         let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
-        let (what, command) = match self.preset.as_deref().filter(|_| !by_hand) {
-            Some(preset) => (
+        let (what, command) = match &self.preset {
+            Some(preset) if !by_hand => (
                 "the command that begins this run again",
                 format!("laggard {} --seed {}", shell_quote(preset), snapshot.seed.0),
             ),
-            None => (
+            _ => (
                 "the command that opens this moment",
                 format!("laggard '{link}'"),
             ),

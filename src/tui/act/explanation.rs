@@ -1,4 +1,4 @@
-//! What keys do with the panels of `e` and Enter.
+//! Keys in the explanation panel, which `e` opens, and in the details panel, which Enter opens.
 
 use laggard_lab::{CompareWith, LaboratoryRequest, Snapshot};
 
@@ -24,8 +24,8 @@ impl Ui {
             self.selection.keep_client(self.selection.client);
             self.selection.choose_key(key, snapshot);
         }
-        // Experiments need a clock that stands. A run to a condition ends by itself, and may be
-        // heading for the very anomaly that the user asks about.
+        // The laboratory tries the possible fixes only while the clock is paused. A run to a
+        // condition is left alone, because it ends by itself and may be about to reach the anomaly.
         let has_anomaly = snapshot.anomaly_counts().0 > 0;
         if has_anomaly && snapshot.is_running() && snapshot.run_until.is_none() {
             return vec![Effect::Request(LaboratoryRequest::Pause)];
@@ -33,17 +33,19 @@ impl Ui {
         Vec::new()
     }
 
-    /// Closes the explanation before an action whose result the caption tells.
+    /// Closes the open panel if it would hide the caption, which reports the result of `action`.
     pub(super) fn close_explanation_before(&mut self, action: Action) {
         let group = registry::entry(action).map(|entry| entry.group);
         let is_command = matches!(group, Some(ActionGroup::Data | ActionGroup::Faults));
-        let tells = matches!(
+        let moves_in_script = matches!(
             action,
             Action::TellOn | Action::TellBack | Action::Forward | Action::Backward
         );
         let closes = match self.side_panel {
-            SidePanel::Explanation => tells || is_command || action == Action::RunUntilConverged,
-            SidePanel::Inspector => tells,
+            SidePanel::Explanation => {
+                moves_in_script || is_command || action == Action::RunUntilConverged
+            }
+            SidePanel::Inspector => moves_in_script,
             SidePanel::Closed | SidePanel::Settings => false,
         };
         if closes {
@@ -58,11 +60,18 @@ impl Ui {
         action: Action,
         snapshot: &Snapshot,
     ) -> Option<Vec<Effect>> {
-        match action {
-            Action::Up => self.move_in_panel(-1, snapshot).then(Vec::new),
-            Action::Down => self.move_in_panel(1, snapshot).then(Vec::new),
-            Action::Inspect if self.offers_cures(snapshot) => Some(self.accept_change(snapshot)),
-            _ => None,
+        let by = match action {
+            Action::Up => -1,
+            Action::Down => 1,
+            Action::Inspect if self.offers_cures(snapshot) => {
+                return Some(self.accept_change(snapshot));
+            }
+            _ => return None,
+        };
+        if self.move_in_panel(by, snapshot) {
+            Some(Vec::new())
+        } else {
+            None
         }
     }
 

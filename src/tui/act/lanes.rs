@@ -1,4 +1,4 @@
-//! The luck curve of an anomaly, and its turning point.
+//! The curve that shows how often an anomaly recurs with other seeds, and its turning point.
 
 use laggard_lab::{
     LaboratoryRequest, Snapshot,
@@ -8,7 +8,8 @@ use laggard_lab::{
 use crate::tui::ui::{ActionResult, Effect, SidePanel, Ui, View};
 
 impl Ui {
-    /// The curve stands in the Timeline tab, which an explanation would cover.
+    /// Shows or hides the curve. It is drawn in the Timeline tab, so an explanation that would
+    /// cover it is closed.
     pub(super) fn toggle_luck_curve(&mut self) -> Vec<Effect> {
         if self.side_panel == SidePanel::Explanation {
             self.side_panel = SidePanel::Closed;

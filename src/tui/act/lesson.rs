@@ -21,16 +21,17 @@ use crate::{
 };
 
 impl Ui {
-    /// `None` if the action has another meaning than on the last page or during an attempt.
+    /// Handles the actions that have a special meaning on the summary page or during an attempt at
+    /// a goal. Returns `None` for any other.
     pub(super) fn on_lesson_action(
         &mut self,
         action: Action,
         snapshot: &Snapshot,
     ) -> Option<ActionResult> {
-        // Help lies over the page, which is there again afterwards.
-        let stays = self.overlay.is_open()
+        // Most actions close the summary page. Help and other overlays only cover it.
+        let keeps_page = self.overlay.is_open()
             || matches!(action, Action::Help | Action::Palette | Action::Redraw);
-        let page = if stays {
+        let page = if keeps_page {
             SummaryPage::Hidden
         } else {
             mem::take(&mut self.summary_page)
@@ -46,9 +47,10 @@ impl Ui {
                 self.summary_page = page;
                 Some(Err(Refusal::LastLesson))
             }
-            (Action::Inspect, _) if on_page => Some(Ok(
-                self.start_attempt(snapshot.scenario.goal.as_ref()?, snapshot)
-            )),
+            (Action::Inspect, _) if on_page => {
+                let goal = snapshot.scenario.goal.as_ref()?;
+                Some(Ok(self.start_attempt(goal, snapshot)))
+            }
             (Action::TellOn | Action::Forward, Some(attempt)) => Some(match attempt.progress() {
                 GoalProgress::Reached(_) if snapshot.scenario.allowed_actions.is_some() => {
                     Ok(self.done(SAVE_ANSWER))
@@ -68,7 +70,7 @@ impl Ui {
                     registry::entry(action)?.group,
                     ActionGroup::Program | ActionGroup::Move
                 ) {
-                    // The goal and the actions left come back in place of a hint.
+                    // The caption goes back from a hint to the goal.
                     self.hint = 0;
                 }
                 None
@@ -101,7 +103,9 @@ impl Ui {
         if let Some(next) = self.next_lesson() {
             return Ok(vec![Effect::OpenPreset(next)]);
         }
-        self.course_position().ok_or(Refusal::LastLesson)?;
+        if self.course_position().is_none() {
+            return Err(Refusal::LastLesson);
+        }
         self.summary_page = SummaryPage::Course(course::rules(&self.options.course));
         Ok(Vec::new())
     }
@@ -131,7 +135,8 @@ impl Ui {
             .cloned()
     }
 
-    /// `None` if the open preset is no lesson of the course.
+    /// Returns the index of the open preset in the course, or `None` if it is not part of the
+    /// course.
     fn course_position(&self) -> Option<usize> {
         self.options
             .course
@@ -166,12 +171,10 @@ impl Ui {
         action: Action,
         snapshot: &Snapshot,
     ) -> ActionResult {
-        let Some(LessonPrompt::Question { question, choices }) = snapshot
-            .script
-            .said
-            .as_ref()
-            .filter(|_| self.question.is_open())
-        else {
+        if !self.question.is_open() {
+            return Err(Refusal::NoQuestion);
+        }
+        let Some(LessonPrompt::Question { question, choices }) = &snapshot.script.said else {
             return Err(Refusal::NoQuestion);
         };
         let class = self.class.state();
@@ -187,45 +190,38 @@ impl Ui {
                 self.class.end_vote();
                 Ok(vec![Effect::Request(LaboratoryRequest::NextSentence)])
             }
-            _ => self
-                .question
-                .count(action, choices.len())
-                .map(|()| Vec::new()),
+            _ => {
+                self.question.count(action, choices.len())?;
+                Ok(Vec::new())
+            }
         }
     }
 
-    /// Tells the phones what the screen shows: the text of the script, the question and its answer.
+    /// Sends the phones what the screen shows: the sentence of the script, the question and its
+    /// answer.
     pub(super) fn update_class(&mut self, snapshot: &Snapshot) {
         let script = &snapshot.script;
-        let holds =
+        let is_sentence_true =
             !script.changed_by_user && script.claim_result.as_ref().is_none_or(|(_, holds)| *holds);
         let said = match &script.said {
-            Some(LessonPrompt::Text(text)) if holds => Some(Arc::clone(text)),
+            Some(LessonPrompt::Text(text)) if is_sentence_true => Some(Arc::clone(text)),
             _ => None,
         };
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
-            let key = Arc::clone(key);
-            let phones = script.phones;
-            let is_paused = !snapshot.is_running();
-            let generation = snapshot.run.generation();
             self.class.show(ScreenSummary {
-                key,
+                key: Arc::clone(key),
                 said,
-                is_paused,
-                phones,
-                generation,
+                is_paused: !snapshot.is_running(),
+                phones: script.phones,
+                generation: snapshot.run.generation(),
             });
         }
-        let asks =
+
+        let is_asking =
             self.question.is_open() && matches!(script.said, Some(LessonPrompt::Question { .. }));
-        match self
-            .class
-            .state()
-            .question
-            .as_ref()
-            .map(|question| &question.answer)
-        {
-            Some(AnswerState::Open) if !asks => self.class.withdraw(),
+        let class = self.class.state();
+        match class.question.as_ref().map(|question| &question.answer) {
+            Some(AnswerState::Open) if !is_asking => self.class.withdraw(),
             Some(AnswerState::Pending) => {
                 if let Some(answer) = self.question.step.and_then(|step| outcome(snapshot, step)) {
                     self.class.reveal(answer, snapshot.view.position.at);

@@ -1,4 +1,4 @@
-//! What the screen shows: views, side panel, layout, fog, theme, help.
+//! Actions that change what the screen shows: views, panels, fog, theme and help.
 
 use std::mem;
 
@@ -29,7 +29,7 @@ impl Ui {
         self.open_overlay(Overlay::Choice(kind, list))
     }
 
-    /// Keys and the glossary. In a lesson the glossary comes first.
+    /// Opens help, which lists the keys and the glossary. In a lesson the glossary comes first.
     pub(super) fn open_help(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let keys = action_entries();
         let terms = glossary_entries(&visible_text(self, snapshot));
@@ -69,7 +69,7 @@ impl Ui {
         self.open_overlay(Overlay::None)
     }
 
-    /// Closes an overlay; an open question is up again then.
+    /// Closes the overlay, and shows the question again if one is open.
     pub(super) fn back_to_question(&mut self) -> Vec<Effect> {
         self.open_overlay(if self.question.is_open() {
             Overlay::Question
@@ -78,7 +78,7 @@ impl Ui {
         })
     }
 
-    /// Closes what lies on top.
+    /// Closes the topmost of the overlay, the join page, the panel and the view.
     pub(super) fn close(&mut self) -> Vec<Effect> {
         match mem::take(&mut self.overlay) {
             Overlay::None if self.views.join.is_open => return self.toggle_join_page(),
@@ -92,7 +92,7 @@ impl Ui {
             Overlay::Choice(_, list) if list.covers_question => {
                 return self.back_to_question();
             }
-            // Phones go on voting.
+            // Only the overlay closes. The question stays open, so phones can still vote.
             Overlay::Question => self
                 .status
                 .show("the question waits: Esc shows it again, n goes on"),

@@ -34,11 +34,11 @@ impl Ui {
         if let Some(action) = self.frame.action_at(at) {
             return self.on_action(action, snapshot);
         }
-        let choice = (0..)
-            .zip(&self.frame.choices)
-            .find(|(_, row)| row.contains(at));
-        if let Some((index, _)) = choice.filter(|_| matches!(self.overlay, Overlay::Question)) {
-            return self.on_action(Action::Answer(index), snapshot);
+        if matches!(self.overlay, Overlay::Question) {
+            let mut choices = (0..).zip(&self.frame.choices);
+            if let Some((index, _)) = choices.find(|(_, row)| row.contains(at)) {
+                return self.on_action(Action::Answer(index), snapshot);
+            }
         }
         if self.overlay.is_open() {
             return Vec::new();
@@ -49,8 +49,10 @@ impl Ui {
         if let Some(effects) = self.click_ribbons(at, snapshot) {
             return effects;
         }
-        let card = self.frame.cards.iter().position(|card| card.contains(at));
-        card.map_or_else(Vec::new, |index| self.select_replica(index))
+        match self.frame.cards.iter().position(|card| card.contains(at)) {
+            Some(index) => self.select_replica(index),
+            None => Vec::new(),
+        }
     }
 
     fn on_scroll(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {

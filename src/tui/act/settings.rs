@@ -1,12 +1,12 @@
 //! Keys while the settings panel is open.
 
-use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 
 use crate::tui::{
     registry::Action,
     settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
     ui::{
-        ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
+        ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui, refusal,
         request_from_key,
     },
 };
@@ -17,7 +17,7 @@ impl Ui {
         self.toggle_side_panel(SidePanel::Settings)
     }
 
-    /// Returns `None` if the action does here what it does everywhere.
+    /// Handles the keys of the settings panel. Returns `None` for any other action.
     pub(super) fn on_settings_action(
         &mut self,
         action: Action,
@@ -38,7 +38,7 @@ impl Ui {
         })
     }
 
-    /// Moves the mark by a number of rows.
+    /// Moves the selection by a number of rows.
     pub(super) fn choose_setting(&mut self, by: isize, snapshot: &Snapshot) {
         let rows = SettingRow::all(snapshot);
         let index = self.settings.index_in(&rows).saturating_add_signed(by);
@@ -82,21 +82,24 @@ impl Ui {
         };
         check_restart(current, snapshot)?;
         let shown = self.settings.pending.unwrap_or(current);
-        let index = choices.iter().position(|it| *it == shown).unwrap_or(0);
+        let index = choices
+            .iter()
+            .position(|choice| *choice == shown)
+            .unwrap_or(0);
         let next = match direction {
             TurnDirection::Down => index.checked_sub(1),
             TurnDirection::Up => Some(index + 1),
             TurnDirection::Cycle => Some((index + 1) % choices.len()),
         };
         let next = next.and_then(|next| choices.get(next).copied());
-        let next = next.ok_or_else(|| "it goes no further that way".to_owned())?;
+        let next = next.ok_or_else(|| refusal("it goes no further that way"))?;
         self.settings.pending = if next == current { None } else { Some(next) };
         Ok(Vec::new())
     }
 
     /// Begins a new run. The settings panel stays open.
     pub(super) fn restart(&mut self, restart: Restart, snapshot: &Snapshot) -> ActionResult {
-        let run = restart.plan(snapshot)?;
+        let run = restart.plan(snapshot).map_err(refusal)?;
         let chosen = self.settings.chosen;
         // This also forgets the name of the preset, which no longer opens this run.
         self.reset();
@@ -113,13 +116,14 @@ impl Ui {
     }
 }
 
-fn check_restart(restart: Restart, snapshot: &Snapshot) -> Result<(), String> {
+fn check_restart(restart: Restart, snapshot: &Snapshot) -> Result<(), Refusal> {
     match restart.obstacle(&snapshot.scenario) {
-        Some(why) => Err(format!("this cannot change: {why}")),
+        Some(why) => Err(refusal(format!("this cannot change: {why}"))),
         None => Ok(()),
     }
 }
 
+/// Steps a setting that can change during the run.
 fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
     let name = setting.name().trim_start();
     let why = match setting.state(snapshot) {
@@ -130,5 +134,5 @@ fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) 
             None => format!("{name}: it goes no further that way"),
         },
     };
-    Err(why.into())
+    Err(refusal(why))
 }

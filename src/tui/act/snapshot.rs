@@ -1,4 +1,4 @@
-//! What a new snapshot changes on the screen without a key.
+//! Brings the state of the screen up to date with a new snapshot.
 
 use laggard_lab::{Snapshot, StepFocus};
 
@@ -7,6 +7,7 @@ use crate::tui::ui::{
 };
 
 impl Ui {
+    /// Updates the selection, the status line, open lists and the class from a new snapshot.
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
         self.follow_script(snapshot);
         if self.side_panel == SidePanel::Closed {
@@ -22,7 +23,7 @@ impl Ui {
         self.assign_colours(snapshot);
     }
 
-    /// Open lists stay up to date while the run goes on.
+    /// Rebuilds the entries of an open list that depend on the run.
     fn refresh_lists(&mut self, snapshot: &Snapshot) {
         let Overlay::Choice(kind, _) = self.overlay else {
             return;

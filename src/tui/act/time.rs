@@ -1,4 +1,4 @@
-//! The clock and the script; branches and marked moments to go back to.
+//! Actions that control the clock and the script, and that go to branches and marks.
 
 use laggard_lab::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
 use laggard_sim::{RunPosition, SharedSort, action::Condition};
@@ -70,14 +70,15 @@ impl Ui {
         }
         if !snapshot.is_in_past() {
             let advised = coach::advised_action(self, snapshot);
-            // These look back, or only open something to choose from.
-            let leads_on = |action: &Action| {
+            // The remote skips advice that goes back in time, opens a list or a panel, or crashes a
+            // replica.
+            let moves_forward = |action: &Action| {
                 !matches!(
                     action,
                     Action::StepBack | Action::Branches | Action::Inspect | Action::Crash
                 )
             };
-            if let Some(action) = advised.filter(leads_on) {
+            if let Some(action) = advised.filter(moves_forward) {
                 return Ok(vec![Effect::Action(action)]);
             }
         }
@@ -86,19 +87,24 @@ impl Ui {
 
     /// Marks the moment, or removes its mark.
     pub(super) fn toggle_mark(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let line = snapshot.run.generation();
+        let generation = snapshot.run.generation();
         let at = snapshot.view.position;
         if let Some(index) = self
             .marks
             .iter()
-            .position(|mark| (mark.line, mark.at) == (line, at))
+            .position(|mark| mark.generation == generation && mark.at == at)
         {
             let removed = self.marks.remove(index);
             return Ok(self.done(format!("mark {} is taken away", removed.number)));
         }
+
         let is_free = |number: &u8| self.marks.iter().all(|mark| mark.number != *number);
         let number = (1..=9).find(is_free).ok_or(Refusal::TooManyMarks)?;
-        self.marks.push(TimelineMark { number, line, at });
+        self.marks.push(TimelineMark {
+            number,
+            generation,
+            at,
+        });
         self.marks.shared_sort_by_key(|mark| mark.number);
         Ok(self.done(format!(
             "{} is mark {number}; :branches goes back there",
@@ -132,7 +138,7 @@ impl Ui {
 
     pub(super) fn go_to_mark(&mut self, number: u8, snapshot: &Snapshot) -> ActionResult {
         let mark = self.marks.iter().find(|mark| mark.number == number);
-        let TimelineMark { line, at, .. } = *mark.ok_or(Refusal::NoMatch)?;
+        let TimelineMark { generation, at, .. } = *mark.ok_or(Refusal::NoMatch)?;
         if at.at > snapshot.end.at {
             return Err(Refusal::MarkBeyondEnd {
                 number,
@@ -140,9 +146,9 @@ impl Ui {
             });
         }
         self.status.show(format!("mark {number}, at {}", at.at));
-        // On another line the same step may be at another time.
-        let is_same_line = line == snapshot.run.generation();
-        let request = if is_same_line {
+        // On another branch the same step may happen at another time, so go by the time.
+        let is_same_branch = generation == snapshot.run.generation();
+        let request = if is_same_branch {
             LaboratoryRequest::Seek(at)
         } else {
             LaboratoryRequest::SeekTime(at.at)

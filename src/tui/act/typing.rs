@@ -11,8 +11,8 @@ use crate::{
         registry::Action,
         settings::{Restart, parse_replica_count},
         ui::{
-            ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind, Toggle,
-            Ui, request_from_key, stop_request,
+            ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
+            Toggle, Ui, refusal, request_from_key, stop_request,
         },
     },
 };
@@ -31,17 +31,12 @@ impl Ui {
             }
             Overlay::Choice(kind, list) => {
                 list.type_text(text);
-                // With up to nine replicas one digit selects one.
-                let count = snapshot.view.replicas.len();
-                let number = text
-                    .parse()
-                    .ok()
-                    .filter(|number| count <= 9 && (1..=count).contains(number));
-                if let (ListKind::SecondReplica(action), Some(number)) = (*kind, number)
-                    && number - 1 != self.selection.replica.index()
+                if let ListKind::SecondReplica(action) = *kind
+                    && let Some(other) = replica_of_digit(text, snapshot)
+                    && other != self.selection.replica
                 {
                     self.overlay = Overlay::None;
-                    let result = self.change_link(action, NodeId::at(number - 1), snapshot);
+                    let result = self.change_link(action, other, snapshot);
                     return result.unwrap_or_else(|why| self.refuse_action(why));
                 }
             }
@@ -50,7 +45,7 @@ impl Ui {
         Vec::new()
     }
 
-    /// Returns true if the first page of help was open, and the full list is open now.
+    /// Goes from the first page of help to its full list. Returns false if that page was not open.
     fn leave_help_page(&mut self) -> bool {
         let was_on_page = self.overlay.shows_help_page();
         if let Some(list) = self.overlay.list_of(ListKind::Help) {
@@ -84,9 +79,10 @@ impl Ui {
         if self.overlay.is_typing() {
             return self.edit(action, snapshot);
         }
+
         let keys = snapshot.view.keys.len();
         let count = snapshot.view.replicas.len();
-        let step = match action {
+        let key_offset = match action {
             Action::Client => return Ok(self.next_client(snapshot)),
             Action::NextKey | Action::PreviousKey if keys < 2 => return Err(Refusal::SingleKey),
             Action::NextKey => 1,
@@ -108,8 +104,10 @@ impl Ui {
             }
         };
         self.explanation.restart();
-        self.selection
-            .choose_key(KeyId::at((snapshot.focus.index() + step) % keys), snapshot);
+        self.selection.choose_key(
+            KeyId::at((snapshot.focus.index() + key_offset) % keys),
+            snapshot,
+        );
         Ok(Vec::new())
     }
 
@@ -119,19 +117,13 @@ impl Ui {
             return Ok(Vec::new());
         }
         match mem::take(&mut self.overlay) {
-            Overlay::Prompt(prompt) if prompt.kind == PromptKind::Replicas => {
-                let count = parse_replica_count(prompt.text()).map_err(Refusal::from);
-                let result =
-                    count.and_then(|count| self.restart(Restart::Replicas(count), snapshot));
+            Overlay::Prompt(prompt) => {
+                let result = self.accept_prompt(&prompt, snapshot);
                 if result.is_err() {
                     self.overlay = Overlay::Prompt(prompt);
                 }
                 result
             }
-            Overlay::Prompt(prompt) => prompt.effects(&self.selection, snapshot).map_err(|why| {
-                self.overlay = Overlay::Prompt(prompt);
-                why.into()
-            }),
             Overlay::Choice(kind, list) => self.choose(kind, list, snapshot),
             closed @ (Overlay::None | Overlay::Question) => {
                 self.overlay = closed;
@@ -140,6 +132,15 @@ impl Ui {
         }
     }
 
+    fn accept_prompt(&mut self, prompt: &Prompt, snapshot: &Snapshot) -> ActionResult {
+        if prompt.kind == PromptKind::Replicas {
+            let count = parse_replica_count(prompt.text()).map_err(refusal)?;
+            return self.restart(Restart::Replicas(count), snapshot);
+        }
+        prompt.effects(&self.selection, snapshot).map_err(refusal)
+    }
+
+    /// Carries out the selected entry of a list that has just been closed.
     fn choose(&mut self, kind: ListKind, list: FilterList, snapshot: &Snapshot) -> ActionResult {
         let request = |request| vec![Effect::Request(request)];
         let choice = list.selected_choice();
@@ -191,10 +192,10 @@ impl Ui {
                 text,
             }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
-            ListChoice::ResumeLesson(lesson, step) => {
+            ListChoice::ResumeLesson(lesson, key_offset) => {
                 vec![
                     Effect::OpenPreset(lesson),
-                    Effect::Request(LaboratoryRequest::RunScriptTo(step)),
+                    Effect::Request(LaboratoryRequest::RunScriptTo(key_offset)),
                 ]
             }
             ListChoice::Refused(why) => return Err(why),
@@ -203,11 +204,10 @@ impl Ui {
         })
     }
 
-    /// The entries of the palette that change the screen itself.
+    /// Carries out an entry of the palette that changes an option of the screen.
     fn set_option(&mut self, choice: &ListChoice) -> Vec<Effect> {
         match *choice {
             ListChoice::View(view) => self.show_view(view),
-
             ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth)),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;
@@ -236,5 +236,17 @@ impl Ui {
             }
             _ => Vec::new(),
         }
+    }
+}
+
+/// Returns the replica that a typed digit selects. In a cluster of ten or more, a digit is only the
+/// start of a number.
+fn replica_of_digit(text: &str, snapshot: &Snapshot) -> Option<NodeId> {
+    let count = snapshot.view.replicas.len();
+    let number: usize = text.parse().ok()?;
+    if count <= 9 && (1..=count).contains(&number) {
+        Some(NodeId::at(number - 1))
+    } else {
+        None
     }
 }

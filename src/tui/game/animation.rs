@@ -1,4 +1,4 @@
-//! The animation of the part of a story that a choice has set off.
+//! The animation of the part of a level's script that a choice has started.
 
 use laggard_lab::game::GamePage;
 use laggard_run::Timeline;
@@ -6,7 +6,7 @@ use laggard_sim::SimTime;
 
 /// The number of frames between two events.
 const FRAMES_PER_EVENT: u64 = 10;
-/// A stretch of the story with many events has fewer frames for each, and about this many in all.
+/// An animation with many events has fewer frames for each, and about this many in all.
 const MAX_FRAMES: u64 = 90;
 
 #[derive(Debug)]
@@ -33,6 +33,7 @@ impl StoryAnimation {
         );
         stops.push(end.at);
         stops.dedup();
+
         let frames_per_event = (MAX_FRAMES / stops.len() as u64).clamp(1, FRAMES_PER_EVENT);
         let mut frames = Vec::new();
         for pair in stops.windows(2) {
@@ -44,7 +45,11 @@ impl StoryAnimation {
             timeline: timeline.clone(),
             frames,
         };
-        animation.advance().then_some(animation)
+        if animation.advance() {
+            Some(animation)
+        } else {
+            None
+        }
     }
 
     /// Goes to the next frame. Returns false after the last one.

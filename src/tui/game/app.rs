@@ -1,4 +1,4 @@
-//! The game as an application of the event loop. It has a timer only while the story moves.
+//! The game as an application of the event loop. It has a timer only while an animation runs.
 
 use std::{io, ops::ControlFlow, sync::Arc};
 

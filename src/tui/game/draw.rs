@@ -33,17 +33,18 @@ use crate::{
 
 /// From this width on the margins are three columns.
 const WIDE: u16 = 100;
-/// The rows for the last events while the story is not over.
+/// The number of rows for the last events while the player still has a turn.
 const EVENT_ROWS: u16 = 2;
-/// The rows that the picture does not need before the story begins.
+/// The number of rows for messages in the picture. They are not needed before the script begins.
 const WIRE_ROWS: u16 = 2;
 
 /// Draws the game, and returns the areas that keys and clicks refer to.
 pub(super) fn draw(game: &GameScreen, buffer: &mut Buffer) -> DrawnAreas {
     let styles = game.styles();
     let mut drawn = DrawnAreas::default();
-    let class = game.class.as_ref();
-    if let Some((class, address)) = class.and_then(|it| Some((it, it.shown_address?))) {
+    if let Some(class) = &game.class
+        && let Some(address) = class.shown_address
+    {
         let page = JoinPage {
             class,
             address,
@@ -86,8 +87,11 @@ impl StatefulWidget for PageWidget<'_> {
             menu: menu.height(area.width),
             ..PageRows::default()
         };
-        let snapshot = self.game.snapshot.as_ref();
-        let snapshot = if self.game.shows_log { None } else { snapshot };
+        let snapshot = if self.game.shows_log {
+            None
+        } else {
+            self.game.snapshot.as_ref()
+        };
         if snapshot.is_some() {
             wanted.picture = ClusterPicture::preferred_height(body.as_size());
             wanted.events = self.event_rows();
@@ -113,7 +117,7 @@ impl StatefulWidget for PageWidget<'_> {
             } else {
                 areas.events
             };
-            self.render_story(snapshot, areas.picture, events, buffer);
+            self.render_cluster(snapshot, areas.picture, events, buffer);
         }
         let is_row = menu.is_row(area.width);
         if !self.game.is_animating() {
@@ -182,7 +186,10 @@ impl PageWidget<'_> {
 
     /// Returns the rows that the moves and the last events need.
     fn event_rows(&self) -> u16 {
-        let moves = self.page.timeline().map(|it| self.page.moves(it).len());
+        let moves = self
+            .page
+            .timeline()
+            .map(|timeline| self.page.moves(timeline).len());
         let moves = cells(moves.unwrap_or(0));
         if self.page.is_turn() {
             moves + EVENT_ROWS
@@ -192,7 +199,7 @@ impl PageWidget<'_> {
     }
 
     /// Draws the picture, and below it the last events and the moves that are on no wire.
-    fn render_story(&self, snapshot: &Snapshot, area: Rect, below: Rect, buffer: &mut Buffer) {
+    fn render_cluster(&self, snapshot: &Snapshot, area: Rect, below: Rect, buffer: &mut Buffer) {
         let keys = snapshot.run.simulation().key_ids().collect();
         let mut picture = ClusterPicture::new(snapshot, self.styles).keys(keys);
         let mut moves = self.page.moves(&snapshot.run);
@@ -202,7 +209,7 @@ impl PageWidget<'_> {
         } else if let Some(message) = self.page.upcoming_message
             && !self.game.is_animating()
         {
-            // The picture leaves out a receipt or a request unless it has a note.
+            // The picture draws an acknowledgement or a request only if it has a note.
             picture = picture.message_note(message, String::new());
         }
         Widget::render(picture, area, buffer);
@@ -221,7 +228,7 @@ impl PageWidget<'_> {
             })
             .collect();
         let rows = usize::from(below.height).saturating_sub(lines.len());
-        // A verdict tells the last event itself, so a few rows of the log would only repeat it.
+        // A verdict describes the last event itself, so a few rows of the log would only repeat it.
         if self.page.is_turn() || self.game.is_animating() || rows > EVENT_ROWS.into() {
             let log = self.page.log_until(snapshot.run.position());
             lines.extend(wrapper.last_entries(&log, rows));
@@ -251,7 +258,12 @@ impl PageWidget<'_> {
             hints.push(("l", "back to the picture"));
             return hints;
         }
-        hints.extend(self.page.shortcuts.iter().map(|it| shortcut_names(*it)));
+        hints.extend(
+            self.page
+                .shortcuts
+                .iter()
+                .map(|choice| shortcut_names(*choice)),
+        );
         if self.game.snapshot.is_some() && !self.page.log().is_empty() {
             hints.push(("l", "log"));
         }

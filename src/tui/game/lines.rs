@@ -13,7 +13,7 @@ use laggard_sim::ReplicaView;
 use super::progress_file::ProgressFile;
 use crate::tui::role_label::RoleLabel;
 
-/// The key and the word for a choice that has no number.
+/// Returns the key and the word for a choice that has no number.
 pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str) {
     match choice {
         GameChoice::Undo => ("u", "undo"),
@@ -22,13 +22,10 @@ pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str)
     }
 }
 
-/// The page, without the first `known` lines of its log.
+/// Returns the page as text, without the first `known` lines of its log.
 pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
-    let mut lines = vec![
-        format!("{} {}", with_full_stop(&page.title), page.status)
-            .trim_end()
-            .to_owned(),
-    ];
+    let heading = format!("{} {}", with_full_stop(&page.title), page.status);
+    let mut lines = vec![heading.trim_end().to_owned()];
     lines.extend(page.text.iter().map(|(_, text)| text.clone()));
     if let Some(timeline) = page.timeline() {
         let log = page.log().into_iter().skip(known);
@@ -37,11 +34,10 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     }
     lines.extend(page.outcome.iter().map(|(_, text)| text.clone()));
     lines.push(page.question.clone());
-    lines.extend(
-        (1..)
-            .zip(&page.choices)
-            .map(|(number, (text, _)): (usize, _)| format!("{number}: {text}")),
-    );
+    for (index, (text, _)) in page.choices.iter().enumerate() {
+        lines.push(format!("{}: {text}", index + 1));
+    }
+
     let words: Vec<&str> = page
         .shortcuts
         .iter()
@@ -74,7 +70,8 @@ fn replica_lines(timeline: &Timeline) -> Vec<String> {
     view.replicas.iter().map(line).collect()
 }
 
-/// The answer to one line of the player.
+/// Plays the choice that `line` names, and returns the text to print. Returns `Break` if the player
+/// quits.
 pub fn on_line(
     session: &mut GameSession,
     file: &mut ProgressFile,
@@ -82,17 +79,7 @@ pub fn on_line(
 ) -> ControlFlow<(), String> {
     let page = session.page();
     let word = line.trim();
-    let numbered = word
-        .parse::<usize>()
-        .ok()
-        .and_then(|number| page.choices.get(number.checked_sub(1)?));
-    let named = || {
-        page.shortcuts
-            .iter()
-            .copied()
-            .find(|choice| shortcut_names(*choice).1 == word)
-    };
-    let Some(choice) = numbered.map(|(_, choice)| *choice).or_else(named) else {
+    let Some(choice) = find_choice(&page, word) else {
         if word == "quit" {
             return ControlFlow::Break(());
         }
@@ -101,15 +88,27 @@ pub fn on_line(
             page.choices.len()
         ));
     };
+
+    // The number of lines of the log that the player has already read.
     let known = match choice {
         GameChoice::Pass | GameChoice::Move(_) | GameChoice::FinishStory => page.log().len(),
         GameChoice::Begin | GameChoice::Cure(_) => 0,
         _ => usize::MAX,
     };
     session.choose(choice);
-    let warning = file
-        .save(&session.progress)
-        .err()
-        .map_or_else(String::new, |why| why + "\n");
-    ControlFlow::Continue(warning + &page_text(&session.page(), known))
+    let text = page_text(&session.page(), known);
+    ControlFlow::Continue(match file.save(&session.progress) {
+        Ok(_) => text,
+        Err(warning) => format!("{warning}\n{text}"),
+    })
+}
+
+/// Returns the choice that has `word` as its number or as the name of its shortcut.
+fn find_choice(page: &GamePage<'_>, word: &str) -> Option<GameChoice> {
+    if let Ok(number) = word.parse::<usize>() {
+        let (_, choice) = page.choices.get(number.checked_sub(1)?)?;
+        return Some(*choice);
+    }
+    let mut shortcuts = page.shortcuts.iter().copied();
+    shortcuts.find(|choice| shortcut_names(*choice).1 == word)
 }

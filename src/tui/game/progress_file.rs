@@ -10,9 +10,20 @@ use std::{env, fs, io, path::PathBuf};
 
 use laggard_lab::{files::state_folder, game::GameProgress};
 use laggard_preset::io::describe_io_error;
+use thiserror::Error;
 
 use crate::system::{IS_WEB_PAGE, WriteMode, write_whole_file};
 
+/// The reason why the player's progress was not saved.
+#[derive(Debug, Error)]
+pub(super) enum SaveError {
+    #[error("Your progress is not kept: set HOME or XDG_STATE_HOME.")]
+    NoStateFolder,
+    #[error("Your progress is not kept: {} ({}).", describe_io_error(.source), .path.display())]
+    Io { path: PathBuf, source: io::Error },
+}
+
+/// The file that stores which levels the player has solved.
 #[derive(Debug, Default)]
 pub struct ProgressFile {
     path: Option<PathBuf>,
@@ -21,7 +32,8 @@ pub struct ProgressFile {
 }
 
 impl ProgressFile {
-    /// The user's file, and the progress in it. A damaged file counts as empty; [`Self::save`] reports it.
+    /// Returns the user's file and the progress in it. A damaged file counts as empty, and
+    /// [`Self::save`] reports it later.
     pub fn of_user() -> (Self, GameProgress) {
         let mut file = Self {
             path: state_folder().map(|folder| folder.join("play.json")),
@@ -49,8 +61,8 @@ impl ProgressFile {
     ///
     /// # Errors
     ///
-    /// A sentence for the player. A damaged file stays as it is.
-    pub(super) fn save(&mut self, progress: &GameProgress) -> Result<Option<String>, String> {
+    /// Fails if the file cannot be written. A damaged file is left as it is.
+    pub(super) fn save(&mut self, progress: &GameProgress) -> Result<Option<String>, SaveError> {
         if self.kept == *progress {
             return Ok(None);
         }
@@ -60,10 +72,7 @@ impl ProgressFile {
                 .ok()
                 .map(|text| format!("\x1b]7000;{text}\x07")));
         }
-        let path = self
-            .path
-            .as_ref()
-            .ok_or("Your progress is not kept: set HOME or XDG_STATE_HOME.")?;
+        let path = self.path.as_ref().ok_or(SaveError::NoStateFolder)?;
         let written = self.read().and_then(|mut all| {
             all.merge(progress);
             write_whole_file(
@@ -72,12 +81,12 @@ impl ProgressFile {
                 WriteMode::Private,
             )
         });
-        written.map(|()| None).map_err(|why| {
-            format!(
-                "Your progress is not kept: {} ({}).",
-                describe_io_error(&why),
-                path.display()
-            )
-        })
+        match written {
+            Ok(()) => Ok(None),
+            Err(source) => Err(SaveError::Io {
+                path: path.clone(),
+                source,
+            }),
+        }
     }
 }

@@ -7,8 +7,9 @@ use ratatui::layout::{
 
 /// The rows that a list of choices keeps on the lowest screen.
 const MIN_MENU_ROWS: u16 = 3;
-/// The rows of a picture that has only names and values, and of one that also has clients.
+/// The height of a picture that has only names and values.
 const SMALLEST_PICTURE: u16 = 2;
+/// The height of a picture that also has clients.
 const LOW_PICTURE: u16 = 7;
 
 /// A number of rows for each part of a page, from the top.
@@ -45,9 +46,11 @@ impl FreeRows {
 
     /// Takes one row for a gap if one is free and `is_wanted`.
     fn gap(&mut self, is_wanted: bool) -> u16 {
-        let mut rows = 0;
-        self.grow(&mut rows, u16::from(is_wanted));
-        rows
+        if !is_wanted || self.0 == 0 {
+            return 0;
+        }
+        self.0 -= 1;
+        1
     }
 }
 
@@ -74,6 +77,7 @@ impl PageRows {
         let above_menu = free.gap(self.prompt > 0);
         free.grow(&mut rows.picture, self.picture);
         let below_events = free.gap(has_picture);
+
         let events = if has_picture { Fill(1) } else { Length(0) };
         let [text, _, picture, events, _, prompt, _, menu, _] = Layout::vertical([
             Length(rows.text),

@@ -36,7 +36,7 @@ pub struct GameScreen {
     typed: Option<usize>,
     /// The first visible line of a long text or of the log. It may lie beyond the last one.
     pub(super) scroll: usize,
-    /// The whole log stands in the place of the picture.
+    /// True while the whole log is shown in place of the picture.
     pub(super) shows_log: bool,
     animation: Option<StoryAnimation>,
     snapshots: SnapshotSeries,
@@ -57,7 +57,7 @@ pub(super) struct DrawnAreas {
     pub(super) hidden_lines: usize,
 }
 
-/// The phones that vote.
+/// The class whose phones vote on each move.
 #[derive(Debug)]
 pub struct GameClass {
     pub room: Arc<Classroom>,
@@ -128,8 +128,8 @@ impl GameScreen {
     /// Returns the choice that Enter takes: the user's own, or else the first with most votes.
     pub(super) fn selection(&self, page: &GamePage<'_>) -> usize {
         let votes = self.votes(page);
-        let most = votes.iter().max().filter(|most| **most > 0);
-        let winner = most.and_then(|most| votes.iter().position(|count| count == most));
+        let highest = votes.iter().max().filter(|count| **count > 0);
+        let winner = highest.and_then(|highest| votes.iter().position(|count| count == highest));
         self.selected.or(winner).unwrap_or(page.first_choice)
     }
 
@@ -164,8 +164,8 @@ impl GameScreen {
     }
 
     pub(super) fn choose(&mut self, choice: GameChoice) {
-        let story_went_on_from = self.session.choose(choice);
-        self.animation = match story_went_on_from {
+        let resumed_at = self.session.choose(choice);
+        self.animation = match resumed_at {
             Some(from) if self.motion == Motion::Full => {
                 StoryAnimation::new(&self.session.page(), from)
             }
@@ -174,7 +174,7 @@ impl GameScreen {
         self.warning = None;
         match self.file.save(&self.session.progress) {
             Ok(output) => self.output = output,
-            Err(why) => self.warning = Some(why),
+            Err(error) => self.warning = Some(error.to_string()),
         }
         if choice == GameChoice::Hint {
             return;
@@ -265,12 +265,15 @@ impl GameScreen {
         }
     }
 
-    /// A digit only selects, because 1 may be the beginning of 12.
+    /// Selects a choice by its number. It is not played yet, because 1 may be the beginning of 12.
     fn select_by_digit(&mut self, typed: Option<usize>, digit: usize, count: usize) {
-        let with_typed = typed.map(|tens| tens * 10 + digit);
-        let mut numbers = with_typed.into_iter().chain([digit]);
-        self.typed = numbers.find(|number| (1..=count).contains(number));
-        if let Some(number) = self.typed {
+        let is_choice = |number: usize| (1..=count).contains(&number);
+        let number = match typed {
+            Some(tens) if is_choice(tens * 10 + digit) => tens * 10 + digit,
+            _ => digit,
+        };
+        if is_choice(number) {
+            self.typed = Some(number);
             self.selected = Some(number - 1);
         }
     }
@@ -291,7 +294,7 @@ impl GameScreen {
         self.scroll = first_line.min(self.drawn.hidden_lines);
     }
 
-    /// Returns true if the key belongs to the page on which phones join.
+    /// Opens, turns or closes the page on which phones join. Returns true if it has used the key.
     fn on_class_key(&mut self, code: KeyCode) -> bool {
         let Some(class) = &mut self.class else {
             return false;

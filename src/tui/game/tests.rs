@@ -59,7 +59,10 @@ fn choices(screen: &GameScreen) -> Vec<String> {
 /// Returns what each replica in the picture holds of the first key.
 fn shown_values(screen: &GameScreen) -> Vec<String> {
     let replicas = &screen.snapshot.as_ref().expect("a picture").view.replicas;
-    replicas.iter().map(|it| values_text(&it.held[0])).collect()
+    replicas
+        .iter()
+        .map(|replica| values_text(&replica.held[0]))
+        .collect()
 }
 
 fn assert_fits(screen: &mut GameScreen) {
@@ -83,7 +86,7 @@ fn assert_fits(screen: &mut GameScreen) {
     }
     if let Some(timeline) = page.timeline() {
         let replicas = &timeline.simulation().scenario().replicas;
-        let names_all = |row: &str| replicas.iter().all(|it| row.contains(&*it.name));
+        let names_all = |row: &str| replicas.iter().all(|replica| row.contains(&*replica.name));
         assert!(frame.lines().any(names_all), "no row of cards in\n{frame}");
     }
 }
@@ -183,12 +186,14 @@ fn in_every_level_the_winning_picture_differs_from_the_losing_one() {
     let cluster = |screen: &GameScreen| {
         let snapshot = screen.snapshot.as_ref().expect("a picture");
         let operations = snapshot.operations.operations.iter();
-        let answers: Vec<_> = operations.map(|it| it.answer.clone()).collect();
+        let answers: Vec<_> = operations
+            .map(|operation| operation.answer.clone())
+            .collect();
         let held: Vec<_> = snapshot
             .view
             .replicas
             .iter()
-            .map(|it| it.held.clone())
+            .map(|replica| replica.held.clone())
             .collect();
         (answers, held)
     };

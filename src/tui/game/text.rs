@@ -75,7 +75,10 @@ impl<'a> TextWrapper<'a> {
     /// Returns the last entries of `log` that fit into `rows`, without the moves. If rows are short,
     /// the minor entries are left out.
     pub(super) fn last_entries(self, log: &[LogLine], rows: usize) -> Vec<Line<'static>> {
-        let mut entries: Vec<&LogLine> = log.iter().filter(|it| it.kind != LogKind::Move).collect();
+        let mut entries: Vec<&LogLine> = log
+            .iter()
+            .filter(|entry| entry.kind != LogKind::Move)
+            .collect();
         if entries.len() > rows {
             entries.retain(|entry| log_role(entry) != ColourRole::Dim);
         }
@@ -101,7 +104,7 @@ impl<'a> TextWrapper<'a> {
     }
 }
 
-/// Wraps text without parting a time from its unit.
+/// Wraps text without separating a number from its unit of time.
 fn wrap(text: &str, width: u16) -> Vec<String> {
     let mut glued = String::new();
     for word in text.split_whitespace() {

@@ -1,7 +1,8 @@
-//! Requests to the laboratory, which runs as fast as it can, and what the answer says of them.
+//! Sends requests to the laboratory, which runs as fast as it can, and prints their results.
 //!
-//! Where the screen opens a list, the line itself chooses: by the label of an entry, its number, or words that only one entry has.
-//! Commas separate several choices for a list that opens another one or stays open.
+//! Where the screen would open a list, the rest of the line chooses an entry: by its label, by its
+//! number, or by words that only this entry contains. If a list opens another one or stays open,
+//! commas separate the choices.
 //!
 //! ```text
 //! > partition-link nyc
@@ -16,13 +17,15 @@ use laggard_lab::{
 };
 use laggard_run::{CommandSource, check::Verdict, script::LessonPrompt};
 
-use super::state::{LineOutput, Repl};
+use super::{
+    state::{LineOutput, Repl},
+    words::parse_setting_change,
+};
 use crate::{
     presets::find_preset,
     tui::{
         registry::Action,
         save,
-        settings::{SettingId, TurnDirection},
         ui::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
             stop_entries, stop_request,
@@ -30,9 +33,10 @@ use crate::{
     },
 };
 
-/// Steps that one request may take.
+/// The largest number of simulation steps for one request.
 const MAX_STEPS: usize = 2_000_000;
-/// Steps without a printed event, such as a message sent, that `step` passes over.
+/// The largest number of steps that `step` skips because they print nothing, such as sending a
+/// message.
 const MAX_SILENT_STEPS: usize = 256;
 
 impl Repl {
@@ -52,7 +56,7 @@ impl Repl {
                     say(&save::session(&self.snapshot()).unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::Copy { text, .. } => say(&text),
-                // The others are for the screen.
+                // The other effects need a screen.
                 _ => {}
             }
         }
@@ -84,11 +88,12 @@ impl Repl {
 
     /// Prints the whole explanation of the selected replica, and closes it.
     pub(super) fn explain(&mut self, say: LineOutput<'_>) {
-        let about = (self.ui.selection.replica, self.snapshot().focus);
+        let replica = self.ui.selection.replica;
+        let key = self.snapshot().focus;
         let request = if self.ui.explanation.follows_latest {
-            LaboratoryRequest::ExplainLatest(about.0, about.1)
+            LaboratoryRequest::ExplainLatest(replica, key)
         } else {
-            LaboratoryRequest::Explain(Some(about))
+            LaboratoryRequest::Explain(Some((replica, key)))
         };
         self.ui.side_panel = SidePanel::Closed;
         self.run_request(request, say);
@@ -101,7 +106,8 @@ impl Repl {
         self.run_request(LaboratoryRequest::Explain(None), say);
     }
 
-    /// Prints the curve of the last anomaly. There is no picture to hide, so a curve gives way to the new one.
+    /// Prints the curve of the last anomaly. The request toggles the curve, so an existing one is
+    /// removed first.
     fn print_luck_curve(&mut self, say: LineOutput<'_>) {
         if self.snapshot().luck_curve.is_some() {
             self.run_request(LaboratoryRequest::ToggleLuckCurve, say);
@@ -123,7 +129,7 @@ impl Repl {
     ) {
         match Prompt::new(kind, text.into()).effects(&self.ui.selection, snapshot) {
             Ok(effects) => self.run_effects(effects, say),
-            Err(why) => say(&why),
+            Err(error) => say(&error.to_string()),
         }
     }
 
@@ -147,7 +153,7 @@ impl Repl {
         if has_events {
             print_events(&self.laboratory, &mut self.reported_step, say);
         }
-        // After a jump in time, the events on the way are not news.
+        // The events that a jump in time has passed over are not printed.
         self.reported_step = self.laboratory.timeline().position().step;
         print_result(result, say);
         let result = self
@@ -156,12 +162,11 @@ impl Repl {
                 print_events(laboratory, &mut self.reported_step, say);
             });
         print_result(result, say);
-        for (what, verdict) in self
-            .laboratory
-            .take_step_result()
-            .into_iter()
-            .flat_map(|done| done.verdicts)
-        {
+
+        let Some(step) = self.laboratory.take_step_result() else {
+            return;
+        };
+        for (what, verdict) in step.verdicts {
             say(&match verdict {
                 Verdict::Holds => format!("{what}: holds"),
                 Verdict::Violated(evidence) => {
@@ -177,11 +182,10 @@ impl Repl {
     fn print_script(&mut self, say: LineOutput<'_>) {
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
-        if mem::replace(&mut self.reported_script_step, snapshot.script.next)
-            == snapshot.script.next
-        {
+        if self.reported_script_step == snapshot.script.next {
             return;
         }
+        self.reported_script_step = snapshot.script.next;
         match snapshot.script.said {
             None => {}
             Some(LessonPrompt::Text(text)) => say(&text),
@@ -234,7 +238,7 @@ impl Repl {
             return self.accept(PromptKind::Until, condition, snapshot, say);
         }
         let mut entries = stop_entries(&self.ui.selection, snapshot);
-        // There is no clock to stop, and the line itself says what a replica must hold.
+        // Drop the entry that opens a prompt, and the one that only lets a running clock go on.
         entries.retain(|entry| matches!(entry.choice, ListChoice::Until(Some(_))));
         let list = FilterList::new(entries);
         if let Some(index) = find_entry(&list, condition, "run until", say)
@@ -244,48 +248,20 @@ impl Repl {
         }
     }
 
-    /// `set loss 5%`, `set read repair next`.
-    pub(super) fn change_setting(
-        &mut self,
-        setting: &str,
-        snapshot: &Snapshot,
-        say: LineOutput<'_>,
-    ) {
-        let parse = |setting_id: &SettingId| {
-            let name = setting_id.name().trim();
-            let value = setting
-                .strip_prefix(name)
-                .filter(|rest| rest.is_empty() || rest.starts_with(' '))?;
-            Some((*setting_id, name, value.trim()))
-        };
-        let usage = "set takes a setting and a value, such as set loss 5% or set read repair next; settings lists them";
-        let longest = SettingId::ALL
-            .iter()
-            .filter_map(parse)
-            .max_by_key(|(_, name, _)| name.len());
-        let Some((setting_id, name, value)) = longest else {
-            return say(usage);
-        };
-        let command = match (setting_id.state(snapshot), setting_id.parser()) {
-            (Err(why), _) => Err(format!("{name}: {why}")),
-            (Ok(state), _) if value == "next" => {
-                let next = state.command_for(TurnDirection::Cycle).cloned();
-                next.ok_or_else(|| format!("{name}: only a preset sets it, before the run begins"))
+    /// Changes a setting. `words` is the line after `set`, such as `loss 5%` or `read repair next`.
+    pub(super) fn change_setting(&mut self, words: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+        match parse_setting_change(words, snapshot) {
+            Ok(command) => {
+                let request = LaboratoryRequest::Execute(vec![command], CommandSource::Program);
+                self.handle_request(request, say);
             }
-            (Ok(_), Some(parser)) => (parser.parse)(value, snapshot),
-            (Ok(_), None) => Err(format!("{name} goes from value to value: set {name} next")),
-        };
-        match command {
-            Ok(it) => self.handle_request(
-                LaboratoryRequest::Execute(vec![it], CommandSource::Program),
-                say,
-            ),
-            Err(why) => say(&why),
+            Err(error) => say(&error.to_string()),
         }
     }
 }
 
-/// Prints the events after `reported_step`, the oldest first. False if there are none.
+/// Prints the events after `reported_step`, the oldest first, and advances it. Returns false if
+/// there are none.
 fn print_events(laboratory: &Laboratory, reported_step: &mut u64, say: LineOutput<'_>) -> bool {
     let step = laboratory.timeline().position().step;
     let events = laboratory.events_after(mem::replace(reported_step, step));
@@ -302,7 +278,8 @@ fn print_result(result: RequestResult, say: LineOutput<'_>) {
     }
 }
 
-/// The request that has the same meaning without clock, keys and pictures, if there is one.
+/// Returns the equivalent of a request for a session without a clock and a screen, or `None` if it
+/// has no meaning there.
 fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
     use LaboratoryRequest::{
         CancelReplay, ClearBreakpoint, Comparison, Execute, Frame, Pause, Play, SetSpeed,
@@ -317,7 +294,7 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
     }
 }
 
-/// True if the answer must say what time it is.
+/// Returns true if the request may move the run in time, so that the answer must give the time.
 fn changes_time(request: &LaboratoryRequest) -> bool {
     use LaboratoryRequest::{Comparison, Execute, Load, Redo, Undo};
     !matches!(
@@ -326,54 +303,58 @@ fn changes_time(request: &LaboratoryRequest) -> bool {
     )
 }
 
-/// The index of the only entry that `words` can mean. Otherwise prints the entries to choose from.
+/// Returns the index of the only entry that `words` can mean. Otherwise prints the entries to choose from.
 fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>) -> Option<usize> {
-    let entries = || {
-        list.entries
-            .iter()
-            .enumerate()
-            .filter(|(_, entry)| !entry.is_heading())
-    };
     let wanted = words.to_lowercase();
-    let find = |matches: &dyn Fn(&ListEntry) -> bool| -> Vec<usize> {
-        entries()
-            .filter(|(_, entry)| matches(entry))
-            .map(|(index, _)| index)
-            .collect()
-    };
-    let equals = |text: &str| !wanted.is_empty() && text.trim().to_lowercase() == wanted;
-    let named = find(&|entry| {
-        equals(&entry.label) || equals(entry.text.split(':').next().unwrap_or_default())
-    });
-    if let [index] = named[..] {
+    if let [index] = indices_where(list, |entry| is_named(entry, &wanted))[..] {
         return Some(index);
     }
-    // Labels that are numbers are not the numbers of the entries.
-    let is_numbered = entries().all(|(_, entry)| entry.label.trim().parse::<usize>().is_err());
-    let number = wanted.parse::<usize>().ok().filter(|_| is_numbered);
-    if let Some((index, _)) = number.and_then(|number| entries().nth(number.checked_sub(1)?)) {
-        return Some(index);
+
+    // Entries get numbers only if no label is a number, so that the two cannot be confused.
+    let all = indices_where(list, |_| true);
+    let is_numbered =
+        indices_where(list, |entry| entry.label.trim().parse::<usize>().is_ok()).is_empty();
+    if is_numbered
+        && let Ok(number) = wanted.parse::<usize>()
+        && (1..=all.len()).contains(&number)
+    {
+        return Some(all[number - 1]);
     }
-    let found = find(&|entry| entry.match_rank(&wanted).is_some());
-    if let [index] = found[..]
+
+    let matching = indices_where(list, |entry| entry.match_rank(&wanted).is_some());
+    if let [index] = matching[..]
         && !wanted.is_empty()
     {
         return Some(index);
     }
+
     say(&format!("{command} takes one of these:"));
-    for ((index, entry), number) in entries().zip(1..) {
-        if found.is_empty() || found.contains(&index) {
-            let number = if is_numbered {
-                format!("{number}. ")
+    for (index, number) in all.into_iter().zip(1..) {
+        if matching.is_empty() || matching.contains(&index) {
+            let entry = &list.entries[index];
+            let text = format!("{} {}", entry.label.trim(), entry.text.trim());
+            if is_numbered {
+                say(&format!("  {number}. {text}"));
             } else {
-                String::new()
-            };
-            say(&format!(
-                "  {number}{} {}",
-                entry.label.trim(),
-                entry.text.trim()
-            ));
+                say(&format!("  {text}"));
+            }
         }
     }
     None
+}
+
+/// Returns the indices of the entries, other than headings, for which `matches` is true.
+fn indices_where(list: &FilterList, matches: impl Fn(&ListEntry) -> bool) -> Vec<usize> {
+    let entries = list.entries.iter().enumerate();
+    entries
+        .filter(|(_, entry)| !entry.is_heading() && matches(entry))
+        .map(|(index, _)| index)
+        .collect()
+}
+
+/// Returns true if `name`, in lower case, is the entry's label or its text up to the first colon.
+fn is_named(entry: &ListEntry, name: &str) -> bool {
+    let title = entry.text.split(':').next().unwrap_or_default();
+    let is_name = |text: &str| text.trim().to_lowercase() == name;
+    !name.is_empty() && (is_name(&entry.label) || is_name(title))
 }

@@ -1,4 +1,4 @@
-//! The laboratory behind the lines, and its state in plain sentences.
+//! The state of a session in lines, and its description in plain sentences.
 
 use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
@@ -20,13 +20,14 @@ use crate::{
     tui::{outage_label::OutageLabel, settings::SettingId, sql_status::SqlStatus, ui::Ui},
 };
 
+/// A session in which typed lines are answered with sentences.
 #[derive(Debug)]
 pub struct Repl {
     pub(super) laboratory: Laboratory,
     pub(super) ui: Ui,
     /// The events up to this step of the run have been printed.
     pub(super) reported_step: u64,
-    /// The next step of the script when its text was printed last.
+    /// The index of the script's next step at the time its text was last printed.
     pub(super) reported_script_step: usize,
 }
 
@@ -52,7 +53,8 @@ impl Repl {
         }
     }
 
-    /// Without the notification, which was printed as the result of its request.
+    /// Returns a snapshot without its notification, which was already printed as the result of a
+    /// request.
     pub(super) fn snapshot(&mut self) -> Snapshot {
         let mut snapshot = self.ui.shown(&self.laboratory.snapshot());
         snapshot.notification = Notification::default();
@@ -60,14 +62,14 @@ impl Repl {
     }
 }
 
-/// The goal of a challenge with its actions; `None` for other presets.
+/// Describes the goal of a challenge and its allowed actions. Returns `None` for other presets.
 pub(super) fn describe_challenge(snapshot: &Snapshot) -> Option<String> {
     let goal = snapshot.scenario.goal.as_ref()?;
     let allowed = snapshot.scenario.allowed_actions.as_ref()?;
     Some(format!("Goal: {}", challenge_text(&goal.text, allowed)))
 }
 
-/// How far the attempt at a goal has come; `None` without one.
+/// Describes the progress of the attempt at a goal, if there is one.
 pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
     let attempt = snapshot.goal_attempt.as_ref()?;
     Some(match attempt.progress() {
@@ -80,24 +82,26 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
     })
 }
 
-/// Takes sentences, one a line.
+/// A callback that receives the answer, one line at a time.
 pub(in crate::tui) type LineOutput<'a> = &'a mut dyn FnMut(&str);
 
-/// Spells out the signs that a screen reader cannot say. Names and values of the user stay as they are.
+/// Removes control characters, and replaces the symbols that a screen reader cannot say with ASCII.
 pub(super) fn to_plain_text(text: &str) -> String {
-    let text: String = text.chars().filter(|c| !c.is_control()).collect();
-    [
-        ("→", "->"),
-        ("–", "-"),
-        ("−", "-"),
-        ("×", "x"),
-        ("…", "..."),
-        ("·", "."),
-        ("≤", "<="),
-        ("≥", ">="),
-    ]
-    .iter()
-    .fold(text, |text, (sign, words)| text.replace(sign, words))
+    let mut plain = String::new();
+    for character in text.chars() {
+        match character {
+            '→' => plain += "->",
+            '–' | '−' => plain += "-",
+            '×' => plain += "x",
+            '…' => plain += "...",
+            '·' => plain += ".",
+            '≤' => plain += "<=",
+            '≥' => plain += ">=",
+            control if control.is_control() => {}
+            other => plain.push(other),
+        }
+    }
+    plain
 }
 
 pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
@@ -113,7 +117,7 @@ pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
     }
 }
 
-/// `3 replicas: ams, lon, nyc`.
+/// Returns a list such as `3 replicas: ams, lon, nyc`.
 pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
     const MAX_NAMES: usize = 12;
     let replicas = &snapshot.view.replicas;
@@ -123,63 +127,64 @@ pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
 
 /// Prints whether the replicas agree, then a line for each replica, then partitions and lost writes.
 pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
-    let view = &snapshot.view;
-    let convergence = &snapshot.convergence;
-    say(&format!(
-        "At {}{}: {} on {}: {} over {} replicas, {} in flight.",
-        view.position.at,
-        if snapshot.is_in_past() {
-            ", in the past"
-        } else {
-            ""
-        },
-        convergence.word(),
-        snapshot.key_name(snapshot.focus),
-        pluralize(
-            count_values(convergence.groups.iter().map(|(held, _)| held)),
-            "value"
-        ),
-        convergence.copies,
-        view.messages.len(),
-    ));
-    for index in 0..view.replicas.len() {
-        let selected = ui.selection.replica.index() == index && ui.export.is_none();
-        say(&(describe_replica(index, snapshot) + if selected { ", selected" } else { "" }));
-        if let Some(sql) = SqlStatus::of(NodeId::at(index), snapshot) {
-            let fields: Vec<_> = sql
-                .fields()
-                .iter()
-                .map(|(name, text)| format!("{name}: {text}."))
-                .collect();
-            say(&format!("  {}", fields.join(" ")));
+    say(&describe_convergence(snapshot));
+
+    for node in snapshot.node_ids() {
+        let mut line = describe_replica(node.index(), snapshot);
+        if ui.selection.replica == node && ui.export.is_none() {
+            line += ", selected";
+        }
+        say(&line);
+        if let Some(sql) = SqlStatus::of(node, snapshot) {
+            let fields = sql.fields();
+            let sentences = fields.iter().map(|(name, text)| format!("{name}: {text}."));
+            say(&format!("  {}", join(sentences, " ")));
         }
     }
-    if snapshot.view.sides.len() > 1 {
+
+    let view = &snapshot.view;
+    if view.sides.len() > 1 {
         let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
-        say(&format!(
-            "A partition: {}.",
-            join(view.sides.iter().map(names), " | ")
-        ));
+        let sides = join(view.sides.iter().map(names), " | ");
+        say(&format!("A partition: {sides}."));
     } else if !view.partitions.is_empty() {
         let links = pluralize(view.partitions.len() as u64, "link");
         say(&format!(
             "{links} partitioned; every replica still reaches every other by some way."
         ));
     }
+
     for (key, lost) in snapshot.lost_writes() {
-        let of = if key == snapshot.focus {
-            ""
+        let writes = pluralize(lost, "acknowledged write");
+        if key == snapshot.focus {
+            say(&format!("{writes} LOST."));
         } else {
-            &format!(" of {}", snapshot.key_name(key))
-        };
-        say(&format!(
-            "{}{of} LOST.",
-            pluralize(lost, "acknowledged write")
-        ));
+            say(&format!("{writes} of {} LOST.", snapshot.key_name(key)));
+        }
     }
 }
 
-/// `2 lon: holds blue (v2), STALE by 1 version for 2s, DOWN`.
+/// Returns a sentence such as `At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.`
+fn describe_convergence(snapshot: &Snapshot) -> String {
+    let convergence = &snapshot.convergence;
+    let past = if snapshot.is_in_past() {
+        ", in the past"
+    } else {
+        ""
+    };
+    let values = count_values(convergence.groups.iter().map(|(held, _)| held));
+    format!(
+        "At {}{past}: {} on {}: {} over {} replicas, {} in flight.",
+        snapshot.view.position.at,
+        convergence.word(),
+        snapshot.key_name(snapshot.focus),
+        pluralize(values, "value"),
+        convergence.copies,
+        snapshot.view.messages.len(),
+    )
+}
+
+/// Returns a line such as `2 lon: holds blue (v2), STALE by 1 version for 2s, DOWN`.
 fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
     let owns = replica.owns[snapshot.focus.index()];
@@ -201,19 +206,21 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
         ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => {}
     }
     if let Some(outage) = OutageLabel::of_replica(replica) {
-        line.extend([", ", outage.large]);
+        line += ", ";
+        line += outage.large;
     }
     line
 }
 
-/// The versions that lost against the shown one. A delete that lost is no value.
+/// Returns the versions that lost a conflict but are still stored, except for tombstones.
 fn kept_losers(held: &KeyState) -> impl Iterator<Item = &Arc<Version>> {
     held.hidden_versions()
         .iter()
         .filter(|version| !version.value.is_tombstone())
 }
 
-/// The number of different values in these states. Each sibling and each kept loser counts, and so does nothing.
+/// Counts the different values in these states. Each sibling and each stored loser counts as a
+/// value, and so does an empty state.
 fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
     let mut digests = BTreeSet::new();
     for held in states {
@@ -227,7 +234,7 @@ fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
     digests.len() as u64
 }
 
-/// `holds figs (v3) and keeps the loser jam (v2)`.
+/// Returns a phrase such as `holds figs (v3) and keeps the loser jam (v2)`.
 fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
     let name =
         |version: &Arc<Version>| format!("{} ({})", version.value, names.version(version.name()));

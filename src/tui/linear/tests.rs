@@ -1,4 +1,4 @@
-//! Lines in, sentences out: the same each time, none of it more than plain text.
+//! The same typed lines always get the same answers, and the answers are plain text.
 
 use std::{ops::ControlFlow, sync::Arc};
 
@@ -10,20 +10,20 @@ use crate::tui::{
     tests::{pictures::lesson, stage::favourite_colour},
 };
 
-/// What is typed, each line after a `> `, and what is answered.
+/// Returns the typed lines, each after a `> `, together with their answers.
 fn transcript(scenario: Scenario, lines: &str) -> String {
     let mut linear = Repl::new(Arc::new(scenario), Seed(42));
     let mut text = linear.greeting();
     for line in lines.lines() {
         text.extend(["> ", line, "\n"]);
-        if answered(&mut linear, line, &mut text).is_break() {
+        if execute(&mut linear, line, &mut text).is_break() {
             break;
         }
     }
     text
 }
 
-fn answered(linear: &mut Repl, line: &str, text: &mut String) -> ControlFlow<()> {
+fn execute(linear: &mut Repl, line: &str, text: &mut String) -> ControlFlow<()> {
     linear.execute(line, &mut |sentence| {
         text.push_str(sentence);
         text.push('\n');
@@ -67,8 +67,8 @@ fn the_first_minute_in_lines() {
 
 #[test]
 fn the_same_lines_have_the_same_answers() {
-    let told = || transcript(favourite_colour(3), FIRST_MINUTE);
-    assert_eq!(told(), told());
+    let output = || transcript(favourite_colour(3), FIRST_MINUTE);
+    assert_eq!(output(), output());
 }
 
 #[test]
@@ -81,12 +81,12 @@ fn a_story_is_told_and_its_question_answered() {
 
 #[test]
 fn lists_are_chosen_from_by_words_and_numbers_and_one_after_the_other() {
-    let told = transcript(
+    let output = transcript(
         favourite_colour(3),
         "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\npartition-link nyc\npartition-link lon\nrestore-link 1\nx 3\nrestore-link 3\ngroups lon\ngroups lon, partition\nsession 2\nsession\n\
          open-preset quorum\nstatus\n",
     );
-    insta::assert_snapshot!(told);
+    insta::assert_snapshot!(output);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
         for word in words {
             let mut text = String::new();
             assert_eq!(
-                answered(&mut linear, &format!("{name} {word}"), &mut text),
+                execute(&mut linear, &format!("{name} {word}"), &mut text),
                 ControlFlow::Continue(())
             );
             let plain = |c: char| c == '\n' || !c.is_control();
@@ -134,15 +134,15 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
         }
     }
     let mut text = String::new();
-    let _ = answered(&mut linear, &"w".repeat(5_000), &mut text);
+    let _ = execute(&mut linear, &"w".repeat(5_000), &mut text);
     assert!(text.contains("too long"), "{text}");
 }
 
 #[test]
 fn every_action_does_something_or_says_why_not() {
     let answer = |action: &str| {
-        let told = transcript(favourite_colour(3), &format!("w\nwait 1s\n{action}"));
-        let last = told
+        let output = transcript(favourite_colour(3), &format!("w\nwait 1s\n{action}"));
+        let last = output
             .rsplit("\n> ")
             .next()
             .and_then(|last| last.split_once('\n'));
@@ -153,7 +153,7 @@ fn every_action_does_something_or_says_why_not() {
         .map(|entry| entry.name)
         .filter(|name| !["quit", "save"].contains(name));
     let silent: Vec<&str> = names.filter(|name| answer(name).is_empty()).collect();
-    assert!(silent.is_empty(), "not answered: {silent:?}");
+    assert!(silent.is_empty(), "not execute: {silent:?}");
 }
 
 #[test]
@@ -170,8 +170,8 @@ fn every_key_of_the_laboratory_is_understood() {
                 chord.to_string()
             };
             if !["quit", "save"].contains(&entry.name) {
-                let told = transcript(favourite_colour(3), &key);
-                assert!(!told.contains("nothing is called"), "{key}: {told}");
+                let output = transcript(favourite_colour(3), &key);
+                assert!(!output.contains("nothing is called"), "{key}: {output}");
             }
         }
     }

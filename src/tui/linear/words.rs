@@ -1,15 +1,16 @@
-//! What a typed line means.
+//! Parses a typed line.
 
 use laggard_lab::Snapshot;
 use laggard_preset::problem::{nearest, quoted};
-use laggard_sim::{NodeId, SimDuration};
+use laggard_sim::{NodeId, SimDuration, action::Command};
 use strum::VariantArray;
+use thiserror::Error;
 
 use super::state::{LineOutput, describe_replicas};
 use crate::tui::{
     registry,
     registry::{Action, ActionGroup, KeymapLayer, TABLE},
-    settings::parse_duration,
+    settings::{MissingSetting, SettingId, TurnDirection, ValueError, parse_duration},
     ui::find_replica,
 };
 
@@ -23,15 +24,56 @@ pub(super) enum ReplCommand<'a> {
     RunUntil(&'a str),
     Set(&'a str),
     Pick(NodeId),
-    /// Without a name: the selected replica.
+    /// Explains a replica. `None` stands for the selected one.
     Why(Option<NodeId>),
     /// An action of the registry, with the words after it.
     Act(Action, &'a str),
-    /// What to try instead.
-    Unknown(String),
+    Invalid(LineError),
 }
 
-/// The commands that are no actions of the registry.
+/// The reason why a line cannot be executed. Each message says what to type instead.
+#[derive(Debug, PartialEq, Eq, Error)]
+pub(super) enum LineError {
+    #[error(transparent)]
+    Value(#[from] ValueError),
+    #[error(
+        "a question waits: a letter marks an answer, reveal shows what happens, close leaves it"
+    )]
+    QuestionPending,
+    #[error("no question waits")]
+    NoQuestion,
+    #[error("wait takes a time: wait 3s, wait 250ms")]
+    MissingTime,
+    #[error("run until what? run until converged; run until lists them")]
+    MissingCondition,
+    #[error("nothing is called {}: help tells what can be said", quoted(.word))]
+    UnknownWord { word: String },
+    #[error("nothing is called {}: did you mean {nearest}? help tells what can be said", quoted(.word))]
+    MisspelledWord { word: String, nearest: String },
+    #[error("no replica is called {}; {replicas}", quoted(.name))]
+    UnknownReplica { name: String, replicas: String },
+    #[error("no replica is called {}: did you mean {nearest}?", quoted(.name))]
+    MisspelledReplica { name: String, nearest: String },
+    #[error("{action}: time stands still here; wait 3s, step or run until converged lets it pass")]
+    NeedsClock { action: &'static str },
+    #[error("{action} is for the screen; help tells what can be said here")]
+    NeedsScreen { action: &'static str },
+    #[error(
+        "set takes a setting and a value, such as set loss 5% or set read repair next; settings lists them"
+    )]
+    UnknownSetting,
+    #[error("{setting}: {reason}")]
+    MissingSetting {
+        setting: &'static str,
+        reason: MissingSetting,
+    },
+    #[error("{setting}: only a preset sets it, before the run begins")]
+    FixedSetting { setting: &'static str },
+    #[error("{setting} goes from value to value: set {setting} next")]
+    SettingCannotBeTyped { setting: &'static str },
+}
+
+/// The usage and the description of each command that is not an action of the registry.
 const COMMANDS: [(&str, &str); 8] = [
     (
         "status",
@@ -58,24 +100,24 @@ const COMMANDS: [(&str, &str); 8] = [
     ("quit", "the end; so is the end of the input"),
 ];
 
-/// The answer to all other lines while a question is open.
-const QUESTION_PENDING: &str =
-    "a question waits: a letter marks an answer, reveal shows what happens, close leaves it";
-
 impl<'a> ReplCommand<'a> {
     pub(super) fn parse(line: &'a str, layer: KeymapLayer, snapshot: &Snapshot) -> Self {
-        match Self::parse_any(line, layer, snapshot).unwrap_or_else(Self::Unknown) {
-            // The question is what happens next: nothing may happen before the answer.
+        match Self::parse_any(line, layer, snapshot).unwrap_or_else(Self::Invalid) {
+            // A question asks what happens next, so the run must not change before it is answered.
             Self::Wait(_) | Self::RunUntil(_) | Self::Set(_) | Self::Pick(_) | Self::Why(_)
                 if is_question(layer) =>
             {
-                Self::Unknown(QUESTION_PENDING.into())
+                Self::Invalid(LineError::QuestionPending)
             }
             command => command,
         }
     }
 
-    fn parse_any(line: &'a str, layer: KeymapLayer, snapshot: &Snapshot) -> Result<Self, String> {
+    fn parse_any(
+        line: &'a str,
+        layer: KeymapLayer,
+        snapshot: &Snapshot,
+    ) -> Result<Self, LineError> {
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let rest = rest.trim();
         Ok(match (first, rest) {
@@ -84,13 +126,13 @@ impl<'a> ReplCommand<'a> {
             ("settings" | "K", "") => Self::Settings,
             ("quit" | "exit" | "q", "") => Self::Quit,
             ("set", setting) => Self::Set(setting),
-            ("wait", "") => return Err("wait takes a time: wait 3s, wait 250ms".into()),
+            ("wait", "") => return Err(LineError::MissingTime),
             ("wait", time) => Self::Wait(parse_duration(time, "wait 3s")?),
             ("run", "until") => Self::RunUntil(""),
             ("run", words) => {
                 let condition = words
                     .strip_prefix("until ")
-                    .ok_or("run until what? run until converged; run until lists them")?;
+                    .ok_or(LineError::MissingCondition)?;
                 Self::RunUntil(condition.trim())
             }
             ("back", "") => Self::Act(Action::StepBack, ""),
@@ -98,14 +140,15 @@ impl<'a> ReplCommand<'a> {
             ("why", name) => Self::Why(Some(replica_named(snapshot, name)?)),
             ("pick", name) => Self::Pick(replica_named(snapshot, name)?),
             _ => {
-                // A key comes before the name of a replica: `c` crashes, also where a replica is called c.
+                // A key takes precedence over the name of a replica: `c` crashes, even if a replica
+                // is called c.
                 let action =
                     registry::named(first).or_else(|| registry::action_of_key(layer, first));
                 match (action, find_replica(snapshot, line)) {
                     (Some(action), _) => Self::Act(action, rest),
                     (None, Some(node)) => Self::Pick(node),
-                    (None, None) if is_question(layer) => return Err(QUESTION_PENDING.into()),
-                    (None, None) => return Err(describe_unknown(first)),
+                    (None, None) if is_question(layer) => return Err(LineError::QuestionPending),
+                    (None, None) => return Err(unknown_word(first)),
                 }
             }
         })
@@ -116,56 +159,80 @@ fn is_question(layer: KeymapLayer) -> bool {
     matches!(layer, KeymapLayer::Question | KeymapLayer::RemoteQuestion)
 }
 
-fn describe_unknown(word: &str) -> String {
+fn unknown_word(word: &str) -> LineError {
     let commands = COMMANDS
         .iter()
         .filter_map(|(usage, _)| usage.split(' ').next());
-    let fit = TABLE
+    let usable = TABLE
         .iter()
         .filter(|entry| why_unavailable(entry.action, KeymapLayer::Main).is_none());
-    let near = nearest(word, commands.chain(fit.map(|entry| entry.name)));
-    let near = near.map_or_else(String::new, |near| format!("did you mean {near}? "));
-    format!(
-        "nothing is called {}: {near}help tells what can be said",
-        quoted(word)
-    )
+    let names = commands.chain(usable.map(|entry| entry.name));
+    match nearest(word, names) {
+        Some(nearest) => LineError::MisspelledWord {
+            word: word.into(),
+            nearest: nearest.into(),
+        },
+        None => LineError::UnknownWord { word: word.into() },
+    }
 }
 
-fn replica_named(snapshot: &Snapshot, word: &str) -> Result<NodeId, String> {
-    find_replica(snapshot, word).ok_or_else(|| {
-        let names = snapshot.view.replicas.iter().map(|replica| &*replica.name);
-        match nearest(word, names) {
-            Some(near) => format!(
-                "no replica is called {}: did you mean {near}?",
-                quoted(word)
-            ),
-            None => format!(
-                "no replica is called {}; {}",
-                quoted(word),
-                describe_replicas(snapshot)
-            ),
-        }
+fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, LineError> {
+    if let Some(node) = find_replica(snapshot, name) {
+        return Ok(node);
+    }
+    let names = snapshot.view.replicas.iter().map(|replica| &*replica.name);
+    Err(match nearest(name, names) {
+        Some(nearest) => LineError::MisspelledReplica {
+            name: name.into(),
+            nearest: nearest.into(),
+        },
+        None => LineError::UnknownReplica {
+            name: name.into(),
+            replicas: describe_replicas(snapshot),
+        },
     })
+}
+
+/// Parses the words after `set`: the name of a setting, and then a value or `next`.
+pub(super) fn parse_setting_change(words: &str, snapshot: &Snapshot) -> Result<Command, LineError> {
+    let is_named = |id: &&SettingId| {
+        let rest = words.strip_prefix(id.name().trim());
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+    };
+    let named = SettingId::ALL.iter().filter(is_named);
+    let id = named
+        .max_by_key(|id| id.name().trim().len())
+        .ok_or(LineError::UnknownSetting)?;
+    let setting = id.name().trim();
+    let value = words[setting.len()..].trim();
+
+    let state = id
+        .state(snapshot)
+        .map_err(|reason| LineError::MissingSetting { setting, reason })?;
+    if value == "next" {
+        let next = state.command_for(TurnDirection::Cycle).cloned();
+        return next.ok_or(LineError::FixedSetting { setting });
+    }
+    let parser = id
+        .parser()
+        .ok_or(LineError::SettingCannotBeTyped { setting })?;
+    Ok((parser.parse)(value, snapshot)?)
 }
 
 /// Names the replicas that need `pick`, because their names are keys or commands.
 pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
-    let picks =
-        |index: usize, name: &str| match ReplCommand::parse(name, KeymapLayer::Main, snapshot) {
+    let mut taken: Vec<&str> = Vec::new();
+    for (index, replica) in snapshot.view.replicas.iter().enumerate() {
+        let name_picks_it = match ReplCommand::parse(&replica.name, KeymapLayer::Main, snapshot) {
             ReplCommand::Pick(node) => node == NodeId::at(index),
             ReplCommand::Act(Action::Pick(number), "") => usize::from(number) == index,
             _ => false,
         };
-    let names = snapshot
-        .view
-        .replicas
-        .iter()
-        .map(|replica| &*replica.name)
-        .enumerate();
-    let taken: Vec<&str> = names
-        .filter(|(index, name)| !picks(*index, name))
-        .map(|(_, name)| name)
-        .collect();
+        if !name_picks_it {
+            taken.push(&replica.name);
+        }
+    }
+
     let first = taken.first()?;
     let are = if taken.len() == 1 {
         "is a key or a command"
@@ -178,30 +245,37 @@ pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
     ))
 }
 
-/// Why an action has no use without a screen and a clock, or while a question is open.
-pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<String> {
-    use Action::{
-        Close, Copy, Help, Inspect, Palette, Record, Redraw, Resume, Screenshot, Suspend,
-    };
+/// Returns the reason why an action cannot run: it needs a screen or a clock, or a question is open.
+pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<LineError> {
     let entry = registry::entry(action)?;
-    let name = entry.name;
-    match (action, entry.group) {
-        (Close, _) | (_, ActionGroup::Question) if is_question(layer) => None,
-        _ if is_question(layer) => Some(QUESTION_PENDING.into()),
-        (Action::Explain | Action::Verdicts, _) => None,
-        (Action::PauseOrRun | Action::Slower | Action::Faster, _) => Some(format!(
-            "{name}: time stands still here; wait 3s, step or run until converged lets it pass"
-        )),
-        (_, ActionGroup::Question) => Some("no question waits".into()),
-        (_, ActionGroup::Views | ActionGroup::Typing | ActionGroup::Remote)
-        | (
-            Inspect | Close | Help | Palette | Redraw | Suspend | Screenshot | Record | Resume
-            | Copy,
-            _,
-        ) => Some(format!(
-            "{name} is for the screen; help tells what can be said here"
-        )),
-        _ => None,
+    if is_question(layer) {
+        if action == Action::Close || entry.group == ActionGroup::Question {
+            return None;
+        }
+        return Some(LineError::QuestionPending);
+    }
+
+    let needs_screen = LineError::NeedsScreen { action: entry.name };
+    match action {
+        Action::Explain | Action::Verdicts => None,
+        Action::PauseOrRun | Action::Slower | Action::Faster => {
+            Some(LineError::NeedsClock { action: entry.name })
+        }
+        Action::Inspect
+        | Action::Close
+        | Action::Help
+        | Action::Palette
+        | Action::Redraw
+        | Action::Suspend
+        | Action::Screenshot
+        | Action::Record
+        | Action::Resume
+        | Action::Copy => Some(needs_screen),
+        _ => match entry.group {
+            ActionGroup::Question => Some(LineError::NoQuestion),
+            ActionGroup::Views | ActionGroup::Typing | ActionGroup::Remote => Some(needs_screen),
+            _ => None,
+        },
     }
 }
 

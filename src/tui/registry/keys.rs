@@ -1,4 +1,4 @@
-//! Keys as the table, help and the README write them, and what the registry sorts actions by: layers and groups.
+//! Key chords, the layers of the key map, and the groups by which help sorts actions.
 
 use std::fmt;
 
@@ -6,31 +6,33 @@ use strum::{IntoStaticStr, VariantArray};
 
 use crate::system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
+/// A key, or a range of keys, that an action is bound to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyChord {
     /// A key without modifiers. Capitals are characters of their own: Shift does not count.
     Key(KeyCode),
     /// A letter with Control, in lower case.
     Control(char),
-    /// A key that is no letter, with Control.
+    /// A key other than a letter, with Control.
     ControlKey(KeyCode),
-    /// Characters that give the same action another number, both ends included.
+    /// A range of characters, both ends included. Each runs the same action with another number.
     Range(char, char),
 }
 
 impl KeyChord {
-    /// The index of a character in a range; `None` outside it, and for other chords.
+    /// Returns the index of a character in a range, or `None` outside it and for other chords.
     pub(super) fn offset_in_range(self, character: char) -> Option<u8> {
         let Self::Range(first, last) = self else {
             return None;
         };
         (first..=last)
-            .position(|it| it == character)?
+            .position(|member| member == character)?
             .try_into()
             .ok()
     }
 
-    /// `None` if the press is another key. All but a range have the offset 0.
+    /// Returns the index of `press` in this chord, or `None` if it is another key. Only a range has
+    /// indices above 0.
     pub(super) fn offset_of(self, press: KeyPress) -> Option<u8> {
         let (code, modifiers) = match self {
             Self::Key(code) => (code, KeyModifiers::NONE),
@@ -62,8 +64,10 @@ pub(super) const fn key(character: char) -> KeyChord {
     KeyChord::Key(KeyCode::Char(character))
 }
 
-/// A key event without the differences between terminals. They send a capital with or without Shift, or the small letter with
-/// Shift, and Shift-Tab as `BackTab` or as Tab with Shift.
+/// A key event in a form that is the same on all terminals.
+///
+/// Terminals send a capital letter with or without Shift, or as the small letter with Shift. They
+/// send Shift-Tab as `BackTab` or as Tab with Shift.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct KeyPress {
     code: KeyCode,
@@ -71,7 +75,7 @@ pub(super) struct KeyPress {
 }
 
 impl KeyPress {
-    /// None for a release.
+    /// Normalises an event. Returns `None` for the release of a key.
     pub(super) fn of(event: KeyEvent) -> Option<Self> {
         if event.kind == KeyEventKind::Release {
             return None;
@@ -84,7 +88,7 @@ impl KeyPress {
         let controlled = press.modifiers.contains(KeyModifiers::CONTROL);
         match press.code {
             KeyCode::Char(letter) if controlled && !shifted => {
-                // Caps Lock must not make another chord of Ctrl-R.
+                // Ctrl-R is the same chord with and without Caps Lock.
                 press.code = KeyCode::Char(letter.to_ascii_lowercase());
             }
             KeyCode::Char(letter) if shifted && !controlled => {
@@ -108,10 +112,10 @@ impl KeyPress {
     }
 }
 
-/// One layer has the keyboard at a time. It binds each key to one action.
+/// A layer of the key map. One layer receives the keys at a time, and binds each key to one action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 pub enum KeymapLayer {
-    /// Most keys.
+    /// The main screen, with nothing open over it.
     Main,
     /// A line being typed. Keys without an action are text.
     Prompt,
@@ -130,7 +134,7 @@ pub enum KeymapLayer {
 }
 
 impl KeymapLayer {
-    /// The layer that takes the keys which this one does not bind.
+    /// Returns the layer that receives the keys which this one does not bind.
     pub(super) fn fallback(self) -> Option<Self> {
         match self {
             Self::Operations | Self::Remote => Some(Self::Main),
@@ -140,7 +144,7 @@ impl KeymapLayer {
     }
 }
 
-/// How help and the README sort the actions, in this order and under these headings.
+/// The groups of actions, in the order in which help lists them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 pub enum ActionGroup {
     /// Pick a replica, a client, a key.
@@ -157,9 +161,9 @@ pub enum ActionGroup {
     Views,
     /// Help, presets, quit.
     Program,
-    /// While a line is typed or a list is up.
+    /// While a line is typed or a list is open.
     Typing,
-    /// While a question is up.
+    /// While a question is open.
     Question,
     /// While a presenter's remote is in use.
     #[strum(serialize = "Presenter's remote")]
@@ -176,10 +180,10 @@ impl ActionGroup {
 /// Whether the line of key hints may show an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HintVisibility {
-    /// If there is room.
+    /// It is shown if there is room.
     Shown,
-    /// If there is room, but not in the main layer.
+    /// It is shown if there is room, but never on the main screen.
     Aside,
-    /// Only help does.
+    /// Only help lists it.
     Hidden,
 }

@@ -1,8 +1,14 @@
-//! Every action once: name, group, keys, hint and sentence. Help lists the actions of a group in this order, and the line of
-//! hints has room for the first ones.
+//! The table of actions, each with its name, group, keys, hint and description. Help lists the
+//! actions of a group in this order, and the line of key hints shows as many of the first ones as
+//! fit.
 
 use std::sync::LazyLock;
 
+use super::keys::{
+    ActionGroup, HintVisibility,
+    KeyChord::{self, Control, ControlKey, Key, Range},
+    KeymapLayer, key,
+};
 use crate::{
     system::events::KeyCode::{
         Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
@@ -10,34 +16,38 @@ use crate::{
     tui::views::View,
 };
 
-use super::keys::{
-    ActionGroup, HintVisibility,
-    KeyChord::{self, Control, ControlKey, Key, Range},
-    KeymapLayer, key,
-};
-
+/// One row of the table of actions.
 #[derive(Debug, Clone, Copy)]
 pub struct ActionEntry {
     pub action: Action,
     /// The command name, in kebab-case.
     pub name: &'static str,
     pub group: ActionGroup,
-    /// Keys by the layers that bind them. Hints show the first key.
+    /// Pairs of layers and the chords that they bind. Hints show the first chord.
     pub keys: &'static [(&'static [KeymapLayer], &'static [KeyChord])],
-    /// For the line of key hints.
+    /// The short name in the line of key hints.
     pub label: &'static str,
     /// Other words for the action, which searches find.
     pub also: &'static str,
     pub hint: HintVisibility,
+    /// The description in help and in the palette.
     pub doc: &'static str,
 }
 
 impl ActionEntry {
-    /// The keys in a layer, or else in its fallback.
+    /// Returns the keys of the action in a layer, or else those in the layer's fallback.
     pub fn keys_in(&self, layer: KeymapLayer) -> &'static [KeyChord] {
         let own = |layer: KeymapLayer| self.keys.iter().find(|(bound, _)| bound.contains(&layer));
         let own = own(layer).or_else(|| own(layer.fallback()?));
         own.map(|(_, chords)| *chords).unwrap_or_default()
+    }
+
+    /// Returns all keys that `layer` itself binds to the action, without those of its fallback.
+    pub(super) fn own_keys_in(&self, layer: KeymapLayer) -> impl Iterator<Item = KeyChord> {
+        self.keys
+            .iter()
+            .filter(move |(layers, _)| layers.contains(&layer))
+            .flat_map(|(_, chords)| chords.iter().copied())
     }
 
     /// Returns true if the palette offers the action. The other actions only work in a prompt, a
@@ -76,7 +86,10 @@ impl ActionEntry {
     }
 }
 
-/// `Action (data = sample) "name" Group Hint "label" also "other words", Layers: keys; Layers: keys => "sentence",`
+/// Defines [`Action`] and its table from rows of this form:
+///
+/// `Variant(type = sample) "name" Group Hint "label" also "search words", Layers: keys; Layers:
+/// keys => "description",`
 ///
 /// An action without layers has no key. The palette runs it by its name.
 macro_rules! actions {
@@ -313,7 +326,8 @@ actions! {
 pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| ACTIONS.to_vec());
 
 impl Action {
-    /// The action of another key of its range. Replicas count from 1, answers from 0.
+    /// Returns the action of the key at `offset` in a range of keys. Replicas count from 1, answers
+    /// from 0.
     pub(crate) fn with_number(self, offset: u8) -> Self {
         match self {
             Self::Pick(_) => Self::Pick(offset.saturating_add(1)),
@@ -323,7 +337,7 @@ impl Action {
         }
     }
 
-    /// True for the same action, also with another number.
+    /// Returns true if both are the same action, whatever their numbers are.
     pub fn is_kind_of(self, other: Self) -> bool {
         match (self, other) {
             (Self::Show(view), Self::Show(other)) => view == other,

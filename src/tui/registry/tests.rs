@@ -1,4 +1,5 @@
-//! The registry keeps its promises: one meaning a key, one name an action, a hint for what matters.
+//! Each key has one meaning in a layer, each action has one name, and the important actions have
+//! hints.
 
 use std::collections::BTreeMap;
 
@@ -21,8 +22,8 @@ fn character(character: char) -> Option<Action> {
     main(KeyCode::Char(character), KeyModifiers::NONE)
 }
 
-/// A run counts as each of its characters.
-fn spelled_out(chord: KeyChord) -> Vec<String> {
+/// Returns the names of a chord. A range has one for each of its characters.
+fn chord_names(chord: KeyChord) -> Vec<String> {
     match chord {
         KeyChord::Range(first, last) => (first..=last).map(String::from).collect(),
         single => vec![single.to_string()],
@@ -34,14 +35,7 @@ fn no_key_means_two_actions_in_one_layer() {
     let mut bound: BTreeMap<(KeymapLayer, String), &str> = BTreeMap::new();
     for entry in &*TABLE {
         for &layer in KeymapLayer::VARIANTS {
-            let here = entry
-                .keys
-                .iter()
-                .filter(|(layers, _)| layers.contains(&layer));
-            for key in here
-                .flat_map(|(_, chords)| *chords)
-                .flat_map(|chord| spelled_out(*chord))
-            {
+            for key in entry.own_keys_in(layer).flat_map(chord_names) {
                 let other = bound.insert((layer, key.clone()), entry.name);
                 assert_eq!(other, None, "{key} in {layer:?} also means {}", entry.name);
             }
@@ -58,7 +52,7 @@ fn no_two_actions_share_a_name() {
     assert_eq!(names.len(), count);
 }
 
-/// Bindings in people's settings outlive a name.
+/// Users may still type an action's former name.
 #[test]
 fn an_action_still_goes_by_the_name_it_once_had() {
     assert_eq!(

@@ -1,8 +1,8 @@
-//! How a setting stands, how it is turned, and how its value is typed instead.
+//! The state of a setting, the commands that change it, and the parsers of typed durations.
 
 use laggard_lab::{
     Snapshot,
-    sentences::{HAS_LEADER, NO_LEADER, Setting, option_meaning, setting_meaning},
+    sentences::{Setting, option_meaning, setting_meaning},
 };
 use laggard_sim::{
     SimDuration,
@@ -10,50 +10,33 @@ use laggard_sim::{
     units,
 };
 
-/// A setting as it stands; or why this cluster has no such setting.
-pub(crate) type SettingResult = Result<SettingState, &'static str>;
+use super::{MissingSetting, ValueError};
 
-pub(super) fn protocol(snapshot: &Snapshot) -> &Protocol {
-    &snapshot.view.settings.protocol
+/// The state of a setting, or the reason why this cluster does not have it.
+pub(crate) type SettingResult = Result<SettingState, MissingSetting>;
+
+/// Returns the protocol if every replica accepts writes.
+pub(super) fn leaderless(snapshot: &Snapshot) -> Result<&Protocol, MissingSetting> {
+    let protocol = &snapshot.view.settings.protocol;
+    if protocol.has_no_leader() {
+        Ok(protocol)
+    } else {
+        Err(MissingSetting::HasLeader)
+    }
 }
 
-/// The protocol, if every replica takes writes.
-pub(super) fn leaderless(snapshot: &Snapshot) -> Result<&Protocol, &'static str> {
-    let protocol = protocol(snapshot);
-    protocol
-        .has_no_leader()
-        .then_some(protocol)
-        .ok_or(HAS_LEADER)
-}
-
-/// A setting that only a preset has: the setting shows it, and does not turn.
-#[expect(
-    clippy::unnecessary_wraps,
-    reason = "a setting that is always there gives a result too"
-)]
-pub(super) fn fixed(setting: Setting) -> SettingResult {
-    let state = SettingState::turning(setting, None, None);
-    Ok(SettingState {
-        meaning: format!("{} (set by the preset)", state.meaning),
-        ..state
-    })
-}
-
-/// The dial of a rule that has one word for each of its values.
+/// Returns the state of a protocol option whose values are the variants of `R`.
 pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     let Some(now) = R::of(&snapshot.view.settings.protocol) else {
-        return leaderless(snapshot).and(Err(NO_LEADER));
+        leaderless(snapshot)?;
+        return Err(MissingSetting::NoLeader);
     };
+    let setting = Setting::Rule((now.name(), option_meaning(now.into()).into()));
     let set = |value: R| Command::Set(SettingChange::Protocol(value.into()));
-    SettingState::choices(
-        Setting::Rule((now.name(), option_meaning(now.into()).into())),
-        R::ALL,
-        now,
-        set,
-    )
+    Ok(SettingState::choices(setting, R::ALL, now, set))
 }
 
-/// What a setting shows, and the commands that turn it.
+/// The value that a setting shows, and the commands that change it.
 #[derive(Debug, Clone)]
 pub(crate) struct SettingState {
     pub(crate) value: String,
@@ -63,10 +46,11 @@ pub(crate) struct SettingState {
     pub(crate) alternatives: Vec<Command>,
     /// The names of all values from left to right, for the settings that show them in a row.
     pub(crate) choices: Vec<String>,
-    /// `None`: the end of the scale.
+    /// The command for the next lower value, or `None` at the bottom of the scale.
     down: Option<Command>,
+    /// The command for the next higher value, or `None` at the top of the scale.
     up: Option<Command>,
-    /// From the top back to the bottom.
+    /// The command for the lowest value, to which [`TurnDirection::Cycle`] goes from the top.
     wrap: Option<Command>,
 }
 
@@ -78,10 +62,6 @@ pub(crate) enum TurnDirection {
     Cycle,
 }
 
-#[expect(
-    clippy::unnecessary_wraps,
-    reason = "a setting that is always there gives a result too"
-)]
 impl SettingState {
     pub(crate) fn is_fixed(&self) -> bool {
         self.command_for(TurnDirection::Down).is_none()
@@ -104,7 +84,7 @@ impl SettingState {
         }
     }
 
-    /// A setting with these commands to turn it.
+    /// Returns a state with the given commands for the next lower and the next higher value.
     pub(super) fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
         let alternatives = down.iter().chain(&up).cloned().collect();
         Self {
@@ -118,85 +98,69 @@ impl SettingState {
         }
     }
 
-    /// A setting with named choices, from left to right.
+    /// Returns the state of a setting that has named `choices`, listed from left to right.
     pub(super) fn choices<T: PartialEq + Copy>(
         setting: Setting,
         choices: &[T],
         now: T,
         set: impl Fn(T) -> Command,
-    ) -> SettingResult {
-        let at = choices.iter().position(|choice| *choice == now);
-        let down = at
-            .and_then(|at| at.checked_sub(1))
-            .map(|at| set(choices[at]));
-        let up = choices
-            .get(at.map_or(0, |at| at + 1))
-            .map(|choice| set(*choice));
-        let wrap = choices
-            .first()
-            .filter(|first| **first != now)
-            .map(|first| set(*first));
-        let alternatives = choices
-            .iter()
-            .copied()
-            .filter(|choice| *choice != now)
-            .map(set)
-            .collect();
-        Ok(Self {
-            alternatives,
-            wrap,
-            ..Self::turning(setting, down, up)
-        })
+    ) -> Self {
+        let (previous, next) = match choices.iter().position(|choice| *choice == now) {
+            None => (None, choices.first()),
+            Some(0) => (None, choices.get(1)),
+            Some(index) => (choices.get(index - 1), choices.get(index + 1)),
+        };
+        let first = choices.first().filter(|first| **first != now);
+        let others = choices.iter().filter(|choice| **choice != now);
+
+        let command = |choice: &T| set(*choice);
+        Self {
+            alternatives: others.map(command).collect(),
+            wrap: first.map(command),
+            ..Self::turning(setting, previous.map(command), next.map(command))
+        }
     }
 
-    /// A setting with an order: it goes to the next step below or above its value.
+    /// Returns the state of a setting on a scale of ascending `steps`. `now` may lie between two steps.
     pub(super) fn steps<T: PartialOrd + Copy>(
         setting: Setting,
         steps: &[T],
         now: T,
         set: impl Fn(T) -> Command,
-    ) -> SettingResult {
-        let down = steps
-            .iter()
-            .rev()
-            .find(|step| **step < now)
-            .map(|step| set(*step));
-        let up = steps
-            .iter()
-            .find(|step| **step > now)
-            .map(|step| set(*step));
-        let wrap = steps
-            .first()
-            .filter(|first| **first < now)
-            .map(|first| set(*first));
-        Ok(Self {
-            wrap,
-            ..Self::turning(setting, down, up)
-        })
+    ) -> Self {
+        let lower = steps.iter().rfind(|step| **step < now);
+        let higher = steps.iter().find(|step| **step > now);
+        let lowest = steps.first().filter(|first| **first < now);
+
+        let command = |step: &T| set(*step);
+        Self {
+            wrap: lowest.map(command),
+            ..Self::turning(setting, lower.map(command), higher.map(command))
+        }
     }
 }
 
-/// How a user types a value instead of turning the setting.
+/// The parser of a value that the user types for a setting.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct SettingParser {
+    /// The help text that the prompt shows.
     pub(crate) usage: &'static str,
-    pub(crate) parse: fn(&str, &Snapshot) -> Result<Command, String>,
+    pub(crate) parse: fn(&str, &Snapshot) -> Result<Command, ValueError>,
 }
 
-/// A span as a user types it.
-pub(crate) fn parse_duration(text: &str, example: &str) -> Result<SimDuration, String> {
-    units::parse_duration(text)
-        .map(SimDuration)
-        .map_err(|error| format!("{error}; for example {example}"))
+/// Parses a typed duration. The error message ends with `example`.
+pub(crate) fn parse_duration(text: &str, example: &'static str) -> Result<SimDuration, ValueError> {
+    let nanos =
+        units::parse_duration(text).map_err(|error| ValueError::Duration { error, example })?;
+    Ok(SimDuration(nanos))
 }
 
-/// The same, or `off`.
+/// Parses a typed duration, or the word `off` as `None`.
 pub(super) fn parse_duration_or_off(
     text: &str,
-    example: &str,
-) -> Result<Option<SimDuration>, String> {
-    let nanos = units::parse_duration_or_off(text);
-    nanos
-        .map(|nanos| nanos.map(SimDuration))
-        .map_err(|error| format!("{error}; for example {example}"))
+    example: &'static str,
+) -> Result<Option<SimDuration>, ValueError> {
+    let nanos = units::parse_duration_or_off(text)
+        .map_err(|error| ValueError::Duration { error, example })?;
+    Ok(nanos.map(SimDuration))
 }

@@ -1,4 +1,4 @@
-//! What links do to messages: all links at once; the prompt of `:link-faults` knows single ones.
+//! The settings that change all links at once. The prompt of `:link-faults` changes a single link.
 
 use std::fmt;
 
@@ -13,7 +13,7 @@ use laggard_sim::{
     units,
 };
 
-use super::{SettingParser, SettingResult, SettingState, dial::parse_duration};
+use super::{SettingParser, SettingState, ValueError, dial::parse_duration};
 
 /// The latencies that `-` and `+` step through, in percent of the preset's.
 pub(crate) const LATENCY_STEPS: [u32; 15] = [
@@ -28,11 +28,12 @@ pub(super) const LATENCY: SettingParser = SettingParser {
         } else {
             parse_duration(text, "80ms")?
         };
-        // The factor still applies: the user sees the typed time.
-        let own = u128::from(span.0) * 100 / u128::from(snapshot.view.latency_percent.max(1));
-        let own = u64::try_from(own).unwrap_or(u64::MAX / 2);
+        // The simulation scales every delay by `latency_percent`. Divide by that here, so that the
+        // delay ends up as typed.
+        let unscaled = u128::from(span.0) * 100 / u128::from(snapshot.view.latency_percent.max(1));
+        let unscaled = u64::try_from(unscaled).unwrap_or(u64::MAX / 2);
         Ok(set_all_links(LinkChange::Delay(
-            LatencyDistribution::Fixed(SimDuration(own)),
+            LatencyDistribution::Fixed(SimDuration(unscaled)),
         )))
     },
 };
@@ -103,16 +104,13 @@ fn set_all_links(change: LinkChange) -> Command {
     }
 }
 
-/// A share as a user types it.
-pub(crate) fn parse_probability(text: &str) -> Result<Probability, String> {
-    let parts = units::parse_share(text).map_err(|error| match error.help() {
-        Some(help) => format!("{error}; {help}"),
-        None => error.to_string(),
-    })?;
-    Probability::new(parts).ok_or_else(|| "at most 100%".into())
+/// Parses a typed percentage, such as `5%`.
+pub(crate) fn parse_probability(text: &str) -> Result<Probability, ValueError> {
+    let parts = units::parse_share(text).map_err(ValueError::Share)?;
+    Probability::new(parts).ok_or(ValueError::ShareTooLarge)
 }
 
-pub(super) fn latency(snapshot: &Snapshot) -> SettingResult {
+pub(super) fn latency(snapshot: &Snapshot) -> SettingState {
     let now = snapshot.view.latency_percent;
     SettingState::steps(
         Setting::Latency(now, snapshot.view.links.delay),
@@ -122,12 +120,12 @@ pub(super) fn latency(snapshot: &Snapshot) -> SettingResult {
     )
 }
 
-pub(super) fn loss(snapshot: &Snapshot) -> SettingResult {
+pub(super) fn loss(snapshot: &Snapshot) -> SettingState {
     let now = snapshot.view.links.loss;
     probability_state(Setting::Loss(now), now, LinkChange::Loss)
 }
 
-pub(super) fn duplication(snapshot: &Snapshot) -> SettingResult {
+pub(super) fn duplication(snapshot: &Snapshot) -> SettingState {
     let now = snapshot.view.links.duplicate;
     probability_state(Setting::Duplication(now), now, LinkChange::Duplicate)
 }
@@ -136,7 +134,7 @@ fn probability_state(
     setting: Setting,
     now: Option<Probability>,
     change: fn(Probability) -> LinkChange,
-) -> SettingResult {
+) -> SettingState {
     let steps = [0, 1, 2, 5, 10, 20, 30, 50, 80, 100].map(Probability::percent);
     SettingState::steps(
         setting,
@@ -146,7 +144,7 @@ fn probability_state(
     )
 }
 
-pub(super) fn order(snapshot: &Snapshot) -> SettingResult {
+pub(super) fn order(snapshot: &Snapshot) -> SettingState {
     let now = snapshot.view.links.order;
     let choices = [Some(DeliveryOrder::Fifo), Some(DeliveryOrder::Unordered)];
     SettingState::choices(Setting::Order(now), &choices, now, |order| {

@@ -1,13 +1,8 @@
-//! How replicas that differ come together again, and the rules of a primary and its replicas.
+//! The settings of hinted handoff and anti-entropy, and those of a primary with its replicas.
 
 use std::cmp::Reverse;
 
-use laggard_lab::{
-    Snapshot,
-    sentences::{
-        ANTI_ENTROPY_OFF, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting,
-    },
-};
+use laggard_lab::{Snapshot, sentences::Setting};
 use laggard_sim::{
     SimDuration,
     action::{
@@ -17,8 +12,8 @@ use laggard_sim::{
 };
 
 use super::{
-    SettingParser, SettingResult, SettingState,
-    dial::{fixed, leaderless, parse_duration, parse_duration_or_off, rule_state},
+    MissingSetting, SettingParser, SettingResult, SettingState,
+    dial::{leaderless, parse_duration, parse_duration_or_off, rule_state},
 };
 
 pub(super) const HINTS: SettingParser = SettingParser {
@@ -60,190 +55,163 @@ fn set_hints(hints: Option<HintRules>) -> Command {
     Command::Set(SettingChange::Hints(hints))
 }
 
-/// If it is off: as in the preset, else a push-pull with one other replica every three seconds.
+/// Returns the present rules of anti-entropy. If it is off, returns those of the preset, or else a
+/// push-pull exchange with one replica every 3 s.
 fn default_anti_entropy(snapshot: &Snapshot) -> AntiEntropy {
-    let every = SimDuration::secs(3);
-    let plain = AntiEntropy {
-        every,
+    let current = snapshot.view.settings.anti_entropy;
+    let of_preset = snapshot.scenario.settings.anti_entropy;
+    current.or(of_preset).unwrap_or(AntiEntropy {
+        every: SimDuration::secs(3),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
         digest: DigestKind::Full,
-    };
-    snapshot
-        .view
-        .settings
-        .anti_entropy
-        .or(snapshot.scenario.settings.anti_entropy)
-        .unwrap_or(plain)
+    })
 }
 
-/// If they are off: as in the preset, else as in Cassandra, except that holders look more often.
+/// Returns the present rules of hints. If hints are off, returns those of the preset, or else
+/// Cassandra's defaults with a shorter interval between replays.
 fn default_hints(snapshot: &Snapshot) -> HintRules {
-    let [now, before] =
-        [&snapshot.view.settings, &snapshot.scenario.settings].map(|it| it.protocol.hints());
-    now.or(before).unwrap_or(HintRules {
+    let current = snapshot.view.settings.protocol.hints();
+    let of_preset = snapshot.scenario.settings.protocol.hints();
+    current.or(of_preset).unwrap_or(HintRules {
         replay_every: SimDuration::secs(3),
         ..HintRules::default()
     })
 }
 
-/// Shortest window first; off is the leftmost.
+/// Returns the state of the hint window. Its scale begins with zero, which stands for "off".
 pub(super) fn hints(snapshot: &Snapshot) -> SettingResult {
     let steps = [0, 10, 60, 600, 3_600, 3 * 3_600, 24 * 3_600].map(SimDuration::secs);
     let window = leaderless(snapshot)?.hints().map(|rules| rules.window);
     let now = window.map_or(SimDuration::ZERO, |window| window.max(SimDuration(1)));
-    SettingState::steps(Setting::Hints(window), &steps, now, |window| {
-        set_hints((window != SimDuration::ZERO).then(|| HintRules {
+    let set = |window| {
+        if window == SimDuration::ZERO {
+            return set_hints(None);
+        }
+        set_hints(Some(HintRules {
             window,
             ..default_hints(snapshot)
         }))
-    })
+    };
+    Ok(SettingState::steps(
+        Setting::Hints(window),
+        &steps,
+        now,
+        set,
+    ))
 }
 
 pub(super) fn hint_holder(snapshot: &Snapshot) -> SettingResult {
-    let rules = leaderless(snapshot)?.hints().ok_or(HINTS_OFF)?;
+    let rules = leaderless(snapshot)?
+        .hints()
+        .ok_or(MissingSetting::HintsOff)?;
+    let setting = Setting::HintsAt(rules.holder);
     let choices = [HintHolder::Coordinator, HintHolder::Next];
-    SettingState::choices(
-        Setting::HintsAt(rules.holder),
-        &choices,
-        rules.holder,
-        |holder| set_hints(Some(HintRules { holder, ..rules })),
-    )
+    let set = |holder| set_hints(Some(HintRules { holder, ..rules }));
+    Ok(SettingState::choices(setting, &choices, rules.holder, set))
 }
 
-/// Rarest first; off is the leftmost.
+/// Returns the state of the anti-entropy period. Its scale goes from "off" to the shortest period.
 pub(super) fn anti_entropy(snapshot: &Snapshot) -> SettingResult {
+    const OFF: Reverse<SimDuration> = Reverse(SimDuration(u64::MAX));
+    const PERIODS_MS: [u64; 9] = [60_000, 10_000, 5_000, 3_000, 2_000, 1_000, 500, 200, 100];
+
     leaderless(snapshot)?;
     let settings = &snapshot.view.settings;
-    // A shorter period is further right.
-    let never = Reverse(SimDuration(u64::MAX));
-    let periods = [60_000, 10_000, 5_000, 3_000, 2_000, 1_000, 500, 200, 100];
-    // Under gossip writes travel by it alone: it has no off.
-    let off = (settings.propagation == WritePropagation::Direct).then_some(never);
-    let steps: Vec<_> = off
-        .into_iter()
-        .chain(periods.map(|period| Reverse(SimDuration::millis(period))))
-        .collect();
-    let now = settings
-        .anti_entropy
-        .map_or(never, |gossip| Reverse(gossip.every));
-    let setting = Setting::AntiEntropy(
-        settings
-            .anti_entropy
-            .map(|gossip| (gossip.every, gossip.fan_out)),
-    );
-    SettingState::steps(setting, &steps, now, |step| {
-        let rules = || AntiEntropy {
+    let mut steps = Vec::new();
+    // Where writes spread only by gossip, anti-entropy cannot be switched off.
+    if settings.propagation == WritePropagation::Direct {
+        steps.push(OFF);
+    }
+    steps.extend(PERIODS_MS.map(|period| Reverse(SimDuration::millis(period))));
+
+    let rules = settings.anti_entropy;
+    let now = rules.map_or(OFF, |rules| Reverse(rules.every));
+    let setting = Setting::AntiEntropy(rules.map(|rules| (rules.every, rules.fan_out)));
+    let set = |step: Reverse<SimDuration>| {
+        if step == OFF {
+            return set_anti_entropy(None);
+        }
+        set_anti_entropy(Some(AntiEntropy {
             every: step.0,
             ..default_anti_entropy(snapshot)
-        };
-        set_anti_entropy((step != never).then(rules))
-    })
+        }))
+    };
+    Ok(SettingState::steps(setting, &steps, now, set))
+}
+
+fn anti_entropy_rules(snapshot: &Snapshot) -> Result<AntiEntropy, MissingSetting> {
+    let rules = snapshot.view.settings.anti_entropy;
+    rules.ok_or(MissingSetting::AntiEntropyOff)
 }
 
 pub(super) fn style(snapshot: &Snapshot) -> SettingResult {
-    let gossip = snapshot
-        .view
-        .settings
-        .anti_entropy
-        .ok_or(ANTI_ENTROPY_OFF)?;
+    let rules = anti_entropy_rules(snapshot)?;
+    let setting = Setting::Gossip(rules.style);
     let choices = [
         AntiEntropyMode::Push,
         AntiEntropyMode::Pull,
         AntiEntropyMode::PushPull,
     ];
-    SettingState::choices(
-        Setting::Gossip(gossip.style),
-        &choices,
-        gossip.style,
-        |style| set_anti_entropy(Some(AntiEntropy { style, ..gossip })),
-    )
+    let set = |style| set_anti_entropy(Some(AntiEntropy { style, ..rules }));
+    Ok(SettingState::choices(setting, &choices, rules.style, set))
 }
 
 pub(super) fn fan_out(snapshot: &Snapshot) -> SettingResult {
-    let gossip = snapshot
-        .view
-        .settings
-        .anti_entropy
-        .ok_or(ANTI_ENTROPY_OFF)?;
+    let rules = anti_entropy_rules(snapshot)?;
+    let setting = Setting::FanOut(rules.fan_out);
     let others = u16::try_from(snapshot.view.replicas.len().saturating_sub(1)).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=others.min(8)).collect();
-    SettingState::steps(
-        Setting::FanOut(gossip.fan_out),
-        &steps,
-        gossip.fan_out,
-        |fan_out| set_anti_entropy(Some(AntiEntropy { fan_out, ..gossip })),
-    )
+    let set = |fan_out| set_anti_entropy(Some(AntiEntropy { fan_out, ..rules }));
+    Ok(SettingState::steps(setting, &steps, rules.fan_out, set))
 }
 
 pub(super) fn digest(snapshot: &Snapshot) -> SettingResult {
-    let gossip = snapshot
-        .view
-        .settings
-        .anti_entropy
-        .ok_or(ANTI_ENTROPY_OFF)?;
+    let rules = anti_entropy_rules(snapshot)?;
+    let setting = Setting::Digest(rules.digest);
     let choices = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
-    SettingState::choices(
-        Setting::Digest(gossip.digest),
-        &choices,
-        gossip.digest,
-        |digest| set_anti_entropy(Some(AntiEntropy { digest, ..gossip })),
-    )
+    let set = |digest| set_anti_entropy(Some(AntiEntropy { digest, ..rules }));
+    Ok(SettingState::choices(setting, &choices, rules.digest, set))
 }
 
-/// The rules of the one primary that serves the whole cluster.
-pub(super) fn single_primary(snapshot: &Snapshot) -> Result<&PrimaryPolicy, &'static str> {
+/// Returns the policy of the primary, if the cluster has primaries and no regions.
+pub(super) fn single_primary(snapshot: &Snapshot) -> Result<&PrimaryPolicy, MissingSetting> {
     let settings = &snapshot.view.settings;
-    let why = match settings.sql() {
-        Some(_) => NOT_IN_SYSTEM,
-        None if settings.protocol.has_no_leader() => NO_LEADER,
-        None => NO_PRIMARY,
-    };
-    let policy = settings.primary().ok_or(why)?;
-    if policy.regions.is_some() {
-        Err(SET_BY_REGION)
-    } else {
-        Ok(policy)
+    match settings.primary() {
+        Some(policy) if policy.regions.is_some() => Err(MissingSetting::SetByRegion),
+        Some(policy) => Ok(policy),
+        None if settings.sql().is_some() => Err(MissingSetting::NotInSystem),
+        None if settings.protocol.has_no_leader() => Err(MissingSetting::NoLeader),
+        None => Err(MissingSetting::NoPrimary),
     }
 }
 
 pub(super) fn min_replicas(snapshot: &Snapshot) -> SettingResult {
     let policy = single_primary(snapshot)?;
-    let max = policy
-        .groups
-        .iter()
-        .map(|group| group.members.len())
-        .max()
-        .unwrap_or(1)
-        .saturating_sub(1);
-    let steps: Vec<u16> = (0..=u16::try_from(max).unwrap_or(u16::MAX).min(32)).collect();
-    SettingState::steps(
-        Setting::MinReplicas(policy.min_replicas),
+    let group_sizes = policy.groups.iter().map(|group| group.members.len());
+    let followers = group_sizes.max().unwrap_or(1).saturating_sub(1);
+    let highest = u16::try_from(followers).unwrap_or(u16::MAX).min(32);
+    let steps: Vec<u16> = (0..=highest).collect();
+
+    let now = policy.min_replicas;
+    let set = |count| Command::Set(SettingChange::MinReplicas(count));
+    Ok(SettingState::steps(
+        Setting::MinReplicas(now),
         &steps,
-        policy.min_replicas,
-        |count| Command::Set(SettingChange::MinReplicas(count)),
-    )
+        now,
+        set,
+    ))
 }
 
 pub(super) fn max_lag(snapshot: &Snapshot) -> SettingResult {
     let now = single_primary(snapshot)?.max_lag;
     let steps = [1, 2, 5, 10, 30, 60].map(SimDuration::secs);
-    SettingState::steps(Setting::MaxLag(now), &steps, now, |lag| {
-        Command::Set(SettingChange::MaxLag(lag))
-    })
+    let set = |lag| Command::Set(SettingChange::MaxLag(lag));
+    Ok(SettingState::steps(Setting::MaxLag(now), &steps, now, set))
 }
 
+/// Returns the state of a protocol option that only a cluster with a primary has.
 pub(super) fn primary_rule<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     single_primary(snapshot)?;
     rule_state::<R>(snapshot)
-}
-
-/// In a SQL database the settings of a commit say what a crash loses.
-pub(super) fn durability(snapshot: &Snapshot) -> SettingResult {
-    let settings = &snapshot.view.settings;
-    if settings.sql().is_some() {
-        Err(NOT_IN_SYSTEM)
-    } else {
-        fixed(Setting::Disk(settings.protocol.durability()))
-    }
 }

@@ -1,4 +1,5 @@
-//! What a request waits for: the levels, the copies of a key, and the timeout.
+//! The settings that decide what a request waits for: the consistency levels, the number of copies
+//! and the timeout.
 
 use laggard_lab::{
     Snapshot,
@@ -13,7 +14,7 @@ use laggard_sim::{
 };
 
 use super::{
-    SettingParser, SettingResult, SettingState,
+    SettingParser, SettingResult, SettingState, ValueError,
     dial::{leaderless, parse_duration},
 };
 use crate::tui::scale::format_per_mille;
@@ -53,62 +54,67 @@ pub(super) const TIMEOUT: SettingParser = SettingParser {
     },
 };
 
-/// A level as a user types it.
+/// Parses a typed consistency level, and checks that this cluster can meet it.
 pub(crate) fn parse_level(
     text: &str,
     operation: OperationKind,
     snapshot: &Snapshot,
-) -> Result<ConsistencyLevel, String> {
+) -> Result<ConsistencyLevel, ValueError> {
     let settings = &snapshot.view.settings;
-    let level = ConsistencyLevel::parse(text).ok_or_else(|| level_names(settings))?;
-    settings
-        .check_level(level, operation)
-        .map_err(|unfit| level_error_text(level, unfit))?;
+    let Some(level) = ConsistencyLevel::parse(text) else {
+        let known = level_names(settings);
+        return Err(ValueError::UnknownLevel { known });
+    };
+    if let Err(error) = settings.check_level(level, operation) {
+        let reason = level_error_text(level, error);
+        return Err(ValueError::ImpossibleLevel { reason });
+    }
     Ok(level)
 }
 
-/// The levels that can be met, as the keys go through them. Of levels that wait for the same number, only the one that is
-/// set, or else the one with the clearest name.
+/// Returns every level that this cluster can meet.
+fn possible_levels(settings: &ClusterSettings, operation: OperationKind) -> Vec<ConsistencyLevel> {
+    let mut levels = ConsistencyLevel::NAMED.to_vec();
+    levels.extend(ReadConsistency::ALL.map(ConsistencyLevel::Fresh));
+    levels.retain(|level| settings.check_level(*level, operation).is_ok());
+    // Without hints, ANY is the same as ONE.
+    if settings.protocol.hints().is_none() {
+        levels.retain(|level| *level != ConsistencyLevel::Any);
+    }
+    levels
+}
+
+/// Returns the levels that the arrow keys step through.
+///
+/// Of several levels that wait for the same responses, only one is offered: the present level, or
+/// else the one with the clearest name.
 fn available_levels(settings: &ClusterSettings, operation: OperationKind) -> Vec<ConsistencyLevel> {
     let now = if operation == OperationKind::Read {
         settings.read_level
     } else {
         settings.write_level
     };
-    // Without hints ANY means ONE.
-    let hints = settings.protocol.hints().is_some();
-    let makes_sense = |level: &ConsistencyLevel| {
-        settings.check_level(*level, operation).is_ok()
-            && (hints || *level != ConsistencyLevel::Any)
-    };
-    let all = ConsistencyLevel::NAMED
-        .into_iter()
-        .chain(ReadConsistency::ALL.map(ConsistencyLevel::Fresh));
-    let possible: Vec<ConsistencyLevel> = all.filter(makes_sense).collect();
-    let telling = [
+    let mut possible = possible_levels(settings, operation);
+    let mut by_preference = vec![
         now,
         ConsistencyLevel::One,
         ConsistencyLevel::All,
         ConsistencyLevel::Quorum,
     ];
-    let mut kept: Vec<(ConsistencyLevel, RequiredResponses)> = Vec::new();
-    for level in telling
-        .iter()
-        .filter(|level| possible.contains(level))
-        .chain(&possible)
-    {
-        let waits_for = settings.block_for(*level, None);
-        let is_new = kept
-            .iter()
-            .all(|(other, same)| other != level && *same != waits_for);
-        if is_new || level.needs_zones() || level.freshness().is_some() {
-            kept.push((*level, waits_for));
+    by_preference.retain(|level| possible.contains(level));
+    by_preference.extend(&possible);
+
+    let mut offered = Vec::new();
+    let mut covered: Vec<RequiredResponses> = Vec::new();
+    for level in by_preference {
+        let responses = settings.block_for(level, None);
+        if !covered.contains(&responses) || level.needs_zones() || level.freshness().is_some() {
+            offered.push(level);
+            covered.push(responses);
         }
     }
+    possible.retain(|level| offered.contains(level));
     possible
-        .into_iter()
-        .filter(|level| kept.iter().any(|(kept, _)| kept == level))
-        .collect()
 }
 
 pub(super) fn write_level(snapshot: &Snapshot) -> SettingResult {
@@ -117,7 +123,7 @@ pub(super) fn write_level(snapshot: &Snapshot) -> SettingResult {
     let now = settings.write_level;
     let levels = available_levels(settings, OperationKind::Write);
     let set = |level| Command::Set(SettingChange::WriteLevel(level));
-    let state = SettingState::choices(level_setting(now, snapshot), &levels, now, set)?;
+    let state = SettingState::choices(level_setting(now, snapshot), &levels, now, set);
     Ok(state.with_choices(levels.into_iter().map(level_name)))
 }
 
@@ -132,7 +138,7 @@ pub(super) fn read_level(snapshot: &Snapshot) -> SettingResult {
     };
     let levels = available_levels(settings, OperationKind::Read);
     let set = |level| Command::Set(SettingChange::ReadLevel(level));
-    let state = SettingState::choices(setting, &levels, now, set)?;
+    let state = SettingState::choices(setting, &levels, now, set);
     Ok(state.with_choices(levels.into_iter().map(level_name)))
 }
 
@@ -143,14 +149,15 @@ fn level_name(level: ConsistencyLevel) -> String {
     }
 }
 
-/// A level with what both promise, and how stale a read right after a write is expected to be.
+/// Describes a level by whether the quorums overlap, and by the predicted share of stale reads
+/// right after a write.
 fn level_setting(level: ConsistencyLevel, snapshot: &Snapshot) -> Setting {
     let overlap = overlap_text(&snapshot.view.settings, snapshot.zone_of(NodeId(0)));
     let forecast = snapshot.forecast();
     let stale = (*forecast)
         .as_ref()
         .ok()
-        .map(|it| format_per_mille(it.stale_at(SimDuration::ZERO)));
+        .map(|forecast| format_per_mille(forecast.stale_at(SimDuration::ZERO)));
     Setting::Level {
         level,
         overlap,
@@ -166,84 +173,97 @@ pub(super) fn copies(snapshot: &Snapshot) -> SettingResult {
     leaderless(snapshot)?;
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=count).collect();
-    let set = |copies| Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies)));
+    let set = |copies| set_copies(ReplicationFactor::InAll(copies));
     let setting = Setting::Copies(settings.copies, count);
-    let state = SettingState::steps(setting, &steps, settings.copies, set)?;
+    let state = SettingState::steps(setting, &steps, settings.copies, set);
     Ok(state.with_choices(steps.iter().map(u16::to_string)))
 }
 
-/// N of each zone: turned, every zone has one copy more, or one less; typed, each has its own.
+/// Returns the state of N for a cluster with zones. An arrow key changes N by one in every zone.
 fn copies_of_zones(snapshot: &Snapshot) -> SettingState {
-    let now = &snapshot.view.settings.per_zone;
-    let sizes: Vec<u16> = (0..now.len())
-        .map(|zone| zone_size(snapshot, zone))
-        .collect();
-    let turned = |by: i32| -> Option<Command> {
-        // A zone without a copy stays without, and at one the others stop.
-        let turn = |(copies, size): (&u16, &u16)| match *copies {
-            0 => 0,
-            some => u16::try_from((i32::from(some) + by).clamp(1, i32::from(*size).max(1)))
-                .unwrap_or(some),
-        };
-        let next: Vec<u16> = now.iter().zip(&sizes).map(turn).collect();
-        (next != *now).then_some(Command::Set(SettingChange::Copies(
-            ReplicationFactor::PerZone(next),
-        )))
-    };
     let topology = snapshot.scenario.topology();
     let names = topology.zones().iter().map(ToString::to_string);
+    let copies = snapshot.view.settings.per_zone.iter().copied();
     SettingState::turning(
-        Setting::CopiesByZone(names.zip(now.iter().copied()).collect()),
-        turned(-1),
-        turned(1),
+        Setting::CopiesByZone(names.zip(copies).collect()),
+        change_copies_of_zones(snapshot, -1),
+        change_copies_of_zones(snapshot, 1),
     )
 }
 
-/// The number of replicas in a zone.
+/// Returns the command that adds `by` copies to every zone, or `None` if no zone would change.
+///
+/// A zone without copies stays so. Any other keeps between one copy and one on each replica.
+fn change_copies_of_zones(snapshot: &Snapshot, by: i16) -> Option<Command> {
+    let now = &snapshot.view.settings.per_zone;
+    let mut next = now.clone();
+    for (zone, copies) in next.iter_mut().enumerate() {
+        if *copies > 0 {
+            let replicas = zone_size(snapshot, zone).max(1);
+            *copies = copies.saturating_add_signed(by).clamp(1, replicas);
+        }
+    }
+    if next == *now {
+        return None;
+    }
+    Some(set_copies(ReplicationFactor::PerZone(next)))
+}
+
+fn set_copies(factor: ReplicationFactor) -> Command {
+    Command::Set(SettingChange::Copies(factor))
+}
+
+/// Returns the number of replicas in a zone.
 fn zone_size(snapshot: &Snapshot, zone: usize) -> u16 {
     u16::try_from(snapshot.scenario.topology().members(ZoneId::at(zone)).len()).unwrap_or(u16::MAX)
 }
 
-/// `3`, or `eu 2, us 3`.
-fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, String> {
-    let settings = &snapshot.view.settings;
-    let number = |text: &str, most: u16| match text.parse::<u16>() {
-        Ok(count) if count <= most => Ok(count),
-        Ok(count) => Err(format!(
-            "{count} copies are more than there are replicas: {most}"
-        )),
-        Err(_) => Err(format!("{text} is no number of copies")),
-    };
-    let nothing = "a key needs one copy at least";
-    if settings.per_zone.is_empty() {
-        let most = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
-        let count = Some(number(text.trim(), most)?)
-            .filter(|count| *count > 0)
-            .ok_or(nothing)?;
-        return Ok(Command::Set(SettingChange::Copies(
-            ReplicationFactor::InAll(count),
-        )));
+/// Parses a typed N: `3`, or `eu 2, us 3` for a cluster with zones.
+fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, ValueError> {
+    if !snapshot.view.settings.per_zone.is_empty() {
+        let copies = parse_copies_of_zones(text, snapshot)?;
+        return Ok(set_copies(ReplicationFactor::PerZone(copies)));
     }
-    let topology = snapshot.scenario.topology();
-    let names = topology.zones();
-    let mut copies = settings.per_zone.clone();
-    for part in text.split(',') {
-        let example = || format!("name the zone and its copies: {} {}", names[0], copies[0]);
-        let (name, count) = part.trim().rsplit_once(' ').ok_or_else(example)?;
-        let zone = names.iter().position(|known| **known == *name.trim());
-        let zone = zone
-            .ok_or_else(|| format!("no zone is called {name}: there are {}", names.join(", ")))?;
-        copies[zone] = number(count, zone_size(snapshot, zone))?;
+    let replicas = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
+    match parse_copy_count(text.trim(), replicas)? {
+        0 => Err(ValueError::NoCopies),
+        copies => Ok(set_copies(ReplicationFactor::InAll(copies))),
     }
-    if copies.iter().all(|count| *count == 0) {
-        return Err(nothing.into());
-    }
-    Ok(Command::Set(SettingChange::Copies(
-        ReplicationFactor::PerZone(copies),
-    )))
 }
 
-pub(super) fn timeout(snapshot: &Snapshot) -> SettingResult {
+/// Returns N for each zone. A zone that `text` does not name keeps its N.
+fn parse_copies_of_zones(text: &str, snapshot: &Snapshot) -> Result<Vec<u16>, ValueError> {
+    let topology = snapshot.scenario.topology();
+    let zones: Vec<String> = topology.zones().iter().map(ToString::to_string).collect();
+    let mut copies = snapshot.view.settings.per_zone.clone();
+    for part in text.split(',') {
+        let Some((name, count)) = part.trim().rsplit_once(' ') else {
+            return Err(ValueError::MissingZone {
+                zone: zones[0].clone(),
+                copies: copies[0],
+            });
+        };
+        let Some(zone) = zones.iter().position(|zone| zone == name.trim()) else {
+            let name = name.to_owned();
+            return Err(ValueError::UnknownZone { name, zones });
+        };
+        copies[zone] = parse_copy_count(count, zone_size(snapshot, zone))?;
+    }
+    if copies.iter().all(|count| *count == 0) {
+        return Err(ValueError::NoCopies);
+    }
+    Ok(copies)
+}
+
+fn parse_copy_count(text: &str, replicas: u16) -> Result<u16, ValueError> {
+    match text.parse() {
+        Ok(copies) if copies <= replicas => Ok(copies),
+        Ok(copies) => Err(ValueError::TooManyCopies { copies, replicas }),
+        Err(_) => Err(ValueError::NotANumber { text: text.into() }),
+    }
+}
+
+pub(super) fn timeout(snapshot: &Snapshot) -> SettingState {
     let steps = [
         100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 600_000,
     ]

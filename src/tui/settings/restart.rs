@@ -15,8 +15,11 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use serde_yaml::Value;
+use thiserror::Error;
 
-/// The largest cluster that the settings make.
+use super::ValueError;
+
+/// The largest number of replicas that the settings panel offers.
 pub(crate) const MAX_REPLICAS: usize = 1_000;
 
 /// The conflict rules that a preset can name, from left to right.
@@ -26,7 +29,7 @@ pub(crate) const CONFLICT_RULES: [ConflictResolution; 3] = [
     ConflictResolution::Winner,
 ];
 
-/// Names for new replicas, where the others have no numbers.
+/// The names for new replicas, if the names of the others do not end in numbers.
 const CITIES: [&str; 9] = [
     "rome", "cairo", "perth", "quito", "delhi", "bern", "cork", "dakar", "seoul",
 ];
@@ -42,8 +45,38 @@ pub(crate) enum Restart {
 #[derive(Debug)]
 pub(crate) struct NewRun {
     pub(crate) scenario: Arc<Scenario>,
-    /// Repeats the settings that were changed in the old run.
+    /// The commands that repeat the changes of settings made in the old run.
     pub(crate) commands: Vec<Command>,
+}
+
+/// The reason why a run allows no [`Restart`] of some kind, whatever the new value is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+pub(crate) enum RestartObstacle {
+    #[error("the script of a lesson or challenge needs it as it is")]
+    Lesson,
+    #[error("this run has no preset to change")]
+    NoPreset,
+    #[error("the preset puts each replica into a zone, so change it in the file")]
+    Zones,
+}
+
+/// A [`Restart`] that was refused.
+#[derive(Debug, Error)]
+#[error("no restart with {}: {cause}", .restart.describe())]
+pub(crate) struct RestartError {
+    restart: Restart,
+    cause: RestartFailure,
+}
+
+#[derive(Debug, Error)]
+enum RestartFailure {
+    #[error(transparent)]
+    Obstacle(#[from] RestartObstacle),
+    #[error(transparent)]
+    Yaml(#[from] serde_yaml::Error),
+    /// The changed preset has mistakes.
+    #[error("{first_problem}")]
+    InvalidPreset { first_problem: String },
 }
 
 /// Returns the cluster's conflict rule, or `None` if it decides nothing for the shown key.
@@ -80,31 +113,42 @@ impl Restart {
     }
 
     /// Returns the reason why this run allows no change of this kind, whatever the new value is.
-    pub(crate) fn obstacle(self, scenario: &Scenario) -> Option<&'static str> {
+    pub(crate) fn obstacle(self, scenario: &Scenario) -> Option<RestartObstacle> {
         let has_zones = scenario.replicas.iter().any(|spec| spec.zone.is_some());
         if scenario.lesson.is_some() || scenario.goal.is_some() {
-            Some("the script of a lesson or challenge needs it as it is")
+            Some(RestartObstacle::Lesson)
         } else if scenario.text.is_empty() {
-            Some("this run has no preset to change")
+            Some(RestartObstacle::NoPreset)
         } else if has_zones && matches!(self, Self::Replicas(_)) {
-            Some("the preset puts each replica into a zone, so change it in the file")
+            Some(RestartObstacle::Zones)
         } else {
             None
         }
     }
 
-    /// Returns the new run.
-    ///
-    /// # Errors
-    /// A sentence for the user, if the preset does not work with the change.
-    pub(crate) fn plan(self, snapshot: &Snapshot) -> Result<NewRun, String> {
-        let old = &snapshot.scenario;
-        let refuse = |why: &str| format!("no restart with {}: {why}", self.describe());
-        if let Some(why) = self.obstacle(old) {
-            return Err(refuse(why));
+    /// Returns the new run, or an error if the preset does not work with the change.
+    pub(crate) fn plan(self, snapshot: &Snapshot) -> Result<NewRun, RestartError> {
+        let mut scenario =
+            self.rewrite_preset(&snapshot.scenario)
+                .map_err(|cause| RestartError {
+                    restart: self,
+                    cause,
+                })?;
+        scenario.seed = snapshot.run.seed();
+        let scenario = Arc::new(scenario);
+        Ok(NewRun {
+            commands: kept_settings(snapshot, &scenario),
+            scenario,
+        })
+    }
+
+    /// Applies the change to the YAML of the old preset, and parses the result.
+    fn rewrite_preset(self, old: &Scenario) -> Result<Scenario, RestartFailure> {
+        if let Some(obstacle) = self.obstacle(old) {
+            return Err(obstacle.into());
         }
-        let mut preset: Value =
-            serde_yaml::from_str(&old.text).map_err(|error| refuse(&error.to_string()))?;
+
+        let mut preset: Value = serde_yaml::from_str(&old.text)?;
         for key in ["about", "script", "expect", "play"] {
             remove(&mut preset, key);
         }
@@ -116,27 +160,22 @@ impl Restart {
                 remove(cluster, "versions");
             }
         }
-        let text = serde_yaml::to_string(&preset).map_err(|error| refuse(&error.to_string()))?;
-        let mut scenario =
-            laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
-                let errors = errors.to_string();
-                let first = errors.lines().next().unwrap_or_default();
-                refuse(first.trim_start_matches("error: "))
-            })?;
-        scenario.seed = snapshot.run.seed();
-        let scenario = Arc::new(scenario);
-        Ok(NewRun {
-            commands: kept_settings(snapshot, &scenario),
-            scenario,
+
+        let text = serde_yaml::to_string(&preset)?;
+        laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
+            let errors = errors.to_string();
+            let first_line = errors.lines().next().unwrap_or_default();
+            let first_problem = first_line.trim_start_matches("error: ").to_owned();
+            RestartFailure::InvalidPreset { first_problem }
         })
     }
 }
 
 /// Parses a typed number of replicas.
-pub(crate) fn parse_replica_count(text: &str) -> Result<usize, String> {
+pub(crate) fn parse_replica_count(text: &str) -> Result<usize, ValueError> {
     match text.trim().parse() {
         Ok(count @ 1..=MAX_REPLICAS) => Ok(count),
-        _ => Err(format!("type a number from 1 to {MAX_REPLICAS}")),
+        _ => Err(ValueError::ReplicaCount),
     }
 }
 
@@ -148,7 +187,11 @@ fn remove(map: &mut Value, key: &str) {
 
 /// Adds replicas at the end, or removes the last ones.
 fn resize(preset: &mut Value, count: usize, old: &Scenario) {
-    let mut names: Vec<String> = old.replicas.iter().map(|it| it.name.to_string()).collect();
+    let mut names: Vec<String> = old
+        .replicas
+        .iter()
+        .map(|replica| replica.name.to_string())
+        .collect();
     let removed = names.split_off(count.min(names.len()));
     let kept = names.len();
     while names.len() < count {
@@ -171,13 +214,18 @@ fn resize(preset: &mut Value, count: usize, old: &Scenario) {
         cluster["replication"]["leaderless"]["n"] = copies.into();
     }
 
-    let links = preset.get_mut("network").and_then(|it| it.get_mut("links"));
+    let links = preset
+        .get_mut("network")
+        .and_then(|network| network.get_mut("links"));
     if let Some(links) = links.and_then(Value::as_sequence_mut) {
-        links.retain(|link| !names_any(link, &removed));
+        links.retain(|link| !mentions_any(link, &removed));
     }
     if let Some(clients) = preset.get_mut("clients").and_then(Value::as_sequence_mut) {
         for client in clients {
-            if client.get("at").is_some_and(|at| names_any(at, &removed)) {
+            if client
+                .get("at")
+                .is_some_and(|at| mentions_any(at, &removed))
+            {
                 client["at"] = names
                     .last()
                     .map_or(Value::Null, |name| name.as_str().into());
@@ -186,12 +234,12 @@ fn resize(preset: &mut Value, count: usize, old: &Scenario) {
     }
 }
 
-/// Returns true if one of `names` stands anywhere in `value`.
-fn names_any(value: &Value, names: &[String]) -> bool {
+/// Returns true if one of `names` occurs anywhere in `value`.
+fn mentions_any(value: &Value, names: &[String]) -> bool {
     match value {
         Value::String(text) => names.contains(text),
-        Value::Sequence(items) => items.iter().any(|item| names_any(item, names)),
-        Value::Mapping(map) => map.values().any(|item| names_any(item, names)),
+        Value::Sequence(items) => items.iter().any(|item| mentions_any(item, names)),
+        Value::Mapping(map) => map.values().any(|item| mentions_any(item, names)),
         _ => false,
     }
 }
@@ -217,12 +265,8 @@ fn new_name(names: &[String]) -> String {
 /// Returns the last change of each setting up to now, as far as the new cluster accepts it.
 fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> {
     let mut changes: Vec<Command> = Vec::new();
-    for logged in snapshot
-        .run
-        .log()
-        .iter()
-        .take(snapshot.run.applied_commands())
-    {
+    let applied = snapshot.run.applied_commands();
+    for logged in snapshot.run.log().iter().take(applied) {
         let is_setting = matches!(
             logged.command,
             Command::Set(_)
@@ -236,12 +280,18 @@ fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> 
             changes.push(logged.command.clone());
         }
     }
-    // A change of N back to all replicas must not keep the old number.
+
+    // If N was set to all replicas, it must grow or shrink with the cluster, as in the new preset.
     let old_count = snapshot.view.replicas.len();
-    changes.retain(|change| {
-        !matches!(change, Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies)))
-            if usize::from(*copies) == old_count && old_count != scenario.replicas.len())
-    });
+    if old_count != scenario.replicas.len() {
+        changes.retain(|change| match change {
+            Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies))) => {
+                usize::from(*copies) != old_count
+            }
+            _ => true,
+        });
+    }
+
     let mut trial = Simulation::new(Arc::clone(scenario), scenario.seed);
     changes.retain(|change| trial.apply(change, &mut Vec::new()).is_ok());
     changes

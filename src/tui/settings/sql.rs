@@ -1,10 +1,6 @@
 //! The settings of PostgreSQL and MariaDB that can change during a run.
 
-use laggard_lab::{
-    Snapshot, distinct,
-    sentences::{NOT_IN_SYSTEM, Setting},
-};
-use laggard_preset::problem::quoted;
+use laggard_lab::{Snapshot, distinct, sentences::Setting};
 use laggard_sim::{
     NodeId, SimDuration,
     action::{Command, EnumOption, ReadPreference, SettingChange, SqlPolicy, StandbyNames},
@@ -13,7 +9,7 @@ use laggard_sim::{
 };
 
 use super::{
-    SettingParser, SettingResult, SettingState,
+    MissingSetting, SettingParser, SettingResult, SettingState, ValueError,
     dial::{parse_duration, rule_state},
 };
 
@@ -27,7 +23,7 @@ pub(super) const APPLY: SettingParser = SettingParser {
             return Ok(set_apply(None, parse_duration(text, "400ms")?));
         };
         let node = snapshot.scenario.node_named(name);
-        let node = node.ok_or_else(|| format!("no replica is called {}", quoted(name)))?;
+        let node = node.ok_or_else(|| ValueError::UnknownReplica { name: name.into() })?;
         Ok(set_apply(
             Some(node),
             parse_duration(delay.trim(), "400ms")?,
@@ -42,11 +38,16 @@ fn set_apply(standby: Option<NodeId>, delay: SimDuration) -> Command {
     })
 }
 
-fn policy(snapshot: &Snapshot) -> Result<&SqlPolicy, &'static str> {
-    snapshot.view.settings.sql().ok_or(NOT_IN_SYSTEM)
+fn policy(snapshot: &Snapshot) -> Result<&SqlPolicy, MissingSetting> {
+    snapshot
+        .view
+        .settings
+        .sql()
+        .ok_or(MissingSetting::NotInSystem)
 }
 
-/// Where the delays differ, the setting turns from the longest.
+/// Returns the state of the apply delay. If the servers have different delays, the arrow keys start
+/// from the longest.
 pub(super) fn apply(snapshot: &Snapshot) -> SettingResult {
     let delays = &policy(snapshot)?.apply;
     let now = delays
@@ -58,18 +59,16 @@ pub(super) fn apply(snapshot: &Snapshot) -> SettingResult {
         .iter()
         .all(|delay| *delay == LatencyDistribution::Fixed(now));
     let steps = [0, 1, 10, 50, 100, 400, 1_000, 3_000, 10_000, 60_000].map(SimDuration::millis);
-    SettingState::steps(
-        Setting::Apply(is_uniform.then_some(now)),
-        &steps,
-        now,
-        |delay| set_apply(None, delay),
-    )
+    let setting = Setting::Apply(is_uniform.then_some(now));
+    let set = |delay| set_apply(None, delay);
+    Ok(SettingState::steps(setting, &steps, now, set))
 }
 
-/// A rule that only one of the two databases has. Its meaning begins with its key in presets.
+/// Returns the state of an option that only one of the two databases has. Its explanation begins
+/// with the option's key in presets.
 pub(super) fn rule<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     let key = R::of(&snapshot.view.settings.protocol)
-        .ok_or(NOT_IN_SYSTEM)?
+        .ok_or(MissingSetting::NotInSystem)?
         .into()
         .key();
     let mut state = rule_state::<R>(snapshot)?;
@@ -77,45 +76,46 @@ pub(super) fn rule<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     Ok(state)
 }
 
-/// None, the preset's list, and a few lists of all standbys.
+/// Returns the state of `synchronous_standby_names`. The choices are no standby, the preset's list,
+/// a few common lists of all standbys, and the present list.
 pub(super) fn standby_names(snapshot: &Snapshot) -> SettingResult {
-    let policy = policy(snapshot)?;
-    if !snapshot
-        .view
-        .settings
-        .protocol
-        .has_key("synchronous_standby_names")
-    {
-        return Err(NOT_IN_SYSTEM);
+    let now = &policy(snapshot)?.postgres.standby_names;
+    let protocol = &snapshot.view.settings.protocol;
+    if !protocol.has_key("synchronous_standby_names") {
+        return Err(MissingSetting::NotInSystem);
+    }
+
+    let mut lists = vec![StandbyNames::default()];
+    if let Some(preset) = snapshot.scenario.settings.sql() {
+        lists.push(preset.postgres.standby_names.clone());
     }
     let standbys =
         u16::try_from(snapshot.view.replicas.len().saturating_sub(1)).unwrap_or(u16::MAX);
-    let usual = [
-        (StandbySelection::Any, 1),
-        (StandbySelection::First, 1),
-        (StandbySelection::Any, standbys),
-    ];
-    let usual = usual.map(|(selection, count)| StandbyNames {
-        selection,
-        count,
-        standbys: None,
-    });
-    let usual = usual.iter().filter(|_| standbys > 0);
-    let none = StandbyNames::default();
-    let now = &policy.postgres.standby_names;
-    let preset = snapshot
-        .scenario
-        .settings
-        .sql()
-        .map(|policy| &policy.postgres.standby_names);
-    let choices = distinct([&none].into_iter().chain(preset).chain(usual).chain([now]));
+    if standbys > 0 {
+        let of_all = |selection, count| StandbyNames {
+            selection,
+            count,
+            standbys: None,
+        };
+        lists.push(of_all(StandbySelection::Any, 1));
+        lists.push(of_all(StandbySelection::First, 1));
+        lists.push(of_all(StandbySelection::Any, standbys));
+    }
+    lists.push(now.clone());
+    let choices = distinct(lists.iter());
+
     let text = (now.count > 0).then(|| now.text(|node| snapshot.replica_name(node)));
-    SettingState::choices(Setting::StandbyNames(text), &choices, now, |names| {
-        Command::Set(SettingChange::StandbyNames(names.clone()))
-    })
+    let set = |names: &StandbyNames| Command::Set(SettingChange::StandbyNames(names.clone()));
+    Ok(SettingState::choices(
+        Setting::StandbyNames(text),
+        &choices,
+        now,
+        set,
+    ))
 }
 
-/// The application chooses the server. The standbys refuse no read.
+/// Returns the state of the read preference. In a SQL database the application chooses the server,
+/// and a standby never refuses a read.
 pub(super) fn reads_from(snapshot: &Snapshot) -> SettingResult {
     let mut state = rule_state::<ReadPreference>(snapshot)?;
     state.meaning = match policy(snapshot)?.reads_from {

@@ -1,4 +1,4 @@
-//! The table of settings is honest: nothing that can be set is left out, and a setting turns only itself.
+//! The table of settings lists everything that can be set, and each setting changes only itself.
 
 use laggard_sim::{
     action::{Command, HintRules, ProtocolOption, ReplicationFactor, SettingChange},
@@ -15,8 +15,9 @@ use crate::tui::{
     ui::SettingRow,
 };
 
-/// The settings that a command turns; a new setting or change of a link cannot be forgotten here.
-fn turned_by(command: &Command) -> &'static [SettingId] {
+/// Returns the settings that a command changes. The match is exhaustive, so a new command must be
+/// added here.
+fn changed_by(command: &Command) -> &'static [SettingId] {
     match command {
         Command::Set(setting) => match setting {
             SettingChange::LatencyPercent(_) => &[SettingId::Latency],
@@ -32,7 +33,7 @@ fn turned_by(command: &Command) -> &'static [SettingId] {
             SettingChange::Timeout(_) => &[SettingId::Timeout],
             SettingChange::MinReplicas(_) => &[SettingId::MinReplicas],
             SettingChange::MaxLag(_) => &[SettingId::MaxLag],
-            SettingChange::Protocol(rule) => called_as(*rule),
+            SettingChange::Protocol(rule) => setting_of_option(*rule),
             SettingChange::Apply { .. } => &[SettingId::Apply],
             SettingChange::StandbyNames(_) => &[SettingId::StandbyNames],
             SettingChange::Hints(_) => &[SettingId::Hints, SettingId::HintHolder],
@@ -60,13 +61,13 @@ fn turned_by(command: &Command) -> &'static [SettingId] {
     }
 }
 
-/// The setting of a rule has its name.
-fn called_as(rule: ProtocolOption) -> &'static [SettingId] {
-    let is_its =
+/// Returns the setting that has the same name as a protocol option.
+fn setting_of_option(rule: ProtocolOption) -> &'static [SettingId] {
+    let has_its_name =
         |setting: &[SettingId]| format!("{rule:?}").starts_with(&format!("{:?}(", setting[0]));
     SettingId::ALL
         .chunks(1)
-        .find(|setting| is_its(setting))
+        .find(|setting| has_its_name(setting))
         .expect("each has a setting")
 }
 
@@ -81,35 +82,35 @@ fn stages() -> Vec<Stage> {
         .collect()
 }
 
-/// The value that a setting shows.
+/// Returns the value that a setting shows.
 fn value(stage: &Stage, setting: SettingId) -> String {
     match setting.state(&stage.snapshot()) {
-        Ok(reading) => reading.value,
+        Ok(state) => state.value,
         Err(why) => format!("missing: {why}"),
     }
 }
 
 #[test]
-fn a_setting_turns_itself_and_says_what_it_means_at_every_place() {
+fn a_setting_changes_only_itself_and_explains_each_value() {
     for mut stage in stages() {
         stage.keys("K");
         for setting in SettingId::ALL {
             stage.ui.settings.chosen = SettingRow::Live(*setting);
             for turn in [TurnDirection::Up, TurnDirection::Down] {
                 for _ in 0..20 {
-                    let Ok(reading) = setting.state(&stage.snapshot()) else {
+                    let Ok(state) = setting.state(&stage.snapshot()) else {
                         break;
                     };
                     assert!(
-                        !reading.meaning.is_empty() && reading.meaning.chars().count() <= 152,
+                        !state.meaning.is_empty() && state.meaning.chars().count() <= 152,
                         "{}",
-                        reading.meaning
+                        state.meaning
                     );
-                    let Some(command) = reading.command_for(turn).cloned() else {
+                    let Some(command) = state.command_for(turn).cloned() else {
                         break;
                     };
                     assert!(
-                        turned_by(&command).contains(setting),
+                        changed_by(&command).contains(setting),
                         "{setting:?} gives {command:?}"
                     );
                     let before = value(&stage, *setting);
@@ -131,7 +132,7 @@ fn a_setting_turns_itself_and_says_what_it_means_at_every_place() {
 }
 
 #[test]
-fn a_setting_that_goes_round_comes_back_to_where_it_was() {
+fn enter_cycles_a_setting_back_to_its_first_value() {
     for mut stage in stages() {
         stage.keys("K");
         for setting in SettingId::ALL
@@ -140,7 +141,7 @@ fn a_setting_that_goes_round_comes_back_to_where_it_was() {
         {
             stage.ui.settings.chosen = SettingRow::Live(*setting);
             match setting.state(&stage.snapshot()) {
-                Ok(reading) if !reading.is_fixed() => {}
+                Ok(state) if !state.is_fixed() => {}
                 Ok(_) | Err(_) => continue,
             }
             let first = value(&stage, *setting);
@@ -221,31 +222,18 @@ fn an_end_of_the_scale_says_so() {
 }
 
 #[test]
-fn n_of_each_zone_is_turned_together_and_typed_apart() {
+fn arrows_change_n_in_all_zones_and_typing_changes_it_in_one() {
     let mut stage = of_preset("cassandra-multi-dc");
     assert_eq!(value(&stage, SettingId::Copies), "eu 3, us 3");
-    let turn = |stage: &mut Stage, turn| {
-        let snapshot = stage.snapshot();
-        let Ok(reading) = SettingId::Copies.state(&snapshot) else {
-            panic!("it is here")
-        };
-        let command = reading.command_for(turn).cloned();
-        let typed = |command| {
-            laggard_lab::LaboratoryRequest::Execute(
-                vec![command],
-                laggard_run::CommandSource::Program,
-            )
-        };
-        command
-            .map(|command| stage.obey(vec![crate::tui::ui::Effect::Request(typed(command))]))
-            .is_some()
-    };
+    let state = SettingId::Copies.state(&stage.snapshot()).expect("a state");
     assert!(
-        !turn(&mut stage, TurnDirection::Up),
+        state.command_for(TurnDirection::Up).is_none(),
         "no zone has more than three replicas"
     );
-    assert!(turn(&mut stage, TurnDirection::Down));
+    let fewer = state.command_for(TurnDirection::Down).expect("a command");
+    stage.execute(fewer.clone());
     assert_eq!(value(&stage, SettingId::Copies), "eu 2, us 2");
+
     let typed = |stage: &Stage, text: &str| {
         (SettingId::Copies.parser().expect("it can be typed").parse)(text, &stage.snapshot())
     };

@@ -13,7 +13,7 @@ use crate::tui::sql_status::SqlStatus;
 /// Longer than the default `max_standby_streaming_delay`.
 const LONG_QUERY: SimDuration = SimDuration::secs(40);
 
-/// Task, label and effect: repairs first, then faults.
+/// Each task with its label and a description of its effect. Repairs come first, then faults.
 const TASKS: [(Task, &str, &str); 21] = [
     (
         Task::Cancel,
@@ -102,7 +102,8 @@ const TASKS: [(Task, &str, &str); 21] = [
     (Task::CutEtcd, "cut etcd", "it no longer reaches etcd"),
 ];
 
-/// Only orders that the simulation accepts now. A task that names a primary has an entry for each running one.
+/// Returns an entry for each order that the simulation would accept now. A task that names a
+/// primary has one entry for each running primary.
 pub(crate) fn admin_entries(node: NodeId, snapshot: &Snapshot) -> Vec<ListEntry> {
     let Some(server) = SqlStatus::of(node, snapshot) else {
         return Vec::new();
@@ -112,35 +113,39 @@ pub(crate) fn admin_entries(node: NodeId, snapshot: &Snapshot) -> Vec<ListEntry>
         .filter(leads)
         .map(|other| Some(other.node))
         .collect();
+    let simulation = snapshot.run.simulation();
+
     let mut entries = Vec::new();
     for (task, label, effect) in TASKS {
-        for primary in if task.needs_primary() {
-            &primaries[..]
+        let duration = (task == Task::LongQuery).then_some(LONG_QUERY);
+        let targets: &[Option<NodeId>] = if task.needs_primary() {
+            &primaries
         } else {
             &[None]
-        } {
-            let duration = (task == Task::LongQuery).then_some(LONG_QUERY);
+        };
+        for &primary in targets {
             let order = AdminOrder {
                 task,
-                primary: *primary,
+                primary,
                 duration,
             };
-            let is_accepted = snapshot
-                .run
-                .simulation()
+            let is_accepted = simulation
                 .check_call(&[Command::Admin(node, order)])
                 .is_ok();
-            if is_accepted && !is_done(order, server) {
-                let name = primary.map(|primary| snapshot.replica_name(primary));
-                let label = name.map_or_else(|| label.to_owned(), |name| format!("{label} {name}"));
-                entries.push(ListEntry::new(ListChoice::Admin(order), label, effect));
+            if !is_accepted || is_done(order, server) {
+                continue;
             }
+            let label = match primary {
+                Some(primary) => format!("{label} {}", snapshot.replica_name(primary)),
+                None => label.to_owned(),
+            };
+            entries.push(ListEntry::new(ListChoice::Admin(order), label, effect));
         }
     }
     entries
 }
 
-/// True if the server is in the state that the order asks for.
+/// Returns true if the server is already in the state that the order asks for.
 fn is_done(order: AdminOrder, server: SqlStatus<'_>) -> bool {
     let view = server.view;
     match order.task {

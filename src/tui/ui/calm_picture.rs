@@ -9,7 +9,7 @@ use laggard_lab::Snapshot;
 
 /// The wall time for which the picture shows one instant.
 const HOLD: Duration = Duration::from_millis(500);
-/// A cluster is busy if its clients ask more often than this during one [`HOLD`].
+/// A cluster is busy if its clients start more operations than this during one [`HOLD`].
 const MAX_CALM_OPERATIONS: usize = 5;
 
 #[derive(Debug, Default)]
@@ -23,7 +23,7 @@ impl CalmPicture {
         if self
             .held
             .as_ref()
-            .is_some_and(|held| may_stand_for(held, snapshot))
+            .is_some_and(|held| can_show_instead(held, snapshot))
         {
             return false;
         }
@@ -34,7 +34,7 @@ impl CalmPicture {
     /// Returns the snapshot that the picture shows in place of `newest`.
     pub(crate) fn shown<'a>(&'a self, newest: &'a Snapshot) -> &'a Snapshot {
         match &self.held {
-            Some(held) if may_stand_for(held, newest) => held,
+            Some(held) if can_show_instead(held, newest) => held,
             _ => newest,
         }
     }
@@ -45,11 +45,14 @@ fn is_busy(snapshot: &Snapshot) -> bool {
     let mut operations = snapshot.operations.operations.iter().rev();
     let earlier = operations.nth(MAX_CALM_OPERATIONS);
     snapshot.run.simulation().workload_running()
-        && earlier.is_some_and(|it| now.since(it.invoked.at.at) < snapshot.speed.virtual_span(HOLD))
+        && earlier.is_some_and(|operation| {
+            now.since(operation.invoked.at.at) < snapshot.speed.virtual_span(HOLD)
+        })
 }
 
-/// Any command, and a stopped clock, show the present at once.
-fn may_stand_for(held: &Snapshot, newest: &Snapshot) -> bool {
+/// Returns true if `held` may still be shown in place of `newest`. After any command, and while the
+/// clock is paused, the picture shows the present.
+fn can_show_instead(held: &Snapshot, newest: &Snapshot) -> bool {
     let then = held.run.position().at;
     let now = newest.run.position().at;
     newest.is_running()

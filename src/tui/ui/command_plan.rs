@@ -1,4 +1,4 @@
-//! What a key does to the cluster: commands, and a sentence that confirms them once the actor has executed them.
+//! Turns actions on the cluster into commands, or refuses them.
 
 use laggard_lab::{
     Snapshot, next_value,
@@ -14,7 +14,7 @@ use laggard_sim::{
     protocol::{primary::MemberRole, sql::SqlRole},
 };
 
-use super::Selection;
+use super::{Selection, refusal};
 use crate::tui::{
     registry,
     registry::Action,
@@ -22,6 +22,7 @@ use crate::tui::{
     sql_status::SqlStatus,
 };
 
+/// Commands, and the sentence that confirms them once the actor has executed them.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct CommandPlan {
     pub(crate) commands: Vec<Command>,
@@ -67,14 +68,14 @@ impl CommandPlan {
         ))
     }
 
-    /// Crashes, freezes, restarts … the selected replica.
+    /// Plans the fault that `action` names, such as a crash or a restart, for the selected replica.
     pub(crate) fn node_fault(
         action: Action,
         selection: &Selection,
         snapshot: &Snapshot,
     ) -> PlanResult {
         let fault = registry::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
-        let fault = fault.ok_or("this key is no fault of a replica")?;
+        let fault = fault.ok_or_else(|| refusal("this key is no fault of a replica"))?;
         let info = fault.info();
         let name = selection.replica_name(snapshot);
         let status = snapshot.replica(selection.replica).status;
@@ -107,7 +108,7 @@ impl CommandPlan {
         Ok(Self::new(Command::Repair(Some(selection.replica)), text))
     }
 
-    /// Why the selected replica cannot become the primary.
+    /// Checks that the selected replica can become the primary.
     pub(crate) fn check_promotion(
         selection: &Selection,
         snapshot: &Snapshot,
@@ -133,7 +134,7 @@ impl CommandPlan {
         selection: &Selection,
         snapshot: &Snapshot,
     ) -> Self {
-        let promise = match (snapshot.view.settings.sql(), method) {
+        let outcome = match (snapshot.view.settings.sql(), method) {
             (Some(policy), _) => match policy.patroni {
                 Some(_) => "is to become the primary: Patroni tries a switchover",
                 None => "becomes a primary; the others follow it only if you tell them (f)",
@@ -143,7 +144,7 @@ impl CommandPlan {
             }
             (None, PromotionMethod::Failover) => "becomes the primary once it has every write",
         };
-        let text = format!("{} {promise}", selection.replica_name(snapshot));
+        let text = format!("{} {outcome}", selection.replica_name(snapshot));
         Self::new(Command::Promote(selection.replica, method), text)
     }
 
@@ -165,7 +166,7 @@ impl CommandPlan {
         ))
     }
 
-    /// The next write level or read level.
+    /// Plans the step to the next write level or read level. After the highest comes the lowest.
     pub(crate) fn level(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
         let mut settings = snapshot.view.settings.clone();
         let has_regions = settings.regions().is_some();
@@ -176,6 +177,7 @@ impl CommandPlan {
             Some(leader) if !has_regions => return Err(Refusal::NoLevels(leader)),
             _ => {}
         }
+
         let (setting, operation, level) = match action {
             Action::WriteLevel => (SettingId::WriteLevel, "write", &mut settings.write_level),
             _ => (SettingId::ReadLevel, "read", &mut settings.read_level),
@@ -187,6 +189,7 @@ impl CommandPlan {
         {
             *level = *next;
         }
+
         let mut text = format!("{operation} level {level}");
         if !has_regions {
             text += ". ";
@@ -195,7 +198,7 @@ impl CommandPlan {
         Ok(Self::new(command, text))
     }
 
-    /// Partitions the link from `node` to another replica, or heals it.
+    /// Plans to partition the link between `node` and `other`, or to heal it.
     pub(crate) fn link(
         action: Action,
         node: NodeId,
@@ -215,6 +218,7 @@ impl CommandPlan {
             let text = format!("the link {link} is partitioned: what it carries dies there");
             return Ok(Self::new(command, text));
         }
+
         let of_link = [
             PartitionShape::Link(node, other),
             PartitionShape::Link(other, node),
@@ -256,7 +260,8 @@ fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
     }
 }
 
-/// The command that turns a setting; `None` at the end of its scale, or where the cluster does not have it.
+/// Returns the command that steps a setting. There is none at the end of its scale, or if the
+/// cluster lacks the setting.
 fn setting_command(
     setting: SettingId,
     direction: TurnDirection,
@@ -269,7 +274,8 @@ fn setting_command(
         .cloned()
 }
 
-/// What `w` does to the focused key: writes a value that is not on the screen yet, counts up, or adds an element.
+/// Returns the operation for `w`: a write of a value that is not on the screen yet, an increment of
+/// a counter, or an addition to a set.
 pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
     let value = || next_value(snapshot, snapshot.focus);
     match snapshot.view.settings.kind(snapshot.focus) {
@@ -281,7 +287,8 @@ pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
     }
 }
 
-/// What `D` does to the focused key: deletes it, counts down, or removes the last element that `node` holds.
+/// Returns the operation for `:delete`: a delete, a decrement of a counter, or the removal of the
+/// last element of a set that `node` holds.
 pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOperation, Refusal> {
     let update = match snapshot.view.settings.kind(snapshot.focus) {
         ValueKind::Value | ValueKind::Register(_) => {

@@ -1,4 +1,6 @@
-//! What a key leads to outside the screen.
+//! The work that an action leaves to the event loop.
+
+use std::fmt::Display;
 
 use laggard_lab::{LaboratoryRequest, sentences::Refusal};
 use laggard_run::CommandSource;
@@ -9,8 +11,10 @@ use crate::{
     tui::{registry, registry::Action},
 };
 
+/// Something that the event loop must do for an action.
 #[derive(Debug)]
 pub enum Effect {
+    /// Sends a request to the laboratory.
     Request(LaboratoryRequest),
     /// Opens a built-in preset or a file.
     OpenPreset(String),
@@ -19,9 +23,11 @@ pub enum Effect {
         what: String,
         text: String,
     },
+    /// Captures the mouse, or leaves it to the terminal.
     Mouse(MouseCapture),
+    /// Draws the whole screen again.
     Repaint,
-    /// Does what another key does.
+    /// Runs another action.
     Action(Action),
     /// Saves the session as a preset.
     SaveSession,
@@ -36,11 +42,16 @@ pub enum Effect {
 
 pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;
 
-/// Commands with the key that gave them.
+/// Returns the effect that executes `commands`, recorded as given by the key of `action`.
 pub(crate) fn request_from_key(action: Action, commands: Vec<Command>) -> Vec<Effect> {
     let key = registry::main_key(action);
     vec![Effect::Request(LaboratoryRequest::Execute(
         commands,
         CommandSource::Key(key.into()),
     ))]
+}
+
+/// Returns a refusal that shows the message of an error.
+pub(crate) fn refusal(why: impl Display) -> Refusal {
+    Refusal::Other(why.to_string())
 }

@@ -1,4 +1,5 @@
-//! The state of the panels of `e` and Enter.
+//! The state of the explanation panel, which `e` opens, and of the details panel, which Enter
+//! opens.
 
 #[derive(Debug, Default)]
 pub(crate) struct ExplanationPanel {

@@ -1,10 +1,12 @@
 //! A list to choose from, filtered by typing.
 
+use super::{ListChoice, ListEntry};
 use crate::tui::{find::ranked_matches, registry::Action};
 
-use super::{ListChoice, ListEntry};
-
+/// The longest filter, in characters.
 const MAX_FILTER_LENGTH: usize = 100;
+/// The number of entries by which `PageUp` and `PageDown` move.
+const PAGE: isize = 10;
 
 #[derive(Debug, Clone)]
 pub(crate) struct FilterList {
@@ -33,7 +35,8 @@ impl FilterList {
         }
     }
 
-    /// The entries that match, the best first. Headings are shown only without a filter.
+    /// Returns the entries that match the filter, the best first. Headings are included only while
+    /// the filter is empty.
     pub(crate) fn filtered(&self) -> Vec<&ListEntry> {
         if self.filter.trim().is_empty() {
             return self.entries.iter().collect();
@@ -42,7 +45,7 @@ impl FilterList {
         ranked_matches(entries, |entry| entry.match_rank(&self.filter))
     }
 
-    /// `Heading` also if no entry matches.
+    /// Returns the choice of the selected entry, or [`ListChoice::Heading`] if no entry matches.
     pub(crate) fn selected_choice(&self) -> ListChoice {
         self.filtered()
             .get(self.selected)
@@ -77,17 +80,22 @@ impl FilterList {
 
     pub(crate) fn edit_by(&mut self, action: Action) {
         match action {
-            Action::EraseBack => drop(self.filter.pop()),
-            Action::EraseAll => self.filter.clear(),
-            Action::ToFirst => return self.move_selection(isize::MIN),
-            Action::ToLast => return self.move_selection(isize::MAX),
-            Action::PageUp => return self.move_selection(-10),
-            Action::PageDown => return self.move_selection(10),
-            Action::Up => return self.move_selection(-1),
-            Action::Down => return self.move_selection(1),
-            _ => return,
+            Action::EraseBack => {
+                self.filter.pop();
+                self.select_first();
+            }
+            Action::EraseAll => {
+                self.filter.clear();
+                self.select_first();
+            }
+            Action::ToFirst => self.move_selection(isize::MIN),
+            Action::ToLast => self.move_selection(isize::MAX),
+            Action::PageUp => self.move_selection(-PAGE),
+            Action::PageDown => self.move_selection(PAGE),
+            Action::Up => self.move_selection(-1),
+            Action::Down => self.move_selection(1),
+            _ => {}
         }
-        self.select_first();
     }
 
     fn select_first(&mut self) {

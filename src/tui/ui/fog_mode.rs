@@ -34,7 +34,7 @@ impl FogMode {
         }
     }
 
-    /// What the key for the fog does next.
+    /// Returns a sentence that says what the fog's key does next.
     pub(crate) fn next_hint(self, selection: &Selection, snapshot: &Snapshot) -> String {
         let key = registry::main_key(Action::Fog);
         match self.next(snapshot).observer(selection) {
@@ -46,7 +46,7 @@ impl FogMode {
         }
     }
 
-    /// Why an action does nothing in the fog: the observer cannot know what it would show.
+    /// Returns the refusal of an action that would show something that the observer cannot know.
     pub(crate) fn hides(
         self,
         action: Action,
@@ -64,18 +64,19 @@ impl FogMode {
             Action::Filter => "the operations of others",
             _ => return None,
         };
-        observer
-            .check_knowledge(&snapshot.run)
-            .is_ok()
-            .then(|| Refusal::HiddenByFog {
-                hidden,
-                observer: observer_name(observer, snapshot).into(),
-                next: self.next_hint(selection, snapshot),
-            })
+        // Under some protocols there is no fog, so nothing is hidden.
+        if observer.check_knowledge(&snapshot.run).is_err() {
+            return None;
+        }
+        Some(Refusal::HiddenByFog {
+            hidden,
+            observer: observer_name(observer, snapshot).into(),
+            next: self.next_hint(selection, snapshot),
+        })
     }
 }
 
-/// The name of a replica or a client.
+/// Returns the name of the observing replica or client.
 pub(crate) fn observer_name(observer: Observer, snapshot: &Snapshot) -> &str {
     match observer {
         Observer::Replica(node) => snapshot.replica_name(node),

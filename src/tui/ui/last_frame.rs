@@ -1,15 +1,16 @@
-//! The positions of cards, key hints and views in the last picture, for the mouse and the arrow keys.
+//! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
 use ratatui::layout::{Position, Rect, Size};
 
 use crate::tui::{list_window::ListWindow, registry::Action, ribbons::RibbonsLayout, views::View};
 
+/// The areas of the last frame that the mouse and the arrow keys refer to.
 #[derive(Debug, Default)]
 pub struct LastFrame {
     pub(crate) size: Size,
     /// The position of the text cursor while the user types.
     pub(crate) cursor: Option<Position>,
-    /// By replica.
+    /// The card of each replica. The area is empty if the card was not drawn.
     pub(crate) cards: Vec<Rect>,
     pub(crate) hints: Vec<(Rect, Action)>,
     /// The choices of an open question.
@@ -18,15 +19,19 @@ pub struct LastFrame {
     /// The rows of the Events tab or of the Operations tab.
     pub(crate) list: ListWindow,
     pub(crate) ribbons: Option<RibbonsLayout>,
-    /// The rows of the details that did not fit.
+    /// The number of rows of the details panel that did not fit.
     pub(crate) hidden_detail_rows: usize,
 }
 
 impl LastFrame {
-    /// The key hint at a position. A range of keys, such as `1-9`, is no key to press.
+    /// Returns the action of the key hint at a position. A hint for a range of keys, such as `1-9`,
+    /// cannot be clicked.
     pub(crate) fn action_at(&self, at: Position) -> Option<Action> {
         let (_, action) = self.hints.iter().find(|(area, _)| area.contains(at))?;
-        (!matches!(action, Action::Pick(_) | Action::Answer(_))).then_some(*action)
+        match action {
+            Action::Pick(_) | Action::Answer(_) => None,
+            action => Some(*action),
+        }
     }
 
     pub(crate) fn view_at(&self, at: Position) -> Option<View> {
@@ -55,31 +60,34 @@ impl LastFrame {
         }
     }
 
+    /// Returns the card nearest to card `from` in the direction of `arrow`. An offset to the side counts double.
     fn nearest_card(&self, from: usize, arrow: Action) -> Option<usize> {
-        // Rows are twice as high as columns are wide.
-        let middle = |card: &Rect| {
-            let [x, y, width, height] = [card.x, card.y, card.width, card.height].map(i32::from);
-            (x + width / 2, 2 * y + height)
-        };
-        let start = middle(self.cards.get(from).filter(|card| !card.is_empty())?);
-        let distance = |(index, card)| {
-            let (x, y) = middle(card);
-            let right = x - start.0;
-            let down = y - start.1;
+        let start = self.cards.get(from).filter(|card| !card.is_empty())?;
+        let (start_x, start_y) = centre(*start);
+
+        let mut candidates = Vec::new();
+        for (index, card) in self.cards.iter().enumerate() {
+            let (x, y) = centre(*card);
+            let right = x - start_x;
+            let down = y - start_y;
             let (ahead, aside) = match arrow {
                 Action::Left => (-right, down),
                 Action::Right => (right, down),
                 Action::Up => (-down, right),
                 _ => (down, right),
             };
-            (ahead > 0).then_some((ahead + 2 * aside.abs(), index))
-        };
-        self.cards
-            .iter()
-            .enumerate()
-            .filter(|(_, card)| !card.is_empty())
-            .filter_map(distance)
-            .min()
-            .map(|(_, index)| index)
+            if ahead > 0 && !card.is_empty() {
+                candidates.push((ahead + 2 * aside.abs(), index));
+            }
+        }
+        let (_, nearest) = candidates.into_iter().min()?;
+        Some(nearest)
     }
+}
+
+/// Returns the centre of a card, measured in column widths. A row is twice as high as a column is wide.
+fn centre(card: Rect) -> (i32, i32) {
+    let x = i32::from(card.x) + i32::from(card.width) / 2;
+    let y = 2 * i32::from(card.y) + i32::from(card.height);
+    (x, y)
 }

@@ -1,7 +1,7 @@
-//! The entries of the lists that need nothing but data: presets, branches, replicas, help and the palette.
+//! The entries of the simple lists: presets, branches, replicas, help and the palette.
 
 use laggard_lab::Snapshot;
-use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_preset::terms::TERMS;
 use laggard_run::{Branch, check::pluralize};
 use laggard_sim::{NodeId, SharedSort};
 use strum::VariantArray;
@@ -18,40 +18,39 @@ use crate::{
     },
 };
 
-/// Every action, under the headings of their groups.
+/// Returns every action, under the heading of its group.
 pub(crate) fn action_entries() -> Vec<ListEntry> {
-    let entry = |entry: &ActionEntry| {
-        ListEntry::new(
-            ListChoice::Action(entry.action),
-            registry::keys_of(entry.action),
-            entry.doc,
-        )
-    };
-    let of_group = |group: ActionGroup| {
-        with_heading(group.name(), registry::group(group).map(entry).collect())
-    };
-    ActionGroup::VARIANTS
-        .iter()
-        .copied()
-        .flat_map(of_group)
-        .collect()
+    let mut entries = Vec::new();
+    for &group in ActionGroup::VARIANTS {
+        let actions = registry::group(group).map(|entry| {
+            let keys = registry::keys_of(entry.action);
+            ListEntry::new(ListChoice::Action(entry.action), keys, entry.doc)
+        });
+        entries.extend(with_heading(group.name(), actions.collect()));
+    }
+    entries
 }
 
-/// The glossary. Terms that stand in a picture come first.
-pub(crate) fn glossary_entries(picture: &str) -> Vec<ListEntry> {
-    let entry = |term: &'static GlossaryTerm| {
-        ListEntry::new(ListChoice::Term(term), term.name, term.meaning)
-    };
-    let entries = |terms: Vec<&'static GlossaryTerm>| terms.into_iter().map(entry).collect();
-    let (on_screen, others) = TERMS.iter().partition(|term| term.is_in(picture));
+/// Returns the glossary. The terms that occur in `screen_text` come first.
+pub(crate) fn glossary_entries(screen_text: &str) -> Vec<ListEntry> {
+    let mut on_screen = Vec::new();
+    let mut others = Vec::new();
+    for term in TERMS.iter() {
+        let entry = ListEntry::new(ListChoice::Term(term), term.name, term.meaning);
+        if term.is_in(screen_text) {
+            on_screen.push(entry);
+        } else {
+            others.push(entry);
+        }
+    }
     [
-        with_heading("Words on the screen", entries(on_screen)),
-        with_heading("Other words", entries(others)),
+        with_heading("Words on the screen", on_screen),
+        with_heading("Other words", others),
     ]
     .concat()
 }
 
-/// No heading over nothing.
+/// Puts a heading before `entries`, unless there are none.
 pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<ListEntry> {
     if !entries.is_empty() {
         entries.insert(0, ListEntry::heading(heading));
@@ -59,7 +58,7 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
     entries
 }
 
-/// The links from a replica to all others, for an action that partitions or restores one.
+/// Returns the links from a replica to all others, for an action that partitions or restores one.
 pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) -> Vec<ListEntry> {
     let entry = |to: NodeId| {
         ListEntry::new(
@@ -96,7 +95,7 @@ pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
         .collect()
 }
 
-/// The lessons of the course with what each one teaches to predict, then all other presets.
+/// Returns the lessons of the course, each with what it teaches, and then all other presets.
 pub(crate) fn preset_entries() -> Vec<ListEntry> {
     let mut course = Vec::new();
     let mut others = Vec::new();
@@ -120,8 +119,18 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
     .concat()
 }
 
-/// Everything that has a name: actions, views, layouts, themes, options and presets.
+/// Returns the entries of the palette: actions, views, themes, options and presets.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
+    let mut entries = palette_actions();
+    entries.extend(palette_options(options));
+    for (name, title) in builtin_presets() {
+        let text = format!("open {name}: {title}");
+        entries.push(ListEntry::new(ListChoice::Name(name.into()), "open", text));
+    }
+    entries
+}
+
+fn palette_actions() -> Vec<ListEntry> {
     let mut actions: Vec<&ActionEntry> = ActionGroup::VARIANTS
         .iter()
         .copied()
@@ -130,40 +139,46 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
         .collect();
     // The palette is the only way to the actions without a key, so they come first.
     actions.shared_sort_by_key(|entry| entry.palette_command().is_none());
-    let actions = actions.into_iter().map(|entry| {
+
+    let mut entries = Vec::new();
+    for entry in actions {
         let text = match entry.palette_command() {
             Some(_) => entry.doc.to_owned(),
             None => format!("({}) {}", registry::main_key(entry.action), entry.doc),
         };
-        ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
-    });
-    let named =
-        |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));
-    let mut entries: Vec<ListEntry> = actions.collect();
-    entries.extend(
-        View::VARIANTS
-            .iter()
-            .map(|&view| named(ListChoice::View(view), "view", view.name())),
-    );
-    entries.extend(
-        ThemeKind::VARIANTS
-            .iter()
-            .map(|&kind| named(ListChoice::Theme(kind), "theme", kind.name())),
-    );
-    entries.extend(Motion::VARIANTS.iter().map(|&motion| {
-        named(
-            ListChoice::Motion(motion),
-            "motion",
-            &format!("{}: {}", motion.name(), motion.doc()),
-        )
-    }));
+        entries.push(ListEntry::new(
+            ListChoice::Action(entry.action),
+            entry.name,
+            text,
+        ));
+    }
+    entries
+}
+
+fn palette_options(options: &UiOptions) -> Vec<ListEntry> {
+    let entry = |choice, label: &str, value: &str| {
+        ListEntry::new(choice, label, format!("{label} {value}"))
+    };
+    let mut entries = Vec::new();
+    for &view in View::VARIANTS {
+        entries.push(entry(ListChoice::View(view), "view", view.name()));
+    }
+    for &kind in ThemeKind::VARIANTS {
+        entries.push(entry(ListChoice::Theme(kind), "theme", kind.name()));
+    }
+    for &motion in Motion::VARIANTS {
+        let value = format!("{}: {}", motion.name(), motion.doc());
+        entries.push(entry(ListChoice::Motion(motion), "motion", &value));
+    }
+
     let remote = options.remote.flipped();
     let text = format!(
         "presenter's remote: {} (PageDown forward, PageUp back, . and b pause)",
         remote.name()
     );
     entries.push(ListEntry::new(ListChoice::Remote(remote), "remote", text));
-    let (mouse, text) = match options.mouse {
+
+    let (mouse, value) = match options.mouse {
         MouseCapture::On => (
             MouseCapture::Off,
             "off: leave it to the terminal's own selection",
@@ -173,21 +188,11 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
             "on: clicks pick and press, the wheel scrolls",
         ),
     };
-    entries.push(named(ListChoice::Mouse(mouse), "mouse", text));
-    let cast = |it: AsciicastVersion| {
-        named(
-            ListChoice::Cast(it),
-            "recordings",
-            &format!("as {}", it.name()),
-        )
-    };
-    entries.extend(AsciicastVersion::VARIANTS.iter().copied().map(cast));
-    entries.extend(builtin_presets().map(|(name, title)| {
-        ListEntry::new(
-            ListChoice::Name(name.into()),
-            "open",
-            format!("open {name}: {title}"),
-        )
-    }));
+    entries.push(entry(ListChoice::Mouse(mouse), "mouse", value));
+
+    for &version in AsciicastVersion::VARIANTS {
+        let value = format!("as {}", version.name());
+        entries.push(entry(ListChoice::Cast(version), "recordings", &value));
+    }
     entries
 }

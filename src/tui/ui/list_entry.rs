@@ -38,15 +38,15 @@ pub(crate) enum ListChoice {
     Session(ClientChange),
     /// Whether `w` and `r` go to the selected replica or follow the client's route.
     ToggleRouting,
-    /// Choosing it only says why it does nothing. The list stays open.
+    /// An entry that cannot be used. Choosing it shows the reason, and the list stays open.
     Refused(Refusal),
-    /// A preset.
+    /// The name of a preset to open.
     Name(String),
     /// A moment to go to, and the replica to select there.
     Moment(RunPosition, NodeId),
-    /// What the clock runs until. `None` ends that.
+    /// The condition that stops the clock. `None` removes the stop at anomalies.
     Until(Option<StopCondition>),
-    /// The same for a value of a replica, which the user types next.
+    /// Opens a prompt for the value that a replica must hold to stop the clock.
     UntilTyped,
     /// The number of a marked moment.
     Mark(u8),
@@ -67,11 +67,11 @@ pub(crate) enum ListChoice {
     Cast(AsciicastVersion),
     /// A run to compare with, and the setting in which it differs, if it is a setting.
     Compare(CompareWith, Option<SettingId>),
-    /// What is copied, and its text.
+    /// A description of what is copied, and the text for the clipboard.
     Copy(&'static str, String),
     /// A term of the glossary: choosing it does nothing.
     Term(&'static GlossaryTerm),
-    /// Cannot be selected.
+    /// A heading, which cannot be selected.
     Heading,
 }
 
@@ -106,7 +106,8 @@ impl ListEntry {
         self.choice == ListChoice::Heading
     }
 
-    /// Actions and presets are also found by words that the list does not show.
+    /// Returns how well the entry matches a filter. Actions and presets also match words that the
+    /// list does not show.
     pub(crate) fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
         let text = format!("{} {}", self.label, self.text);
         match &self.choice {
@@ -119,11 +120,14 @@ impl ListEntry {
                 match_rank(wanted, &name, &format!("{text} {}", entry.also))
             }
             ListChoice::Name(name) => {
+                if let Some(rank) = match_rank(wanted, name, "") {
+                    return Some(rank);
+                }
                 let preset = PRESETS.iter().find(|preset| preset.name == name);
-                let by_title = || Some(preset?.match_rank(wanted)?.max(MatchRank::Phrase));
-                match_rank(wanted, name, "")
-                    .or_else(by_title)
-                    .or_else(|| match_rank(wanted, name, &text))
+                match preset.and_then(|preset| preset.match_rank(wanted)) {
+                    Some(rank) => Some(rank.max(MatchRank::Phrase)),
+                    None => match_rank(wanted, name, &text),
+                }
             }
             // `N3` and `ryw` are other spellings of terms.
             ListChoice::Term(term) if term.is_spelled(wanted) => Some(MatchRank::Name),
@@ -132,7 +136,7 @@ impl ListEntry {
     }
 }
 
-/// What the clock may run until.
+/// A condition at which the clock stops.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum StopCondition {
     State(Condition),

@@ -1,4 +1,4 @@
-//! The list of messages on their way, and what the user can do to one of them.
+//! The list of messages in flight, and what the user can do to one of them.
 
 use laggard_lab::Snapshot;
 use laggard_sim::{
@@ -9,7 +9,7 @@ use laggard_sim::{
 use super::{CommandPlan, ListChoice, ListEntry};
 use crate::tui::registry::Action;
 
-/// The next to arrive first.
+/// Returns the messages in flight, in the order of their arrival.
 pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
     messages.shared_sort_by_key(|message| (message.arrives, message.id));
@@ -47,43 +47,33 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
     ListEntry::new(ListChoice::Message(message.id), link, text)
 }
 
+/// Returns the faults that the user can apply to one message.
 pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let delay = SimDuration(
-        snapshot
-            .view
-            .links
-            .delay
-            .unwrap_or(SimDuration::secs(1))
-            .0
-            .max(1_000_000),
-    );
+    let link_delay = snapshot.view.links.delay.unwrap_or(SimDuration::secs(1));
+    let delay = link_delay.max(SimDuration::millis(1));
     let later = format!("it comes {delay} later");
-    let entry = |(label, text, fault)| {
-        let plan = CommandPlan::new(
-            Command::Message { id, fault },
-            "done; space lets time go on, u undoes",
-        );
+    let entry = |fault, label: &str, text: &str| {
+        let command = Command::Message { id, fault };
+        let plan = CommandPlan::new(command, "done; space lets time go on, u undoes");
         ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
     };
-    [
-        (
+    vec![
+        entry(
+            MessageFault::Deliver,
             "deliver",
             "it arrives now, if no partition stands in its way",
-            MessageFault::Deliver,
         ),
-        ("drop", "it is lost", MessageFault::Drop),
-        (
+        entry(MessageFault::Drop, "drop", "it is lost"),
+        entry(
+            MessageFault::Duplicate,
             "duplicate",
             "a copy arrives when it does",
-            MessageFault::Duplicate,
         ),
-        ("delay", &later, MessageFault::Delay(delay)),
-        (
+        entry(MessageFault::Delay(delay), "delay", &later),
+        entry(
+            MessageFault::Hold,
             "hold",
             "it stays where it is until you deliver, delay or drop it",
-            MessageFault::Hold,
         ),
     ]
-    .map(entry)
-    .into()
 }

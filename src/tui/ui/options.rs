@@ -9,7 +9,7 @@ use crate::terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard:
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct UiOptions {
-    /// Large letters for projectors.
+    /// The big mode for projectors, in which the cluster gets more rows.
     pub big: Toggle,
     /// A presenter's remote: `PageUp` and `PageDown` lead through the preset.
     pub remote: Toggle,
@@ -17,7 +17,6 @@ pub struct UiOptions {
     pub mouse: MouseCapture,
     /// The format of recordings.
     pub cast: AsciicastVersion,
-
     /// Where phones and programs find the cluster, while it is served.
     pub server: Option<Arc<ServerInfo>>,
     /// The lessons in their order, as the command line names them.
@@ -69,6 +68,7 @@ impl Motion {
         self.into()
     }
 
+    /// Returns a description for the palette.
     pub fn doc(self) -> &'static str {
         match self {
             Self::Full => "30 frames a second while messages are in flight",
@@ -77,7 +77,8 @@ impl Motion {
         }
     }
 
-    /// `None` draws only events and keys.
+    /// Returns the time between two frames of motion, or `None` if only events and keys cause a
+    /// frame.
     pub(crate) fn frame_interval(self) -> Option<Duration> {
         match self {
             Self::Full => Some(FRAME_INTERVAL),

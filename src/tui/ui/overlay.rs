@@ -1,8 +1,7 @@
-//! What lies over the view and has the keyboard.
-
-use crate::tui::registry::Action;
+//! The list, prompt or question that covers the view and receives the keys.
 
 use super::{FilterList, ListEntry, Prompt};
+use crate::tui::registry::Action;
 
 #[derive(Debug, Default)]
 pub(crate) enum Overlay {
@@ -30,18 +29,18 @@ pub(crate) enum ListKind {
     Promotion,
     /// The tasks of an administrator on the selected SQL server.
     Admin,
-    /// The list stays open until the partition is complete.
+    /// The partition editor. It stays open until the partition is complete.
     PartitionSides,
     Palette,
     Compare,
-    /// The changes of an explanation, with their prices.
+    /// The fixes that an explanation offers, with their costs.
     Cures,
     /// The command line or the link of the run.
     Copy,
 }
 
 impl ListKind {
-    /// Returns true if the list takes the whole screen. The others stand below the cards.
+    /// Returns true if the list takes the whole screen. The others are drawn below the cards.
     pub(crate) fn is_page(self) -> bool {
         matches!(self, Self::Help | Self::Preset | Self::Cures)
     }
@@ -61,12 +60,12 @@ impl Overlay {
         matches!(self, Self::Choice(ListKind::Help, list) if !list.is_touched)
     }
 
-    /// True if letters are text, not keys.
+    /// Returns true if letters are typed as text, and do not run actions.
     pub(crate) fn is_typing(&self) -> bool {
         matches!(self, Self::Prompt(_) | Self::Choice(..))
     }
 
-    /// The open list of a kind.
+    /// Returns the open list if it is of the `wanted` kind.
     pub(crate) fn list_of(&mut self, wanted: ListKind) -> Option<&mut FilterList> {
         match self {
             Self::Choice(kind, list) if *kind == wanted => Some(list),

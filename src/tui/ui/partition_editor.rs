@@ -1,4 +1,5 @@
-//! The list in which one puts the two sides of a partition together, or heals one partition of several.
+//! The list in which the user assigns replicas to the two sides of a partition, or heals one of
+//! several partitions.
 
 use laggard_lab::{
     Snapshot,
@@ -13,12 +14,13 @@ use laggard_sim::{
 use super::{CommandPlan, ListChoice, ListEntry};
 use crate::tui::registry::Action;
 
-/// A partition of links is a command for each link: above this number it is not offered.
+/// A one-way partition takes one command for each link, so it is offered only up to this many
+/// links.
 const MAX_ONE_WAY_LINKS: usize = 16;
 
 #[derive(Debug, Default)]
 pub(crate) struct PartitionEditor {
-    /// In the order in which the replicas were chosen.
+    /// The replicas on the first side, in the order in which they were chosen.
     first_side: Vec<NodeId>,
 }
 
@@ -31,75 +33,59 @@ impl PartitionEditor {
 
     pub(crate) fn move_replica(&mut self, node: NodeId) {
         match self.first_side.iter().position(|other| *other == node) {
-            Some(index) => drop(self.first_side.remove(index)),
+            Some(index) => {
+                self.first_side.remove(index);
+            }
             None => self.first_side.push(node),
         }
     }
 
     pub(crate) fn entries(&self, snapshot: &Snapshot) -> Vec<ListEntry> {
-        let (first, second): (Vec<_>, Vec<_>) = snapshot
-            .node_ids()
-            .partition(|node| self.first_side.contains(node));
-        let [from, to] = [&first, &second].map(|side| partition_side(&snapshot.scenario, side));
-        let both_ways = vec![PartitionShape::Groups(vec![
-            self.first_side.clone(),
-            second.clone(),
-        ])];
-        let choice = self.partition_choice(both_ways, snapshot);
-        let mut entries = vec![ListEntry::new(
-            choice,
-            "partition",
-            format!("{from} | {to}"),
-        )];
-        if first.len() * second.len() <= MAX_ONE_WAY_LINKS {
-            let name = |node: &NodeId| snapshot.replica_name(*node);
-            let text = match (&first[..], &second[..]) {
-                ([from], [to]) => format!("{} → {} only", name(from), name(to)),
-                _ => format!("nothing from {from} reaches {to}"),
-            };
-            let one_way = |&from| {
-                second
-                    .iter()
-                    .map(move |&to| PartitionShape::OneWay { from, to })
-            };
-            let links = self.first_side.iter().flat_map(one_way).collect();
-            entries.push(ListEntry::new(
-                self.partition_choice(links, snapshot),
-                "one way",
-                text,
-            ));
-        }
-        entries.extend(snapshot.view.partitions.iter().map(|partition| {
-            let name = partition_name(partition.id);
-            let age = snapshot.view.position.at.since(partition.since);
-            let heal = Command::Heal(HealTarget::One(partition.id));
-            let choice = ListChoice::Plan(
-                Action::Groups,
-                CommandPlan::new(heal, format!("{name} is healed")),
-            );
-            ListEntry::new(
-                choice,
-                "heal",
-                format!("{name}, {age} old, {} died at it", partition.dropped),
-            )
-        }));
-        entries.extend(snapshot.node_ids().map(|node| {
+        let mut entries = self.partition_entries(snapshot);
+        entries.extend(heal_entries(snapshot));
+        for node in snapshot.node_ids() {
             let side = if self.first_side.contains(&node) {
                 "first side"
             } else {
                 "other side"
             };
+            let number = (node.index() + 1).to_string();
             let text = format!("{}: {side}", snapshot.replica_name(node));
-            ListEntry::new(
-                ListChoice::OtherSide(node),
-                (node.index() + 1).to_string(),
-                text,
-            )
-        }));
+            entries.push(ListEntry::new(ListChoice::OtherSide(node), number, text));
+        }
         entries
     }
 
-    /// What an entry does that begins these partitions.
+    /// Returns the entries that partition the two sides, in both directions or in one.
+    fn partition_entries(&self, snapshot: &Snapshot) -> Vec<ListEntry> {
+        let (first, second): (Vec<_>, Vec<_>) = snapshot
+            .node_ids()
+            .partition(|node| self.first_side.contains(node));
+        let first_name = partition_side(&snapshot.scenario, &first);
+        let second_name = partition_side(&snapshot.scenario, &second);
+
+        let groups = PartitionShape::Groups(vec![self.first_side.clone(), second.clone()]);
+        let choice = self.partition_choice(vec![groups], snapshot);
+        let both_ways =
+            ListEntry::new(choice, "partition", format!("{first_name} | {second_name}"));
+        if first.len() * second.len() > MAX_ONE_WAY_LINKS {
+            return vec![both_ways];
+        }
+
+        let mut links = Vec::new();
+        for &from in &self.first_side {
+            links.extend(second.iter().map(|&to| PartitionShape::OneWay { from, to }));
+        }
+        let name = |node: &NodeId| snapshot.replica_name(*node);
+        let text = match (&first[..], &second[..]) {
+            ([from], [to]) => format!("{} → {} only", name(from), name(to)),
+            _ => format!("nothing from {first_name} reaches {second_name}"),
+        };
+        let one_way = ListEntry::new(self.partition_choice(links, snapshot), "one way", text);
+        vec![both_ways, one_way]
+    }
+
+    /// Returns the choice that starts these partitions, or a refusal if one side is empty.
     fn partition_choice(&self, shapes: Vec<PartitionShape>, snapshot: &Snapshot) -> ListChoice {
         if self.first_side.is_empty() || self.first_side.len() == snapshot.view.replicas.len() {
             return ListChoice::Refused(Refusal::EmptySide);
@@ -117,4 +103,22 @@ impl PartitionEditor {
             },
         )
     }
+}
+
+/// Returns an entry for each existing partition, which heals it.
+fn heal_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let mut entries = Vec::new();
+    for partition in &snapshot.view.partitions {
+        let name = partition_name(partition.id);
+        let heal = Command::Heal(HealTarget::One(partition.id));
+        let plan = CommandPlan::new(heal, format!("{name} is healed"));
+        let age = snapshot.view.position.at.since(partition.since);
+        let text = format!("{name}, {age} old, {} died at it", partition.dropped);
+        entries.push(ListEntry::new(
+            ListChoice::Plan(Action::Groups, plan),
+            "heal",
+            text,
+        ));
+    }
+    entries
 }

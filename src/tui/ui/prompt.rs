@@ -1,4 +1,4 @@
-//! A line being typed.
+//! A prompt: the line that the user types, with editing and completion.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(crate) enum PromptKind {
     Setting(SettingId),
     /// The number of replicas of a new run.
     Replicas,
-    /// Words that operations must have.
+    /// The filter of the table of operations.
     Filter,
     /// What a replica must hold before the clock stops.
     Until,
@@ -28,65 +28,54 @@ pub(crate) struct Prompt {
     pub(crate) input: Input,
 }
 
-/// In bytes.
+/// The longest line, in bytes.
 const MAX_LENGTH: usize = 400;
 
 impl PromptKind {
-    /// What a word of a filter may begin with.
+    /// The prefixes that a word of a filter may have.
     pub(crate) const FIELDS: [&str; 4] = ["client:", "key:", "kind:", "outcome:"];
 
-    /// Label, names that may stand before `=`, and usage.
-    fn info(self) -> (&'static str, &'static [&'static str], &'static str) {
+    pub(crate) fn label(self) -> &'static str {
         match self {
-            Self::Write => (
-                "write",
-                &["key", "level", "by", "at"],
-                "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
-            ),
-            Self::Read => (
-                "read",
-                &["key", "level", "by", "at"],
-                "key=K level=quorum by=CLIENT at=REPLICA",
-            ),
-            Self::Replicas => (
-                "replicas",
-                &[],
-                "a number; Enter discards this run and its story, and begins a new run",
-            ),
-            Self::Clock => ("clock", &[], "how far ahead: +2s, -300ms, 0"),
-            Self::Links => (
-                "links",
-                &["latency", "loss", "duplicate", "order", "link"],
-                "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
-            ),
-            Self::Setting(setting) => (
-                setting.name().trim_start(),
-                &[],
-                setting.parser().map_or("", |parser| parser.usage),
-            ),
-            Self::Filter => (
-                "filter",
-                &[],
-                "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it",
-            ),
-            Self::Until => (
-                "run until",
-                &["key"],
-                "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K; Tab goes through known values",
-            ),
+            Self::Write => "write",
+            Self::Read => "read",
+            Self::Replicas => "replicas",
+            Self::Clock => "clock",
+            Self::Links => "links",
+            Self::Setting(setting) => setting.name().trim_start(),
+            Self::Filter => "filter",
+            Self::Until => "run until",
         }
     }
 
-    pub(crate) fn label(self) -> &'static str {
-        self.info().0
-    }
-
+    /// Returns the names that may be typed before an `=`.
     pub(crate) fn settings(self) -> &'static [&'static str] {
-        self.info().1
+        match self {
+            Self::Write | Self::Read => &["key", "level", "by", "at"],
+            Self::Links => &["latency", "loss", "duplicate", "order", "link"],
+            Self::Until => &["key"],
+            Self::Replicas | Self::Clock | Self::Setting(_) | Self::Filter => &[],
+        }
     }
 
+    /// Returns the help text that is shown with the prompt.
     pub(crate) fn usage(self) -> &'static str {
-        self.info().2
+        match self {
+            Self::Write => "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
+            Self::Read => "key=K level=quorum by=CLIENT at=REPLICA",
+            Self::Replicas => {
+                "a number; Enter discards this run and its story, and begins a new run"
+            }
+            Self::Clock => "how far ahead: +2s, -300ms, 0",
+            Self::Links => "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
+            Self::Setting(setting) => setting.parser().map_or("", |parser| parser.usage),
+            Self::Filter => {
+                "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it"
+            }
+            Self::Until => {
+                "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K; Tab goes through known values"
+            }
+        }
     }
 }
 
@@ -128,88 +117,102 @@ impl Prompt {
         self.input.handle(request);
     }
 
-    /// Completes the word before the cursor: a setting, or after `=` the name of a replica, client or key. The next call goes
-    /// on to the next word that fits.
+    /// Completes the word before the cursor. If the word is complete already, replaces it with the
+    /// next candidate.
     pub(crate) fn complete(&mut self, snapshot: &Snapshot) {
-        let (before, word, _) = self.split_at_cursor();
-        let replicas = || {
-            snapshot
-                .view
-                .replicas
-                .iter()
-                .map(|replica| replica.name.to_string())
+        let SplitLine {
+            before,
+            word,
+            after,
+        } = self.split_at_cursor();
+        let candidates = self.completions(before, word, snapshot);
+
+        let longer = candidates
+            .iter()
+            .find(|full| full.starts_with(word) && full.len() > word.len());
+        let current = candidates.iter().position(|full| full == word);
+        let completed = match (longer, current) {
+            (Some(longer), _) => longer,
+            (None, Some(index)) => &candidates[(index + 1) % candidates.len()],
+            (None, None) => return,
         };
-        let candidates: Vec<String> = match word.split_once('=') {
-            Some(("at", _)) => replicas().map(|name| format!("at={name}")).collect(),
-            Some(("by", _)) => snapshot
-                .view
-                .active_clients()
-                .map(|(_, client)| format!("by={}", client.name))
-                .collect(),
-            Some(("key", _)) => snapshot
-                .view
-                .keys
+        let cursor = before.chars().count() + completed.chars().count();
+        self.input = Input::new(format!("{before}{completed}{after}")).with_cursor(cursor);
+    }
+
+    /// Returns every word that may take the place of `word`, which follows the text `before`.
+    fn completions(&self, before: &str, word: &str, snapshot: &Snapshot) -> Vec<String> {
+        if let Some((name, _)) = word.split_once('=') {
+            let values = argument_values(name, snapshot);
+            return values
                 .iter()
-                .map(|key| format!("key={key}"))
-                .collect(),
-            Some(("level", _)) => ["one", "two", "three", "quorum", "all"]
-                .map(|level| format!("level={level}"))
-                .into(),
-            Some(_) => Vec::new(),
-            None if self.kind == PromptKind::Until => {
-                match before.split_whitespace().collect::<Vec<_>>().as_slice() {
-                    [] => replicas().collect(),
-                    [_] => ["holds", "lacks"].map(str::to_owned).to_vec(),
-                    [_, _] => known_values(snapshot),
-                    [..] => vec!["key=".into()],
-                }
-            }
-            None if self.kind == PromptKind::Filter => {
-                PromptKind::FIELDS.map(str::to_owned).to_vec()
-            }
-            None => self
-                .kind
+                .map(|value| format!("{name}={value}"))
+                .collect();
+        }
+        match self.kind {
+            PromptKind::Until => match before.split_whitespace().count() {
+                0 => replica_names(snapshot),
+                1 => vec!["holds".into(), "lacks".into()],
+                2 => known_values(snapshot),
+                _ => vec!["key=".into()],
+            },
+            PromptKind::Filter => PromptKind::FIELDS.map(str::to_owned).to_vec(),
+            kind => kind
                 .settings()
                 .iter()
                 .map(|name| format!("{name}="))
                 .collect(),
-        };
-        self.complete_with(&candidates);
+        }
     }
 
-    /// The text before the word at the cursor, the word up to the cursor, and the rest.
-    fn split_at_cursor(&self) -> (&str, &str, &str) {
+    fn split_at_cursor(&self) -> SplitLine<'_> {
         let text = self.text();
         let cursor = text.char_indices().nth(self.input.cursor());
         let (typed, after) = text.split_at(cursor.map_or(text.len(), |(offset, _)| offset));
         let (before, word) = typed.split_at(typed.rfind(' ').map_or(0, |space| space + 1));
-        (before, word, after)
-    }
-
-    fn complete_with(&mut self, candidates: &[String]) {
-        let (before, word, after) = self.split_at_cursor();
-        let longer = candidates
-            .iter()
-            .find(|full| full.starts_with(word) && full.len() > word.len());
-        let at = candidates.iter().position(|full| full == word);
-        let following = || at.map(|at| &candidates[(at + 1) % candidates.len()]);
-        if let Some(full) = longer.or_else(following) {
-            let cursor = before.chars().count() + full.chars().count();
-            self.input = Input::new(format!("{before}{full}{after}")).with_cursor(cursor);
+        SplitLine {
+            before,
+            word,
+            after,
         }
     }
 }
 
-/// Every value of the focused key that a replica holds.
+/// A typed line, divided around the word that ends at the cursor.
+struct SplitLine<'a> {
+    before: &'a str,
+    word: &'a str,
+    after: &'a str,
+}
+
+/// Returns the values that may follow `name=`.
+fn argument_values(name: &str, snapshot: &Snapshot) -> Vec<String> {
+    let view = &snapshot.view;
+    match name {
+        "at" => replica_names(snapshot),
+        "by" => view
+            .active_clients()
+            .map(|(_, client)| client.name.to_string())
+            .collect(),
+        "key" => view.keys.iter().map(ToString::to_string).collect(),
+        "level" => ["one", "two", "three", "quorum", "all"]
+            .map(str::to_owned)
+            .to_vec(),
+        _ => Vec::new(),
+    }
+}
+
+fn replica_names(snapshot: &Snapshot) -> Vec<String> {
+    let replicas = snapshot.view.replicas.iter();
+    replicas.map(|replica| replica.name.to_string()).collect()
+}
+
+/// Returns the values of the focused key that any replica holds, in alphabetical order.
 fn known_values(snapshot: &Snapshot) -> Vec<String> {
-    let key = snapshot.focus;
-    let held = snapshot
-        .view
-        .replicas
-        .iter()
-        .flat_map(|replica| replica.held[key.index()].versions());
-    held.map(|version| version.value.to_string())
-        .collect::<BTreeSet<_>>()
-        .into_iter()
-        .collect()
+    let mut values = BTreeSet::new();
+    for replica in &snapshot.view.replicas {
+        let versions = replica.held[snapshot.focus.index()].versions();
+        values.extend(versions.iter().map(|version| version.value.to_string()));
+    }
+    values.into_iter().collect()
 }

@@ -1,4 +1,4 @@
-//! The commands that a typed line means.
+//! Parses the line of a prompt into commands.
 //!
 //! ```text
 //! write: green key=user123 level=quorum by=bob at=nyc
@@ -18,156 +18,212 @@ use laggard_sim::{
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     units,
 };
+use thiserror::Error;
 
 use super::{Effect, Prompt, PromptKind, Selection, request_from_key};
 use crate::tui::{
     registry::Action,
-    settings::{parse_duration, parse_level, parse_probability},
+    settings::{ValueError, parse_duration, parse_level, parse_probability},
 };
 
+/// An error message names at most this many replicas.
+const MAX_LISTED_REPLICAS: usize = 6;
+
+/// A mistake in the line of a prompt. Most messages give an example.
+#[derive(Debug, Error)]
+pub(crate) enum PromptError {
+    #[error(transparent)]
+    Value(#[from] ValueError),
+    #[error("the arrow keys change that setting")]
+    SettingCannotBeTyped,
+    #[error("which key? For example key=user123")]
+    MissingKey,
+    #[error("no key {key} yet; W writes one: VALUE key={key}")]
+    ReadOfUnknownKey { key: String },
+    #[error("no key {key} yet")]
+    UnknownKey { key: String },
+    #[error("what value? For example green, or green key=other")]
+    MissingValue,
+    /// The value does not suit the kind of the key, such as a word for a counter.
+    #[error("{reason}")]
+    UnsuitableValue { reason: String },
+    #[error("a read takes key=, level=, by=, at=; not {words}")]
+    ReadWithValue { words: String },
+    #[error("for example: lon holds green")]
+    IncompleteCondition,
+    #[error("holds or lacks; not {verb}")]
+    UnknownVerb { verb: String },
+    #[error("{replica} keeps no copy of {key}")]
+    NoCopy { replica: String, key: String },
+    #[error("{}: for example loss=5%", PromptKind::Links.usage())]
+    MalformedLinkChanges,
+    #[error("which setting? For example loss=5%")]
+    MissingLinkChange,
+    #[error("a link is two replicas: link=ams-nyc")]
+    MalformedLink,
+    #[error("order is fifo or any")]
+    UnknownOrder,
+    #[error("no client {name}; there are {}", .clients.join(", "))]
+    UnknownClient { name: String, clients: Vec<String> },
+    #[error("no replica {name}; there are {}", .replicas.join(", "))]
+    UnknownReplica { name: String, replicas: Vec<String> },
+}
+
 impl Prompt {
-    /// # Errors
-    ///
-    /// A sentence about the mistake, with an example.
+    /// Returns the effects that accepting the line has.
     pub(crate) fn effects(
         &self,
         selection: &Selection,
         snapshot: &Snapshot,
-    ) -> Result<Vec<Effect>, String> {
-        let request = |request| Ok(vec![Effect::Request(request)]);
-        let condition = || parse_condition(self.text(), snapshot);
-        let (action, commands) = match self.kind {
-            // The screen itself acts on these.
-            PromptKind::Filter | PromptKind::Replicas => return Ok(Vec::new()),
+    ) -> Result<Vec<Effect>, PromptError> {
+        let text = self.text().trim();
+        Ok(match self.kind {
+            // The screen itself handles these two.
+            PromptKind::Filter | PromptKind::Replicas => Vec::new(),
             PromptKind::Until => {
-                return request(LaboratoryRequest::RunUntil(condition()?, snapshot.focus));
+                let condition = parse_condition(text, snapshot)?;
+                vec![Effect::Request(LaboratoryRequest::RunUntil(
+                    condition,
+                    snapshot.focus,
+                ))]
             }
-            PromptKind::Write => (
+            PromptKind::Write => request_from_key(
                 Action::WriteTyped,
                 self.parse_operation(selection, snapshot)?,
             ),
-            PromptKind::Read => (
+            PromptKind::Read => request_from_key(
                 Action::ReadTyped,
                 self.parse_operation(selection, snapshot)?,
             ),
-            PromptKind::Clock => {
-                let offset = units::parse_signed_duration(self.text().trim())
-                    .map_err(|error| format!("{error}; for example +2s or -300ms"))?;
-                (
-                    Action::SkewClock,
-                    vec![Command::Skew {
-                        node: selection.replica,
-                        offset,
-                    }],
-                )
-            }
-            PromptKind::Links => (
-                Action::LinkFaults,
-                parse_link_changes(self.text(), snapshot)?,
+            PromptKind::Clock => request_from_key(
+                Action::SkewClock,
+                vec![parse_skew(text, selection.replica)?],
             ),
-            PromptKind::Setting(setting) => {
-                let parser = setting
-                    .parser()
-                    .ok_or("the arrow keys change that setting")?;
-                (
-                    Action::Settings,
-                    vec![(parser.parse)(self.text().trim(), snapshot)?],
-                )
+            PromptKind::Links => {
+                request_from_key(Action::LinkFaults, parse_link_changes(text, snapshot)?)
             }
-        };
-        Ok(request_from_key(action, commands))
+            PromptKind::Setting(setting) => {
+                let parser = setting.parser().ok_or(PromptError::SettingCannotBeTyped)?;
+                let command = (parser.parse)(text, snapshot)?;
+                request_from_key(Action::Settings, vec![command])
+            }
+        })
     }
 
+    /// Parses a read or a write. A write to a new key also creates that key.
     fn parse_operation(
         &self,
         selection: &Selection,
         snapshot: &Snapshot,
-    ) -> Result<Vec<Command>, String> {
+    ) -> Result<Vec<Command>, PromptError> {
         let is_write = self.kind == PromptKind::Write;
-        let (rest, pairs) = split_arguments(self.text(), self.kind);
+        let kind = if is_write {
+            OperationKind::Write
+        } else {
+            OperationKind::Read
+        };
+        let Arguments { words, pairs } = Arguments::split(self.text(), self.kind);
+
         let mut operation = selection.operation(KeyOperation::Read, snapshot);
         let mut commands = Vec::new();
         for (name, value) in pairs {
             match name {
                 "key" => match key_named(snapshot, value) {
                     Some(key) => operation.key = key,
-                    None if is_write && !value.is_empty() => {
+                    None if value.is_empty() => return Err(PromptError::MissingKey),
+                    None if is_write => {
                         operation.key = KeyId::next_free(&snapshot.view.keys);
                         commands.push(Command::AddKey(Arc::from(value)));
                     }
-                    None if value.is_empty() => {
-                        return Err("which key? For example key=user123".into());
-                    }
-                    None => {
-                        return Err(format!(
-                            "no key {value} yet; W writes one: VALUE key={value}"
-                        ));
-                    }
+                    None => return Err(PromptError::ReadOfUnknownKey { key: value.into() }),
                 },
-                "level" => {
-                    let kind = if is_write {
-                        OperationKind::Write
-                    } else {
-                        OperationKind::Read
-                    };
-                    operation.level = Some(parse_level(value, kind, snapshot)?);
-                }
+                "level" => operation.level = Some(parse_level(value, kind, snapshot)?),
                 "by" => operation.client = client_named(snapshot, value)?,
                 _ => operation.node = Some(node_named(snapshot, value)?),
             }
         }
-        match (is_write, &*rest) {
-            (true, "") => return Err("what value? For example green, or green key=other".into()),
-            (true, value) => {
-                operation.action =
-                    KeyOperation::parse(snapshot.view.settings.kind(operation.key), value)?;
-            }
-            (false, "") => {}
-            (false, rest) => {
-                return Err(format!("a read takes key=, level=, by=, at=; not {rest}"));
-            }
+
+        if is_write {
+            operation.action = parse_write(&words, operation.key, snapshot)?;
+        } else if !words.is_empty() {
+            return Err(PromptError::ReadWithValue { words });
         }
         commands.push(Command::Submit(operation));
         Ok(commands)
     }
 }
 
-/// Splits off the `name=value` pairs that a kind of line takes.
-fn split_arguments(text: &str, kind: PromptKind) -> (String, Vec<(&str, &str)>) {
-    let mut rest = Vec::new();
-    let mut pairs = Vec::new();
-    for word in text.split_whitespace() {
-        match word.split_once('=') {
-            Some(pair) if kind.settings().contains(&pair.0) => pairs.push(pair),
-            _ => rest.push(word),
-        }
+fn parse_write(value: &str, key: KeyId, snapshot: &Snapshot) -> Result<KeyOperation, PromptError> {
+    if value.is_empty() {
+        return Err(PromptError::MissingValue);
     }
-    (rest.join(" "), pairs)
+    let kind = snapshot.view.settings.kind(key);
+    KeyOperation::parse(kind, value).map_err(|error| PromptError::UnsuitableValue {
+        reason: error.to_string(),
+    })
 }
 
-/// `lon holds green`, `2 lacks blue key=cart`.
-fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, String> {
-    const EXAMPLE: &str = "for example: lon holds green";
-    let (rest, pairs) = split_arguments(text, PromptKind::Until);
+fn parse_skew(text: &str, node: NodeId) -> Result<Command, ValueError> {
+    let example = "+2s or -300ms";
+    let offset = units::parse_signed_duration(text)
+        .map_err(|error| ValueError::Duration { error, example })?;
+    Ok(Command::Skew { node, offset })
+}
+
+/// A typed line, divided into its named arguments and the rest.
+struct Arguments<'a> {
+    /// The words that are not named arguments, joined by spaces.
+    words: String,
+    /// The name and the value of each `name=value`.
+    pairs: Vec<(&'a str, &'a str)>,
+}
+
+impl<'a> Arguments<'a> {
+    /// Divides `text`. Only the names that `kind` knows count as named arguments.
+    fn split(text: &'a str, kind: PromptKind) -> Self {
+        let mut words = Vec::new();
+        let mut pairs = Vec::new();
+        for word in text.split_whitespace() {
+            match word.split_once('=') {
+                Some((name, value)) if kind.settings().contains(&name) => pairs.push((name, value)),
+                _ => words.push(word),
+            }
+        }
+        Self {
+            words: words.join(" "),
+            pairs,
+        }
+    }
+}
+
+/// Parses a condition such as `lon holds green` or `2 lacks blue key=cart`.
+fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, PromptError> {
+    let Arguments { words, pairs } = Arguments::split(text, PromptKind::Until);
     let mut key = snapshot.focus;
     for (_, name) in pairs {
-        key = key_named(snapshot, name).ok_or_else(|| format!("no key {name} yet"))?;
+        key = key_named(snapshot, name)
+            .ok_or_else(|| PromptError::UnknownKey { key: name.into() })?;
     }
-    let (name, rest) = rest.split_once(' ').ok_or(EXAMPLE)?;
+
+    let (name, rest) = words
+        .split_once(' ')
+        .ok_or(PromptError::IncompleteCondition)?;
     let node = node_named(snapshot, name)?;
-    let (verb, value) = rest.split_once(' ').ok_or(EXAMPLE)?;
+    let (verb, value) = rest
+        .split_once(' ')
+        .ok_or(PromptError::IncompleteCondition)?;
     if !snapshot.replica(node).owns[key.index()] {
-        let key = &snapshot.view.keys[key.index()];
-        return Err(format!(
-            "{} keeps no copy of {key}",
-            snapshot.replica_name(node)
-        ));
+        return Err(PromptError::NoCopy {
+            replica: snapshot.replica_name(node).into(),
+            key: snapshot.view.keys[key.index()].to_string(),
+        });
     }
+
     let value = Value::parse(value);
     let expected = match verb {
         "holds" => ReplicaCondition::Holds(value),
         "lacks" => ReplicaCondition::Lacks(value),
-        _ => return Err(format!("holds or lacks; not {verb}")),
+        _ => return Err(PromptError::UnknownVerb { verb: verb.into() }),
     };
     Ok(Condition::Replica {
         node,
@@ -176,44 +232,43 @@ fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, String>
     })
 }
 
-fn parse_link_changes(text: &str, snapshot: &Snapshot) -> Result<Vec<Command>, String> {
-    let (rest, pairs) = split_arguments(text, PromptKind::Links);
-    if !rest.is_empty() || pairs.is_empty() {
-        return Err(format!(
-            "{}: for example loss=5%",
-            PromptKind::Links.usage()
-        ));
+fn parse_link_changes(text: &str, snapshot: &Snapshot) -> Result<Vec<Command>, PromptError> {
+    let Arguments { words, pairs } = Arguments::split(text, PromptKind::Links);
+    if !words.is_empty() || pairs.is_empty() {
+        return Err(PromptError::MalformedLinkChanges);
     }
+
     let mut scope = LinkSelector::All;
     let mut changes = Vec::new();
     for (name, value) in pairs {
-        changes.push(match (name, value) {
-            ("link", _) => {
-                let (from, to) = value
-                    .split_once('-')
-                    .ok_or("a link is two replicas: link=ams-nyc")?;
-                scope =
-                    LinkSelector::Between(node_named(snapshot, from)?, node_named(snapshot, to)?);
-                continue;
-            }
-            ("latency", _) => LinkChange::Delay(LatencyDistribution::Fixed(parse_duration(
-                value,
-                "latency=80ms",
-            )?)),
-            ("order", "fifo") => LinkChange::Order(DeliveryOrder::Fifo),
-            ("order", "any") => LinkChange::Order(DeliveryOrder::Unordered),
-            ("order", _) => return Err("order is fifo or any".into()),
-            ("loss", _) => LinkChange::Loss(parse_probability(value)?),
-            _ => LinkChange::Duplicate(parse_probability(value)?),
-        });
+        if name == "link" {
+            let (from, to) = value.split_once('-').ok_or(PromptError::MalformedLink)?;
+            scope = LinkSelector::Between(node_named(snapshot, from)?, node_named(snapshot, to)?);
+        } else {
+            changes.push(parse_link_change(name, value)?);
+        }
     }
     if changes.is_empty() {
-        return Err("which setting? For example loss=5%".into());
+        return Err(PromptError::MissingLinkChange);
     }
     Ok(changes
         .into_iter()
         .map(|change| Command::SetLink { scope, change })
         .collect())
+}
+
+fn parse_link_change(name: &str, value: &str) -> Result<LinkChange, PromptError> {
+    Ok(match (name, value) {
+        ("latency", _) => {
+            let delay = parse_duration(value, "latency=80ms")?;
+            LinkChange::Delay(LatencyDistribution::Fixed(delay))
+        }
+        ("order", "fifo") => LinkChange::Order(DeliveryOrder::Fifo),
+        ("order", "any") => LinkChange::Order(DeliveryOrder::Unordered),
+        ("order", _) => return Err(PromptError::UnknownOrder),
+        ("loss", _) => LinkChange::Loss(parse_probability(value)?),
+        _ => LinkChange::Duplicate(parse_probability(value)?),
+    })
 }
 
 fn key_named(snapshot: &Snapshot, name: &str) -> Option<KeyId> {
@@ -225,42 +280,40 @@ fn key_named(snapshot: &Snapshot, name: &str) -> Option<KeyId> {
         .map(KeyId::at)
 }
 
-fn client_named(snapshot: &Snapshot, name: &str) -> Result<ClientId, String> {
-    let clients = || snapshot.view.active_clients();
-    clients()
-        .find(|(_, client)| &*client.name == name)
-        .map(|(id, _)| id)
-        .ok_or_else(|| {
-            let names: Vec<&str> = clients().map(|(_, client)| &*client.name).collect();
-            format!("no client {name}; there are {}", names.join(", "))
-        })
+fn client_named(snapshot: &Snapshot, name: &str) -> Result<ClientId, PromptError> {
+    let mut clients = Vec::new();
+    for (id, client) in snapshot.view.active_clients() {
+        if &*client.name == name {
+            return Ok(id);
+        }
+        clients.push(client.name.to_string());
+    }
+    Err(PromptError::UnknownClient {
+        name: name.into(),
+        clients,
+    })
 }
 
-/// A replica by its name or its number.
+/// Returns the replica that has `word` as its name, or else as its number, counted from 1.
 pub(crate) fn find_replica(snapshot: &Snapshot, word: &str) -> Option<NodeId> {
-    let number = word
-        .parse()
-        .ok()
-        .filter(|number| (1..=snapshot.view.replicas.len()).contains(number));
-    snapshot
-        .scenario
-        .node_named(word)
-        .or_else(|| Some(NodeId::at(number? - 1)))
+    if let Some(node) = snapshot.scenario.node_named(word) {
+        return Some(node);
+    }
+    let number: usize = word.parse().ok()?;
+    snapshot.node_ids().nth(number.checked_sub(1)?)
 }
 
-fn node_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, String> {
-    let replicas = &snapshot.view.replicas;
-    find_replica(snapshot, name).ok_or_else(|| {
-        let known: Vec<&str> = replicas
-            .iter()
-            .take(6)
-            .map(|replica| &*replica.name)
-            .collect();
-        let more = if replicas.len() > known.len() {
-            ", …"
-        } else {
-            ""
-        };
-        format!("no replica {name}; there are {}{more}", known.join(", "))
+fn node_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, PromptError> {
+    if let Some(node) = find_replica(snapshot, name) {
+        return Ok(node);
+    }
+    let listed = snapshot.view.replicas.iter().take(MAX_LISTED_REPLICAS);
+    let mut replicas: Vec<String> = listed.map(|replica| replica.name.to_string()).collect();
+    if snapshot.view.replicas.len() > MAX_LISTED_REPLICAS {
+        replicas.push("…".into());
+    }
+    Err(PromptError::UnknownReplica {
+        name: name.into(),
+        replicas,
     })
 }

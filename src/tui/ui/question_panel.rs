@@ -16,7 +16,7 @@ use crate::tui::{
     registry::{Action, ActionGroup},
 };
 
-/// By answer.
+/// The number of votes for each of up to five answers.
 pub(crate) type Votes = [u32; 5];
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +24,7 @@ pub(crate) struct QuestionPanel {
     pub(crate) phase: QuestionPhase,
     /// The script step that follows the question.
     pub(crate) step: Option<usize>,
+    /// The index of the answer for which hands are being counted.
     pub(crate) marked: Option<u8>,
     /// Votes by a show of hands. Votes by phone are in [`ClassState`].
     pub(crate) hands: Votes,
@@ -51,14 +52,15 @@ pub(crate) struct QuestionResult {
     pub(crate) step: usize,
     pub(crate) question: Arc<str>,
     pub(crate) answer: Arc<str>,
-    /// The right votes and all votes, of the first vote and of a second.
+    /// For the first vote and for a second one: the number of correct votes, and of all votes.
+    /// Saved sessions store these pairs.
     votes: Vec<(u32, u32)>,
-    /// For a single user, who marks an answer and counts no hands.
+    /// Whether the marked answer was correct. This is for a single user, who counts no hands.
     marked_correct: Option<bool>,
 }
 
 impl QuestionPanel {
-    /// `step` is the step of the script after the question.
+    /// Starts a new vote. `step` is the step of the script that follows the question.
     pub(crate) fn open(&mut self, step: usize) {
         let results = mem::take(&mut self.results);
         *self = Self {
@@ -73,7 +75,7 @@ impl QuestionPanel {
         self.phase == QuestionPhase::Open
     }
 
-    /// By hand and by phone.
+    /// Returns the votes by hand and by phone together.
     pub(crate) fn votes(&self, class: &ClassState) -> Votes {
         array::from_fn(|choice| self.hands[choice] + class.votes(choice))
     }
@@ -91,12 +93,10 @@ impl QuestionPanel {
         let hands = &mut self.hands[usize::from(self.marked.ok_or(Refusal::NoAnswerMarked)?)];
         match action {
             Action::Hands(digit) => {
-                let typed = if mem::replace(&mut self.typing, true) {
-                    *hands % 100
-                } else {
-                    0
-                };
+                // A digit is appended to the last two digits that were typed.
+                let typed = if self.typing { *hands % 100 } else { 0 };
                 *hands = 10 * typed + u32::from(digit);
+                self.typing = true;
             }
             Action::MoreHands => *hands += 1,
             _ => *hands = hands.saturating_sub(1),
@@ -114,7 +114,7 @@ impl QuestionPanel {
         Ok(())
     }
 
-    /// Ends the vote; gives its result in words.
+    /// Ends the vote, and returns its result in words.
     pub(crate) fn lock(&mut self, choices: &[PredictionChoice], class: &ClassState) -> String {
         self.phase = QuestionPhase::Locked;
         let voted = choices
@@ -124,11 +124,13 @@ impl QuestionPanel {
         let voted: Vec<String> = voted
             .map(|(choice, votes)| format!("{} {votes}", choice.letter))
             .collect();
+        if !voted.is_empty() {
+            return format!("the class said: {}", voted.join(", "));
+        }
         match self
             .marked
             .and_then(|marked| choices.get(usize::from(marked)))
         {
-            _ if !voted.is_empty() => format!("the class said: {}", voted.join(", ")),
             Some(choice) => format!("you said {}: {}", choice.letter, choice.text),
             None => "nobody voted".into(),
         }
@@ -145,15 +147,24 @@ impl QuestionPanel {
         let Some(right) = correct_choice(question) else {
             return;
         };
-        let votes = self.first_votes.into_iter().chain([self.votes(class)]);
-        let votes = votes
-            .map(|votes| (votes[right], votes.iter().sum()))
-            .filter(|(_, all)| *all > 0);
+
+        let mut votes = Vec::new();
+        let mut add_round = |round: Votes| {
+            let all: u32 = round.iter().sum();
+            if all > 0 {
+                votes.push((round[right], all));
+            }
+        };
+        if let Some(first) = self.first_votes {
+            add_round(first);
+        }
+        add_round(self.votes(class));
+
         let result = QuestionResult {
             step,
             question: Arc::clone(&question.text),
             answer: Arc::clone(&question.choices[right].text),
-            votes: votes.collect(),
+            votes,
             marked_correct: self.marked.map(|marked| usize::from(marked) == right),
         };
         self.results.retain(|earlier| earlier.step != step);
@@ -161,8 +172,8 @@ impl QuestionPanel {
         self.results.shared_sort_by_key(|result| result.step);
     }
 
-    /// Removes the votes from the screen, at the first key after the answer that is not about the program or the selection. True
-    /// if that was all the key did.
+    /// Removes the votes from the screen if `action` moves on from a finished vote. Returns true if
+    /// the action was Esc and must do nothing else.
     pub(crate) fn dismiss(&mut self, action: Action, snapshot: &Snapshot) -> bool {
         let script = &snapshot.script;
         let group = registry::entry(action).map(|entry| entry.group);
@@ -187,14 +198,15 @@ impl QuestionPanel {
         !stays && action == Action::Close
     }
 
-    /// True if a key was meant as a vote that came too late: it must not do what it does without a question. `e` still
-    /// explains.
+    /// Returns true if a key was a vote that came too late, so that its usual `action` must not
+    /// run. `vote` is the key's action during a question. The key `e` still explains.
     pub(crate) fn is_late_vote(&self, vote: Option<Action>, action: Action) -> bool {
-        matches!(
+        let is_vote = matches!(
             vote,
             Some(Action::Answer(_) | Action::MoreHands | Action::FewerHands | Action::Hands(_))
-        ) && matches!(self.phase, QuestionPhase::Locked | QuestionPhase::Answered)
-            && action != Action::Explain
+        );
+        let is_over = matches!(self.phase, QuestionPhase::Locked | QuestionPhase::Answered);
+        is_vote && is_over && action != Action::Explain
     }
 }
 
@@ -203,14 +215,13 @@ impl QuestionResult {
         !self.votes.is_empty() || self.marked_correct.is_some()
     }
 
-    /// `4 of 23 were right, then 19`.
+    /// Returns the result in words, such as `4 of 23 were right, then 19`.
     pub(crate) fn describe(&self) -> String {
         match (&self.votes[..], self.marked_correct) {
             ([(right, all), later @ ..], _) => {
-                let first = format!("{right} of {all} were right");
-                later
-                    .iter()
-                    .fold(first, |text, (right, _)| format!("{text}, then {right}"))
+                let mut parts = vec![format!("{right} of {all} were right")];
+                parts.extend(later.iter().map(|(right, _)| format!("then {right}")));
+                parts.join(", ")
             }
             ([], Some(true)) => "as you said".into(),
             ([], Some(false)) => "you thought otherwise".into(),
@@ -219,7 +230,7 @@ impl QuestionResult {
     }
 }
 
-/// The index of the right answer, once the run has given it.
+/// Returns the index of the right answer, once the run has given it.
 pub(crate) fn correct_choice(question: &ClassQuestion) -> Option<usize> {
     let AnswerState::Known(answer) = &question.answer else {
         return None;

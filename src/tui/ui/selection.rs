@@ -14,8 +14,15 @@ pub(crate) struct Selection {
     pub(crate) is_routed: bool,
     /// The replica for which `client` was chosen last. A newly selected replica brings its own client.
     client_chosen_for: Option<NodeId>,
-    /// The key that the user chose, with [`Snapshot::focus_changes`] of that moment.
-    chosen_key: Option<(KeyId, u64)>,
+    chosen_key: Option<ChosenKey>,
+}
+
+/// A key that the user chose to look at.
+#[derive(Debug, Clone, Copy)]
+struct ChosenKey {
+    key: KeyId,
+    /// [`Snapshot::focus_changes`] at that moment. The choice ends when the script changes the focus.
+    focus_changes: u64,
 }
 
 impl Selection {
@@ -23,18 +30,22 @@ impl Selection {
         snapshot.replica_name(self.replica)
     }
 
-    /// The key that the user chose, unless the script has named one since.
+    /// Returns the key that the user chose, unless the script has named one since.
     pub(crate) fn key(&self, snapshot: &Snapshot) -> KeyId {
-        self.chosen_key
-            .filter(|(_, changes)| *changes == snapshot.focus_changes)
-            .map_or(snapshot.focus, |(key, _)| key)
+        match self.chosen_key {
+            Some(chosen) if chosen.focus_changes == snapshot.focus_changes => chosen.key,
+            _ => snapshot.focus,
+        }
     }
 
     pub(crate) fn choose_key(&mut self, key: KeyId, snapshot: &Snapshot) {
-        self.chosen_key = Some((key, snapshot.focus_changes));
+        self.chosen_key = Some(ChosenKey {
+            key,
+            focus_changes: snapshot.focus_changes,
+        });
     }
 
-    /// An operation of the selected client on the focused key.
+    /// Returns an operation of the selected client on the focused key.
     pub(crate) fn operation(&self, action: KeyOperation, snapshot: &Snapshot) -> ClientOperation {
         ClientOperation {
             client: self.client,
@@ -63,23 +74,30 @@ impl Selection {
 
     /// Replaces a replica or a client that is gone, and selects the client beside a newly selected replica.
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
-        self.replica = self
-            .replica
-            .min(NodeId::at(snapshot.view.replicas.len().saturating_sub(1)));
-        let present = || snapshot.view.active_clients();
-        if present().all(|(client, _)| client != self.client) {
-            self.client = present().next().map_or(ClientId(0), |(client, _)| client);
+        let view = &snapshot.view;
+        let last_replica = NodeId::at(view.replicas.len().saturating_sub(1));
+        self.replica = self.replica.min(last_replica);
+        if view.active_clients().all(|(id, _)| id != self.client) {
+            self.client = view
+                .active_clients()
+                .next()
+                .map_or(ClientId(0), |(id, _)| id);
         }
-        let has_moved = self.client_chosen_for.replace(self.replica) != Some(self.replica);
-        if has_moved && !self.is_routed {
-            let here = || {
-                present()
-                    .filter(|(_, client)| client.node == self.replica)
-                    .map(|(id, _)| id)
-            };
-            if here().all(|client| client != self.client) {
-                self.client = here().next().unwrap_or(self.client);
-            }
+
+        let has_moved = self.client_chosen_for != Some(self.replica);
+        self.client_chosen_for = Some(self.replica);
+        if !has_moved || self.is_routed {
+            return;
+        }
+        let local: Vec<ClientId> = view
+            .active_clients()
+            .filter(|(_, client)| client.node == self.replica)
+            .map(|(id, _)| id)
+            .collect();
+        if !local.contains(&self.client)
+            && let Some(first) = local.first()
+        {
+            self.client = *first;
         }
     }
 }

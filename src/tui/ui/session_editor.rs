@@ -6,15 +6,17 @@ use laggard_lab::{
 };
 use laggard_run::check::GuaranteeTally;
 use laggard_sim::{
-    ClientId,
-    action::{ClientChange, GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    ClientId, NodeId,
+    action::{
+        ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionGuarantee,
+        SessionMechanism,
+    },
 };
 
 use super::{ListChoice, ListEntry, Selection};
 use crate::terminal::theme::Glyphs;
 
-/// Each entry goes on to the next value of its setting. Only the last changes no client, but where the keys send requests.
-#[expect(clippy::too_many_lines, reason = "one entry for each setting")]
+/// Returns the entries for the selected client. Choosing one steps its setting to the next value.
 pub(crate) fn session_entries(
     selection: &Selection,
     glyphs: &Glyphs,
@@ -24,117 +26,113 @@ pub(crate) fn session_entries(
         return Vec::new();
     };
     let policy = &client.policy;
-    let same = ClientChange::default;
-    let entry = |change, label, text| ListEntry::new(ListChoice::Session(change), label, text);
     let tallies = snapshot.run.ledger().guarantee_tallies(selection.client);
+
     let mut entries = Vec::new();
     for guarantee in SessionGuarantee::ALL {
-        let mark = if policy.promises(guarantee) {
-            "[x]"
-        } else {
-            "[ ]"
-        };
-        let result = describe_tally(
-            tallies.iter().find(|tally| tally.guarantee == guarantee),
-            glyphs,
-        );
-        // The result first: a narrow list cuts off the end.
-        let text = format!(
-            "{}: {result}; {}",
-            guarantee_text(guarantee),
-            describe(GUARANTEES, guarantee)
-        );
-        let promised = |other: &SessionGuarantee| policy.promises(*other) != (*other == guarantee);
-        let guarantees = Some(SessionGuarantee::ALL.into_iter().filter(promised).collect());
-        entries.push(entry(
-            ClientChange {
-                guarantees,
-                ..same()
-            },
-            mark,
-            text,
+        let tally = tallies.iter().find(|tally| tally.guarantee == guarantee);
+        entries.push(guarantee_entry(
+            guarantee,
+            policy,
+            &describe_tally(tally, glyphs),
         ));
     }
-
-    let text = format!(
-        "{}: {}",
-        policy.mechanism.name(),
-        describe(MECHANISMS, policy.mechanism)
-    );
-    let mechanism = Some(next(MECHANISMS, policy.mechanism));
-    entries.push(entry(
-        ClientChange {
-            mechanism,
-            ..same()
-        },
-        "by",
-        text,
-    ));
-
-    let text = format!(
-        "{}: {}",
-        policy.when_unable.name(),
-        describe(FALLBACKS, policy.when_unable)
-    );
-    let when_unable = Some(next(FALLBACKS, policy.when_unable));
-    entries.push(entry(
-        ClientChange {
-            when_unable,
-            ..same()
-        },
-        "otherwise",
-        text,
-    ));
-
-    let routes = if snapshot.view.settings.sql().is_some() {
-        SQL_ROUTES
-    } else {
-        ROUTES
-    };
-    let text = format!(
-        "{}: {}",
-        policy.route.name().replace('_', " "),
-        describe(routes, policy.route)
-    );
-    entries.push(entry(
-        ClientChange {
-            route: Some(next(ROUTES, policy.route)),
-            ..same()
-        },
-        "route",
-        text,
-    ));
-
-    let here = snapshot.replica_name(client.node);
-    let selected = selection.replica_name(snapshot);
-    entries.push(if client.node == selection.replica {
-        let text = format!("beside {here}, the selected replica");
-        ListEntry::new(ListChoice::Refused(Refusal::AlreadyBeside), "place", text)
-    } else {
-        let text = format!("beside {here}; Enter moves it to {selected}, the selected replica");
-        entry(
-            ClientChange {
-                node: Some(selection.replica),
-                ..same()
-            },
-            "place",
-            text,
-        )
-    });
-
-    let target = if selection.is_routed {
-        format!(
-            "go where the route leads ({})",
-            policy.effective_route().name().replace('_', " ")
-        )
-    } else {
-        "go to the selected replica, whatever the route is".into()
-    };
-    entries.push(ListEntry::new(ListChoice::ToggleRouting, "w and r", target));
+    entries.extend([
+        mechanism_entry(policy.mechanism),
+        fallback_entry(policy.when_unable),
+        route_entry(policy.route, snapshot),
+        place_entry(client.node, selection, snapshot),
+        routing_entry(policy, selection),
+    ]);
     entries
 }
 
-/// Values in the order in which Enter goes through them, with what they mean.
+fn guarantee_entry(guarantee: SessionGuarantee, policy: &ClientPolicy, result: &str) -> ListEntry {
+    let mut toggled = SessionGuarantee::ALL.to_vec();
+    toggled.retain(|other| {
+        let is_promised = policy.promises(*other);
+        if *other == guarantee {
+            !is_promised
+        } else {
+            is_promised
+        }
+    });
+    let change = ClientChange {
+        guarantees: Some(toggled),
+        ..ClientChange::default()
+    };
+    let mark = if policy.promises(guarantee) {
+        "[x]"
+    } else {
+        "[ ]"
+    };
+    // The result comes before the description, because a narrow list cuts off the end.
+    let text = format!(
+        "{}: {result}; {}",
+        guarantee_text(guarantee),
+        describe(GUARANTEES, guarantee)
+    );
+    ListEntry::new(ListChoice::Session(change), mark, text)
+}
+
+fn mechanism_entry(mechanism: SessionMechanism) -> ListEntry {
+    let change = ClientChange {
+        mechanism: Some(next(MECHANISMS, mechanism)),
+        ..ClientChange::default()
+    };
+    let text = format!("{}: {}", mechanism.name(), describe(MECHANISMS, mechanism));
+    ListEntry::new(ListChoice::Session(change), "by", text)
+}
+
+fn fallback_entry(fallback: GuaranteeFallback) -> ListEntry {
+    let change = ClientChange {
+        when_unable: Some(next(FALLBACKS, fallback)),
+        ..ClientChange::default()
+    };
+    let text = format!("{}: {}", fallback.name(), describe(FALLBACKS, fallback));
+    ListEntry::new(ListChoice::Session(change), "otherwise", text)
+}
+
+fn route_entry(route: RoutingPolicy, snapshot: &Snapshot) -> ListEntry {
+    let change = ClientChange {
+        route: Some(next(ROUTES, route)),
+        ..ClientChange::default()
+    };
+    let is_sql = snapshot.view.settings.sql().is_some();
+    let routes = if is_sql { SQL_ROUTES } else { ROUTES };
+    let name = route.name().replace('_', " ");
+    let text = format!("{name}: {}", describe(routes, route));
+    ListEntry::new(ListChoice::Session(change), "route", text)
+}
+
+/// Returns the entry that moves the client from the replica `home` to the selected one.
+fn place_entry(home: NodeId, selection: &Selection, snapshot: &Snapshot) -> ListEntry {
+    let here = snapshot.replica_name(home);
+    if home == selection.replica {
+        let text = format!("beside {here}, the selected replica");
+        return ListEntry::new(ListChoice::Refused(Refusal::AlreadyBeside), "place", text);
+    }
+    let change = ClientChange {
+        node: Some(selection.replica),
+        ..ClientChange::default()
+    };
+    let selected = selection.replica_name(snapshot);
+    let text = format!("beside {here}; Enter moves it to {selected}, the selected replica");
+    ListEntry::new(ListChoice::Session(change), "place", text)
+}
+
+/// Returns the entry that switches where `w` and `r` send requests. It does not change the client.
+fn routing_entry(policy: &ClientPolicy, selection: &Selection) -> ListEntry {
+    let text = if selection.is_routed {
+        let route = policy.effective_route().name().replace('_', " ");
+        format!("go where the route leads ({route})")
+    } else {
+        "go to the selected replica, whatever the route is".into()
+    };
+    ListEntry::new(ListChoice::ToggleRouting, "w and r", text)
+}
+
+/// The values of a setting with their descriptions, in the order in which Enter steps through them.
 type Choices<T> = [(T, &'static str)];
 
 const GUARANTEES: &Choices<SessionGuarantee> = &[
@@ -196,7 +194,7 @@ const ROUTES: &Choices<RoutingPolicy> = &[
     (RoutingPolicy::RoundRobin, "one replica after the other"),
     (RoutingPolicy::Random, "any replica that is up, by chance"),
 ];
-/// Every route but the first leads through the balancer.
+/// The routes as a SQL database has them. All but the first lead through the load balancer.
 const SQL_ROUTES: &Choices<RoutingPolicy> = &[
     (
         RoutingPolicy::Fixed,
@@ -235,26 +233,18 @@ fn next<T: PartialEq + Copy>(choices: &Choices<T>, value: T) -> T {
     choices[(position(choices, value) + 1) % choices.len()].0
 }
 
-/// `✓ held 4×`.
+/// Returns how often a guarantee held or was broken, such as `✓ held 4×`.
 fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
     let (held, broken) = glyphs.check_marks;
     match tally {
-        None
-        | Some(GuaranteeTally {
-            checks: 0,
-            violations: 0,
-            ..
-        }) => "? not tested yet".into(),
-        Some(GuaranteeTally {
-            checks,
-            violations: 0,
-            ..
-        }) => format!("{held} held {checks}×"),
-        Some(GuaranteeTally { violations, .. }) => format!("{broken} broken {violations}×"),
+        Some(tally) if tally.violations > 0 => format!("{broken} broken {}×", tally.violations),
+        Some(tally) if tally.checks > 0 => format!("{held} held {}×", tally.checks),
+        _ => "? not tested yet".into(),
     }
 }
 
-/// The guarantees of a client in one line: `RYW ✗ broken ×2  MR ✓ 4  MW ?  [WFR ✓ 1]`. Its policy promises those in brackets.
+/// Returns the guarantees of a client in one line, such as `RYW ✗ broken ×2  MW ?  [WFR ✓ 1]`.
+/// Brackets mark those that its policy promises.
 pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> String {
     let Some(view) = snapshot.view.clients.get(client.index()) else {
         return String::new();
@@ -262,18 +252,12 @@ pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> 
     let tallies = snapshot.run.ledger().guarantee_tallies(client);
     let (held, broken) = glyphs.check_marks;
     let badge = |tally: &GuaranteeTally| {
-        let result = match tally {
-            GuaranteeTally {
-                checks: 0,
-                violations: 0,
-                ..
-            } => "?".to_owned(),
-            GuaranteeTally {
-                checks,
-                violations: 0,
-                ..
-            } => format!("{held} {checks}"),
-            GuaranteeTally { violations, .. } => format!("{broken} broken ×{violations}"),
+        let result = if tally.violations > 0 {
+            format!("{broken} broken ×{}", tally.violations)
+        } else if tally.checks > 0 {
+            format!("{held} {}", tally.checks)
+        } else {
+            "?".to_owned()
         };
         let text = format!("{} {result}", guarantee_abbreviation(tally.guarantee));
         if view.policy.promises(tally.guarantee) {

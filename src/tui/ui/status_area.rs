@@ -1,6 +1,9 @@
 //! The answer to the last key, and warnings. The caption shows them.
 
-use std::{fmt, time::Duration};
+use std::{
+    fmt::{self, Display},
+    time::Duration,
+};
 
 use laggard_lab::{Notification, Snapshot, sentences::Refusal};
 use laggard_sim::RunPosition;
@@ -30,11 +33,11 @@ pub(crate) struct StatusArea {
 /// While the clock runs, the answer to a key stays for this wall time.
 const ANSWER_TIME: Duration = Duration::from_secs(4);
 
-/// A sentence that becomes true when the actor executes a command.
+/// A confirmation that is shown once the actor has executed a command.
 #[derive(Debug)]
 struct PendingStatus {
     text: String,
-    /// The length of the command log before that.
+    /// [`Snapshot::commands`] before the command was sent.
     commands: (usize, usize),
 }
 
@@ -52,7 +55,8 @@ impl StatusArea {
             > snapshot.speed.virtual_span(ANSWER_TIME)
     }
 
-    /// Returns true if something notable has happened since the last key. A busy run always has such news.
+    /// Returns true if something notable has happened since the last key. A busy run does not
+    /// count, because something always happens in it.
     pub(crate) fn has_newer_news(&self, snapshot: &Snapshot) -> bool {
         let has_moved_on = snapshot.news_step() > self.asked_at.step;
         has_moved_on && !snapshot.is_busy()
@@ -81,11 +85,11 @@ impl StatusArea {
         }
     }
 
-    /// Shows which file was written, or warns.
-    pub(crate) fn show_file_result(&mut self, result: Result<String, String>) {
+    /// Shows the confirmation that a file was written, or warns of the error.
+    pub(crate) fn show_file_result(&mut self, result: Result<String, impl Display>) {
         match result {
             Ok(text) => self.show(text),
-            Err(text) => self.warn(text),
+            Err(error) => self.warn(error.to_string()),
         }
     }
 
@@ -98,12 +102,15 @@ impl StatusArea {
             self.line = message.as_ref().map(|message| {
                 let text = message.to_string();
                 if message.is_error() {
-                    StatusLine::Refused(text.into())
+                    StatusLine::Refused(Refusal::Other(text))
                 } else {
                     StatusLine::Done(text)
                 }
             });
-            self.pending = self.pending.take().filter(|_| message.is_none());
+            // The actor's own message replaces the confirmation.
+            if message.is_some() {
+                self.pending = None;
+            }
         }
         if let Some(done) = self
             .pending
@@ -114,7 +121,7 @@ impl StatusArea {
     }
 }
 
-impl fmt::Display for StatusLine {
+impl Display for StatusLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Done(text) => f.write_str(text),

@@ -1,4 +1,4 @@
-//! What the clock may run until.
+//! The list of conditions at which the clock can stop.
 
 use laggard_lab::{LaboratoryRequest, Snapshot};
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
@@ -13,7 +13,8 @@ fn entry(condition: StopCondition, label: &str, text: impl Into<String>) -> List
     ListEntry::new(ListChoice::Until(Some(condition)), label, text)
 }
 
-/// Runs until the condition of an entry holds. Without one, anomalies no longer stop the clock.
+/// Returns the request that runs until `condition` holds. With `None`, anomalies no longer stop the
+/// clock.
 pub(crate) fn stop_request(condition: Option<StopCondition>) -> LaboratoryRequest {
     match condition {
         Some(State(state)) => LaboratoryRequest::RunThrough(state),

@@ -7,15 +7,16 @@ use laggard_sim::RunPosition;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct TimelineMark {
-    /// Its name, from 1 to 9.
+    /// The number that names the mark, from 1 to 9.
     pub(crate) number: u8,
-    /// The generation of the timeline. On another one the same step may be at another time.
-    pub(crate) line: u64,
+    /// The generation of the timeline when the mark was set. In another generation the same step
+    /// may happen at another time.
+    pub(crate) generation: u64,
     pub(crate) at: RunPosition,
 }
 
 impl TimelineMark {
-    /// `a mark at 3s: 2s ago`.
+    /// Returns a description such as `a mark at 3s: 2s ago`.
     pub(crate) fn describe(self, snapshot: &Snapshot) -> String {
         let at = self.at.at;
         let here = snapshot.view.position.at;

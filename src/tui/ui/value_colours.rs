@@ -27,12 +27,16 @@ impl ColourAssignment {
         if self.key != keys.first().copied() {
             self.key = keys.first().copied();
             self.colours = ValueColours::default();
-            // So a value has the same colour in every frame of a preset, whichever is drawn first.
+            // The script's values get their colours first, so that they do not depend on which
+            // frame is drawn first.
             let scripted = scripted_values(&snapshot.scenario, keys);
             self.colours.assign(scripted.map(ToString::to_string));
         }
+
         let mut runs = vec![snapshot];
-        runs.extend(snapshot.comparison.as_ref().map(|it| &it.other));
+        if let Some(comparison) = &snapshot.comparison {
+            runs.push(&comparison.other);
+        }
         let mut held = Vec::new();
         let mut recent = Vec::new();
         for run in runs {
@@ -41,6 +45,7 @@ impl ColourAssignment {
                 recent.extend(recent_values(run, *key));
             }
         }
+
         let merged = merged_values(snapshot);
         let values = held.into_iter().chain(&merged).chain(recent);
         let values = values.filter(|value| has_colour(value));
@@ -81,10 +86,12 @@ fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
     let chart = snapshot.chart();
     let lanes = chart.holdings.iter();
     let mut holdings: Vec<_> = lanes
-        .flat_map(|it| it.iter().rev().take(RECENT_WRITES))
+        .flat_map(|lane| lane.iter().rev().take(RECENT_WRITES))
         .collect();
     holdings.shared_sort_by_key(|holding| std::cmp::Reverse(holding.from));
-    let states = holdings.into_iter().filter_map(|it| it.held.as_ref());
+    let states = holdings
+        .into_iter()
+        .filter_map(|holding| holding.held.as_ref());
     let versions = states.flat_map(KeyState::versions);
     versions.map(|version| version.value.clone()).collect()
 }
@@ -92,7 +99,10 @@ fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
 /// Returns the values of the last writes, the newest first, and then the initial value.
 fn recent_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     let ledger = snapshot.run.ledger();
-    let mut values: Vec<&Value> = ledger.records(key).map(|it| &it.version.value).collect();
+    let mut values: Vec<&Value> = ledger
+        .records(key)
+        .map(|record| &record.version.value)
+        .collect();
     values.reverse();
     values.extend(ledger.initial_version(key).map(|version| &version.value));
     values.truncate(RECENT_WRITES);

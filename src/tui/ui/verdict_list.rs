@@ -1,4 +1,4 @@
-//! Every verdict on the run, the anomalies that show it, and the anomalies that the clock may stop at.
+//! The list of verdicts, of the anomalies so far, and of the anomalies at which the clock can stop.
 
 use laggard_lab::{Snapshot, sentences::Refusal, text::join};
 use laggard_run::check::{PropertyVerdict, Verdict};
@@ -22,20 +22,21 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
             "Anomalies of this line, the newest first",
         ));
     }
-    entries.extend(anomalies.iter().rev().take(MAX_ANOMALIES).map(|anomaly| {
+    for anomaly in anomalies.iter().rev().take(MAX_ANOMALIES) {
         let ahead = if anomaly.at.step > snapshot.view.position.step {
             " (ahead)"
         } else {
             ""
         };
-        let evidence = join(anomaly.evidence.iter().rev().map(|it| &it.text), "; ");
+        let evidence = join(
+            anomaly.evidence.iter().rev().map(|evidence| &evidence.text),
+            "; ",
+        );
         let text = format!("{}{ahead}: {evidence}", anomaly.kind.name());
-        ListEntry::new(
-            ListChoice::Moment(anomaly.at, anomaly.node),
-            anomaly.at.at.to_string(),
-            text,
-        )
-    }));
+        let choice = ListChoice::Moment(anomaly.at, anomaly.node);
+        entries.push(ListEntry::new(choice, anomaly.at.at.to_string(), text));
+    }
+
     entries.push(ListEntry::heading("Stop the clock as soon as it comes"));
     entries.extend(anomaly_stop_entries());
     entries
@@ -54,10 +55,12 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
         Verdict::Violated(_) => (glyphs.check_marks.1, "broken"),
         Verdict::Unknown(_) => ("?", "unknown"),
     };
-    let place = first_anomaly
-        .as_ref()
-        .map(|anomaly| (anomaly.at, anomaly.node))
-        .or(*location);
+    let choice = match (first_anomaly, *location) {
+        (Some(anomaly), _) => ListChoice::Moment(anomaly.at, anomaly.node),
+        (None, Some((at, node))) => ListChoice::Moment(at, node),
+        (None, None) => ListChoice::Refused(Refusal::NothingBroken),
+    };
+
     let evidence = match (first_anomaly, verdict) {
         (Some(anomaly), _) => anomaly.evidence.as_slice(),
         (None, Verdict::Violated(evidence)) if location.is_some() => evidence,
@@ -67,10 +70,8 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
     if !evidence.is_empty() {
         text = format!(
             "{text} | {}",
-            join(evidence.iter().map(|it| &it.text), "; ")
+            join(evidence.iter().map(|evidence| &evidence.text), "; ")
         );
     }
-    let nowhere = ListChoice::Refused(Refusal::NothingBroken);
-    let choice = place.map_or(nowhere, |(at, node)| ListChoice::Moment(at, node));
     ListEntry::new(choice, format!("{mark} {word}"), text)
 }

@@ -11,7 +11,7 @@ pub(crate) enum WatchNotice {
 }
 
 impl WatchNotice {
-    /// `None` if all went well.
+    /// Returns the notice for a reload, or `None` if it had no problems.
     pub(crate) fn of_report(report: &ReloadReport) -> Option<Self> {
         let problems: Vec<String> = report.problems.iter().map(ToString::to_string).collect();
         (!problems.is_empty()).then_some(Self::Problems(problems))

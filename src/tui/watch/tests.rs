@@ -1,4 +1,4 @@
-//! Poll by poll: no way of saving loses the run or shows a false error.
+//! However an editor saves the file, the watcher neither loses the run nor shows a false error.
 
 use std::path::PathBuf;
 
@@ -8,7 +8,7 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::*;
 use crate::tui::{draw::present, registry::Action, ui::Toggle};
 
-const STORY: &str = "title: T\nscript:\n  - say: One.\n  - say: Two.\n  - predict: Three?\n    choices: {a: OK, b: refused}\n  \
+const PRESET: &str = "title: T\nscript:\n  - say: One.\n  - say: Two.\n  - predict: Three?\n    choices: {a: OK, b: refused}\n  \
                      - {write: {key: x, value: 1}, answer: a}\n";
 
 struct WatchedScreen {
@@ -20,11 +20,11 @@ struct WatchedScreen {
 }
 
 impl WatchedScreen {
-    /// Stands at this sentence of [`STORY`].
+    /// Opens [`PRESET`] from a file named after `test`, and plays it to the given sentence.
     fn at(sentence: usize, test: &str) -> Self {
         let path =
             std::env::temp_dir().join(format!("laggard-watch-{test}-{}.yaml", std::process::id()));
-        fs::write(&path, STORY).expect("a file");
+        fs::write(&path, PRESET).expect("a file");
         let name = path.display().to_string();
         let start = LaboratoryOptions {
             seed: Seed(1),
@@ -33,7 +33,9 @@ impl WatchedScreen {
         };
         let mut laboratory =
             Laboratory::new(Arc::new(find_preset(&name).expect("a preset")), start);
-        (0..sentence).for_each(|_| drop(laboratory.handle(LaboratoryRequest::NextSentence)));
+        for _ in 0..sentence {
+            drop(laboratory.handle(LaboratoryRequest::NextSentence));
+        }
         let ui = Ui::default().with_preset(&name);
         let mut screen = Self {
             path,
@@ -69,7 +71,7 @@ impl WatchedScreen {
         snapshot
     }
 
-    fn picture(&mut self, width: u16, height: u16) -> String {
+    fn text(&mut self, width: u16, height: u16) -> String {
         let snapshot = self.follow();
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
         present(&mut self.ui, &snapshot, &mut buffer);
@@ -94,10 +96,10 @@ impl Drop for WatchedScreen {
 #[test]
 fn a_file_that_is_written_slowly_counts_once_it_is_whole() {
     let mut screen = WatchedScreen::at(2, "slowly");
-    let text = STORY.replace("Two.", "Second.");
+    let text = PRESET.replace("Two.", "Second.");
     fs::remove_file(&screen.path).expect("a file");
     screen.poll(PATIENT_POLLS);
-    for length in 0..STORY.len() {
+    for length in 0..PRESET.len() {
         screen.save(&text[..length], PATIENT_POLLS);
         assert_eq!(
             (screen.reloads, &screen.ui.watch_notice),
@@ -106,7 +108,7 @@ fn a_file_that_is_written_slowly_counts_once_it_is_whole() {
         );
     }
     screen.save(&text, 2);
-    assert!(screen.picture(80, 24).contains("Second."));
+    assert!(screen.text(80, 24).contains("Second."));
     screen.save(&text, 2 * PATIENT_POLLS);
     assert_eq!(screen.reloads, 1);
 }
@@ -118,26 +120,26 @@ fn a_file_that_stays_shorter_or_missing_counts_after_all() {
     assert_eq!(screen.reloads, 1);
     fs::remove_file(&screen.path).expect("a file");
     screen.poll(PATIENT_POLLS + 1);
-    assert!(screen.has_mistake() && screen.picture(80, 24).contains("One."));
+    assert!(screen.has_mistake() && screen.text(80, 24).contains("One."));
 }
 
 #[test]
 fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
     let mut screen = WatchedScreen::at(3, "mistake");
-    screen.save(&STORY.replace("say:", "sey:"), PATIENT_POLLS + 1);
+    screen.save(&PRESET.replace("say:", "sey:"), PATIENT_POLLS + 1);
     let snapshot = screen.follow();
     for big in [Toggle::Off, Toggle::On] {
         screen.ui.options.big = big;
         for (width, height) in [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)] {
             assert!(
-                screen.picture(width, height).contains("`sey`"),
+                screen.text(width, height).contains("`sey`"),
                 "{width}x{height}"
             );
         }
     }
     screen.ui.on_action(Action::Close, &snapshot);
     assert!(screen.has_mistake());
-    screen.save(STORY, 2);
+    screen.save(PRESET, 2);
     assert_eq!((screen.reloads, &screen.ui.watch_notice), (0, &None));
 }
 
@@ -145,12 +147,12 @@ fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
 fn an_open_question_gets_its_new_words_and_problems_can_be_closed() {
     let mut screen = WatchedScreen::at(3, "question");
     screen.save(
-        &STORY
+        &PRESET
             .replace("Three?", "Third?")
             .replace("say: Two.", "restart: a"),
         2,
     );
-    assert!(screen.picture(80, 24).contains("Third?"));
+    assert!(screen.text(80, 24).contains("Third?"));
     assert!(
         matches!(&screen.ui.watch_notice, Some(WatchNotice::Problems(problems)) if problems.len() == 1)
     );
@@ -164,6 +166,6 @@ fn an_open_question_gets_its_new_words_and_problems_can_be_closed() {
 fn another_open_preset_is_left_alone() {
     let mut screen = WatchedScreen::at(1, "other");
     screen.ui.preset = Some("quorum".into());
-    screen.save(&STORY.replace("One.", "First."), 2 * PATIENT_POLLS);
+    screen.save(&PRESET.replace("One.", "First."), 2 * PATIENT_POLLS);
     assert_eq!(screen.reloads, 0);
 }
