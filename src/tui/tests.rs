@@ -1,4 +1,4 @@
-//! The whole screen over the real actor, in a time that stands still unless a test lets it pass.
+//! Tests of the whole screen with the real actor behind it. Time passes only when a test lets it.
 
 mod budget;
 mod captions;
@@ -38,7 +38,7 @@ mod travel;
 mod truth;
 mod verdicts;
 
-/// Of all that can be drawn each so manieth, or with `RUNS` each.
+/// Returns the sampling interval: every `nth` case, or every case if `RUNS` is set.
 pub(crate) fn every(nth: usize) -> usize {
     if laggard_testkit::runs(0, 1) == 0 {
         nth
@@ -47,18 +47,21 @@ pub(crate) fn every(nth: usize) -> usize {
     }
 }
 
-/// A state by its name, and how one comes there: to play them all takes longer than to draw some.
-type State = (&'static str, Box<dyn FnOnce() -> stage::Stage>);
-
-macro_rules! stages {
-    ($(($name:expr, $stage:expr)),* $(,)?) => { vec![$(($name, Box::new(move || $stage) as Box<dyn FnOnce() -> _>)),*] };
+/// A named state of the screen. It is played only on demand, because playing all states is slow.
+struct State {
+    name: &'static str,
+    play: Box<dyn FnOnce() -> stage::Stage>,
 }
-use stages;
 
-/// Each so manieth, or with `RUNS` each.
-fn some(states: Vec<State>, nth: usize) -> impl Iterator<Item = (&'static str, stage::Stage)> {
-    states
-        .into_iter()
-        .step_by(every(nth))
-        .map(|(name, come)| (name, come()))
+fn state(name: &'static str, play: impl FnOnce() -> stage::Stage + 'static) -> State {
+    State {
+        name,
+        play: Box::new(play),
+    }
+}
+
+/// Plays every `nth` state, or every state if `RUNS` is set. Returns each with its name.
+fn sample(states: Vec<State>, nth: usize) -> impl Iterator<Item = (&'static str, stage::Stage)> {
+    let sampled = states.into_iter().step_by(every(nth));
+    sampled.map(|state| (state.name, (state.play)()))
 }

@@ -1,4 +1,4 @@
-//! What drawing may cost, counted in bytes.
+//! Limits on the number of bytes that a frame writes to the terminal.
 
 use std::fmt::Write as _;
 
@@ -10,13 +10,13 @@ use crate::tui::{registry::Action, ui::View};
 use super::{
     every,
     pictures::{TIERS, states},
-    some,
+    sample,
     stage::Stage,
 };
 
 #[test]
 fn the_same_snapshot_drawn_again_writes_nothing() {
-    for (name, mut stage) in some(states(), 5) {
+    for (name, mut stage) in sample(states(), 5) {
         for (width, height) in TIERS {
             stage.screen.resize(Size::new(width, height));
             assert!(stage.show() > 0, "{name}");
@@ -27,7 +27,7 @@ fn the_same_snapshot_drawn_again_writes_nothing() {
 }
 
 #[test]
-fn a_frame_writes_nothing_while_the_clock_stands() {
+fn a_frame_writes_nothing_while_the_clock_is_paused() {
     for keys in [" ", "w| ", "w|2r", "2pw1w|||Pg||||||||||"] {
         let mut stage = Stage::after(3, keys);
         stage.show();
@@ -38,11 +38,12 @@ fn a_frame_writes_nothing_while_the_clock_stands() {
     }
 }
 
-/// Bytes of each frame of ordinary motion in a view: writes under way between six replicas, drawn every 50 ms.
-fn frames(keys: &str, view: View, (width, height): (u16, u16)) -> Vec<usize> {
+/// Returns the bytes written by each of 100 frames, 50 ms apart, while a write spreads among six
+/// replicas.
+fn frame_sizes(keys: &str, view: View, size: Size) -> Vec<usize> {
     let mut stage = Stage::after(6, keys);
     stage.ui.view = view;
-    stage.screen.resize(Size::new(width, height));
+    stage.screen.resize(size);
     stage.show();
     let mut bytes = Vec::new();
     stage.act(stage.ui.layer(), Action::Write);
@@ -57,38 +58,39 @@ fn frames(keys: &str, view: View, (width, height): (u16, u16)) -> Vec<usize> {
 
 #[test]
 fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view() {
-    let mut told = String::new();
-    let mut over = false;
-    let beside = |keys, what| View::VARIANTS.iter().map(move |&view| (view, keys, what));
-    let besides = [
+    let mut report = String::new();
+    let mut is_over_budget = false;
+    let panels = [
         ("", "alone"),
-        ("e", "with the story"),
+        ("e", "with the explanation"),
         ("⏎", "with the inspector"),
     ];
-    let mut all: Vec<_> = besides
-        .into_iter()
-        .flat_map(|(keys, what)| beside(keys, what))
-        .collect();
+    let mut all = Vec::new();
+    for (keys, what) in panels {
+        all.extend(View::VARIANTS.iter().map(|&view| (view, keys, what)));
+    }
     all.push((View::Replicas, ":fog⏎", "in fog"));
     all.push((View::Replicas, "Vread level all⏎", "beside another run"));
     for (view, keys, what) in all.into_iter().step_by(every(8)) {
-        for size in [(80, 24), (200, 55)] {
-            let bytes = frames(keys, view, size);
+        for size in [Size::new(80, 24), Size::new(200, 55)] {
+            let bytes = frame_sizes(keys, view, size);
             let average = bytes.iter().sum::<usize>() / bytes.len();
-            let most = bytes.iter().max().copied().unwrap_or(0);
+            let largest = bytes.iter().max().copied().unwrap_or(0);
             let _ = writeln!(
-                told,
-                "{} {what} at {size:?}: {average} bytes, {most} at most",
+                report,
+                "{} {what} at {size}: {average} bytes, {largest} at most",
                 view.name()
             );
-            over |= average > 600 || most >= 9_000 || average == 0;
+            if average > 600 || largest >= 9_000 || average == 0 {
+                is_over_budget = true;
+            }
         }
     }
-    assert!(!over, "{told}");
+    assert!(!is_over_budget, "{report}");
 }
 
 #[test]
-fn a_frame_writes_nothing_in_any_view_while_the_clock_stands() {
+fn a_frame_writes_nothing_in_any_view_while_the_clock_is_paused() {
     for keys in [" ", "w| ", "2pw1w|||Pg||||||||||"] {
         for &view in View::VARIANTS {
             let mut stage = Stage::after(3, keys);

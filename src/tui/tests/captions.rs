@@ -1,4 +1,5 @@
-//! What a caption claims is true, and it fits two rows: by laws over all presets and random keys.
+//! Every claim of a caption is true, and the caption fits two rows, in all presets and under random
+//! keys.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +23,7 @@ use crate::{
     },
 };
 
-/// The columns of a caption on a screen of 80.
+/// The width of a caption on a screen of 80 columns.
 const WIDTH: u16 = 78;
 
 fn caption(stage: &Stage) -> String {
@@ -35,7 +36,7 @@ fn caption(stage: &Stage) -> String {
 }
 
 fn favorite_color() -> Stage {
-    Stage::new(crate::presets::find("favorite-color").expect("built in"))
+    Stage::built_in("favorite-color")
 }
 
 #[test]
@@ -121,8 +122,8 @@ workload: {rate: 50/s, reads: 50%}
 }
 
 #[test]
-fn a_standby_that_has_received_a_write_is_told_from_one_that_has_applied_it() {
-    let mut stage = Stage::new(crate::presets::find("postgres-saved-profile").expect("built in"));
+fn a_standby_that_has_received_a_write_is_distinguished_from_one_that_has_applied_it() {
+    let mut stage = Stage::built_in("postgres-saved-profile");
     stage.keys("1w");
     stage.wait(30);
     stage.frame();
@@ -183,6 +184,7 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
 /// Checks claims against the state of the replicas and the history, and not against the ledger's records.
 struct Judge<'a>(&'a Snapshot);
 
+/// Returns true if `short` is `name`, or the beginning of `name` followed by an ellipsis.
 fn is_named(name: &str, short: &str) -> bool {
     match short.strip_suffix('…') {
         Some(beginning) => name.starts_with(beginning),
@@ -206,7 +208,7 @@ impl Judge<'_> {
     fn last_read(&self, client: &str) -> &RunOperation {
         let reads = self
             .operations_of(client)
-            .filter(|it| it.act.is_read() && it.returned.is_some());
+            .filter(|operation| operation.act.is_read() && operation.returned.is_some());
         reads.max_by_key(|read| read.returned).expect("a read")
     }
 
@@ -249,10 +251,11 @@ impl Judge<'_> {
             _ if self.holds(node, words) => false,
             CopyState::InFlight(left) => {
                 self.0.is_up(node)
-                    && messages
-                        .any(|it| it.blocked_by.is_none() && it.arrives == view.position.at + left)
+                    && messages.any(|message| {
+                        message.blocked_by.is_none() && message.arrives == view.position.at + left
+                    })
             }
-            CopyState::BehindPartition => messages.any(|it| self.0.blocks(it.from, node)),
+            CopyState::BehindPartition => messages.any(|message| self.0.blocks(message.from, node)),
             CopyState::ReceiverDown => self.0.replica(node).status == NodeStatus::Crashed,
             CopyState::ReceiverFrozen => self.0.replica(node).status == NodeStatus::Frozen,
             CopyState::HeldBack => !self.0.replica(node).held_back.is_empty(),
@@ -272,14 +275,14 @@ impl Judge<'_> {
         let snapshot = self.0;
         match news {
             News::Start { value, .. } => value.is_some() == snapshot.convergence.converged(),
-            News::Waiting { client, .. } => {
-                self.operations_of(client).any(|it| it.answer.is_none())
-            }
+            News::Waiting { client, .. } => self
+                .operations_of(client)
+                .any(|operation| operation.answer.is_none()),
             News::Saved { write, laggard, .. } => {
                 self.is_acknowledged(write)
                     && laggard
                         .as_ref()
-                        .is_none_or(|it| self.is_true_of_copy(write, it))
+                        .is_none_or(|laggard| self.is_true_of_copy(write, laggard))
             }
             News::NotApplied { write, standby, .. } => {
                 let node = self.node(standby);
@@ -288,7 +291,7 @@ impl Judge<'_> {
                         .replica(node)
                         .sql
                         .as_ref()
-                        .is_some_and(|it| !it.hidden.is_empty())
+                        .is_some_and(|sql| !sql.hidden.is_empty())
             }
             News::Read { client, .. } => self.last_read(client).staleness.is_none(),
             News::QuorumRead {
@@ -300,7 +303,7 @@ impl Judge<'_> {
                 let read = self.last_read(client);
                 read.staleness.is_none()
                     && read.answered.len() == answered.len()
-                    && overlap.iter().all(|it| answered.contains(it))
+                    && overlap.iter().all(|replica| answered.contains(replica))
             }
             News::StaleRead {
                 client,
@@ -322,9 +325,12 @@ impl Judge<'_> {
             News::StaleReadOfUnknownWrite { client, .. } => {
                 self.last_read(client).staleness.is_some()
             }
-            News::Failed { client, .. } => self
-                .operations_of(client)
-                .any(|it| it.answer.as_ref().is_some_and(|answer| !answer.is_ok())),
+            News::Failed { client, .. } => self.operations_of(client).any(|operation| {
+                operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(|answer| !answer.is_ok())
+            }),
             News::Lost {
                 write: Some(write),
                 cause,
@@ -436,7 +442,7 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
     let rounds = if every(2) == 1 { 10 } else { 1 };
     for (index, (name, _)) in (0_u64..).zip(builtin_presets()) {
         for round in 0..rounds {
-            let mut stage = Stage::new(crate::presets::find(name).expect("built in"));
+            let mut stage = Stage::built_in(name);
             let mut random = index * 1_000 + round;
             let mut pressed = String::new();
             for _ in 0..60 {
@@ -476,15 +482,13 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
 #[test]
 fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
     for (name, _) in builtin_presets() {
-        let mut stage = Stage::new(crate::presets::find(name).expect("built in"));
+        let mut stage = Stage::built_in(name);
         for press in 0..200 {
             let script = stage.snapshot().script.clone();
             if script.next == script.steps {
                 break;
             }
-            stage.obey(vec![crate::tui::ui::Effect::Request(
-                laggard_lab::LaboratoryRequest::NextStep,
-            )]);
+            stage.request(laggard_lab::LaboratoryRequest::NextStep);
             stage.wait(500);
             check(
                 &stage,

@@ -3,10 +3,9 @@
 use std::{env, fs, path::Path, sync::Arc};
 
 use laggard_lab::{
-    AccessCodes, ClockMode, LaboratoryRequest, ServerInfo,
+    AccessCodes, ClockMode, ServerInfo,
     class::participants::{AnswerState, ClassQuestion, ParticipantStatus},
 };
-use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
@@ -16,19 +15,19 @@ use ratatui::{
     style::{Color, Modifier},
 };
 
-use super::{State, every, pictures::TIERS, stage::Stage, stages};
+use super::{State, every, pictures::TIERS, stage::Stage, state};
 use crate::{
     presets::{builtin_presets, builtin_text},
     terminal::{
         svg::svg,
         theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
     },
-    tui::ui::{Effect, Overlay},
+    tui::ui::Overlay,
 };
 
-/// The favourite colour, at its question to the class; two have joined.
-fn asked() -> Stage {
-    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("a preset"));
+/// Returns the preset `favorite-color` at its question, with two participants.
+fn at_question() -> Stage {
+    let mut stage = Stage::built_in("favorite-color");
     for name in ["ada", "ben"] {
         stage.ui.class.join(None, name, name).expect("a place");
     }
@@ -45,8 +44,8 @@ fn question(stage: &Stage) -> Option<ClassQuestion> {
 }
 
 #[test]
-fn phones_count_beside_the_hands_and_hear_what_came_out() {
-    let mut stage = asked();
+fn phones_count_beside_the_hands_and_receive_the_answer() {
+    let mut stage = at_question();
     assert_eq!(
         question(&stage).map(|question| question.answer),
         Some(AnswerState::Open)
@@ -66,7 +65,7 @@ fn phones_count_beside_the_hands_and_hear_what_came_out() {
 
 #[test]
 fn a_question_that_is_put_aside_keeps_its_votes() {
-    let mut stage = asked();
+    let mut stage = at_question();
     assert!(stage.ui.class.vote("ada", 1));
     for keys in [":join⏎⎋", ":join⏎:join⏎", "⎋⎋"] {
         stage.keys(keys);
@@ -84,10 +83,7 @@ fn a_question_that_is_put_aside_keeps_its_votes() {
         wait: None,
     };
     for command in [Command::Submit(read), Command::AddKey("shape".into())] {
-        stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
-            vec![command],
-            CommandSource::Program,
-        ))]);
+        stage.execute(command);
         assert_eq!(
             stage.votes(),
             [0, 2, 0, 0, 0],
@@ -103,12 +99,12 @@ fn a_question_that_is_put_aside_keeps_its_votes() {
 }
 
 #[test]
-fn phones_hear_what_came_out_of_every_question_or_that_no_story_says_it() {
-    let mut untold = 0;
+fn phones_receive_the_answer_of_every_question_or_that_the_script_gives_none() {
+    let mut unspecified = 0;
     for (name, _) in builtin_presets()
         .filter(|(name, _)| builtin_text(name).is_some_and(|text| text.contains("predict")))
     {
-        let mut stage = Stage::new(crate::presets::find(name).expect("a preset"));
+        let mut stage = Stage::built_in(name);
         let mut is_over = false;
         while !is_over {
             let before = question(&stage);
@@ -122,30 +118,32 @@ fn phones_hear_what_came_out_of_every_question_or_that_no_story_says_it() {
             }
             let now = question(&stage);
             is_over = stage.snapshot().script.next == stage.snapshot().script.steps;
-            // The next one takes its place.
-            let is_next = now.as_ref().map(|it| &it.text) != before.as_ref().map(|it| &it.text);
-            for told in is_next
-                .then_some(before)
-                .flatten()
-                .into_iter()
-                .chain(now.filter(|_| is_over))
-            {
-                assert!(
-                    matches!(
-                        told.answer,
-                        AnswerState::Known(_) | AnswerState::Unspecified
-                    ),
-                    "{name}: {told:?}"
-                );
-                untold += usize::from(told.answer == AnswerState::Unspecified);
+
+            // A question has ended when another one replaces it, or when the script is over.
+            let text = |question: &Option<ClassQuestion>| {
+                question.as_ref().map(|question| question.text.clone())
+            };
+            let mut ended = Vec::new();
+            if text(&now) != text(&before) {
+                ended.extend(before);
+            }
+            if is_over {
+                ended.extend(now);
+            }
+            for question in ended {
+                match question.answer {
+                    AnswerState::Known(_) => {}
+                    AnswerState::Unspecified => unspecified += 1,
+                    _ => panic!("{name}: {question:?}"),
+                }
             }
         }
     }
-    assert!(untold > 0, "one has no read at all");
+    assert!(unspecified > 0, "one question is followed by no read");
 }
 
-/// The view that a class joins by, where the machine has two addresses.
-fn open() -> Stage {
+/// Returns a stage that shows the join page of a server with two addresses.
+fn join_page() -> Stage {
     let mut stage = Stage::after(3, "");
     let addresses = ["192.168.1.5:8080", "10.20.30.40:8080"]
         .map(|address| address.parse().expect("an address"));
@@ -163,25 +161,25 @@ fn open() -> Stage {
 }
 
 pub(super) fn states() -> Vec<State> {
-    stages![
-        ("join", joined()),
-        ("join-closed", Stage::after(3, ":join⏎")),
-        ("question-by-phone", asked())
+    vec![
+        state("join", joined),
+        state("join-closed", || Stage::after(3, ":join⏎")),
+        state("question-by-phone", at_question),
     ]
 }
 
-/// The same, with some who have joined.
+/// Returns the join page after five participants have joined.
 fn joined() -> Stage {
-    let stage = open();
+    let stage = join_page();
     for name in ["ada", "grace", "edsger", "barbara", "leslie"] {
         stage.ui.class.join(None, name, name).expect("a place");
     }
     stage
 }
 
-/// How bright the halves of a cell are, on a terminal of that kind.
+/// Returns the brightness of the upper and the lower half of a cell, on a terminal with this theme.
 fn halves(cell: &Cell, kind: ThemeKind) -> [u8; 2] {
-    let ground = if kind == ThemeKind::Light {
+    let [default_foreground, default_background] = if kind == ThemeKind::Light {
         [0, 255]
     } else {
         [255, 0]
@@ -191,20 +189,20 @@ fn halves(cell: &Cell, kind: ThemeKind) -> [u8; 2] {
         Color::Black | Color::Indexed(16) | Color::Rgb(0, 0, 0) => 0,
         _ => 255,
     };
-    let mut fore = bright(cell.fg, ground[0]);
-    let mut back = bright(cell.bg, ground[1]);
+    let mut foreground = bright(cell.fg, default_foreground);
+    let mut background = bright(cell.bg, default_background);
     if cell.modifier.contains(Modifier::REVERSED) {
-        (fore, back) = (back, fore);
+        std::mem::swap(&mut foreground, &mut background);
     }
     match cell.symbol() {
-        "▀" => [fore, back],
-        "▄" => [back, fore],
-        "█" | "#" => [fore, fore],
-        _ => [back, back],
+        "▀" => [foreground, background],
+        "▄" => [background, foreground],
+        "█" | "#" => [foreground, foreground],
+        _ => [background, background],
     }
 }
 
-/// What a camera finds on the screen.
+/// Returns the text of the QR code that a camera would find on the screen.
 fn scanned(buffer: &Buffer, kind: ThemeKind) -> Option<String> {
     const PIXELS: usize = 4;
     let width = usize::from(buffer.area.width);
@@ -223,7 +221,7 @@ fn scanned(buffer: &Buffer, kind: ThemeKind) -> Option<String> {
 
 #[test]
 fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
-    let mut stage = open();
+    let mut stage = join_page();
     for kind in [
         ThemeKind::Dark,
         ThemeKind::Light,
@@ -243,8 +241,9 @@ fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
                     let read = scanned(&stage.buffer(width, height), kind);
                     // Without half blocks a code takes 29 rows.
                     let has_room = height >= if glyphs == &ASCII { 36 } else { 24 };
-                    let told = has_room.then(|| "HTTP://192.168.1.5:8080/?code=K7QM".to_owned());
-                    assert_eq!(read, told, "{kind:?} {depth:?} {width}x{height}");
+                    let expected =
+                        has_room.then(|| "HTTP://192.168.1.5:8080/?code=K7QM".to_owned());
+                    assert_eq!(read, expected, "{kind:?} {depth:?} {width}x{height}");
                 }
             }
         }
@@ -269,15 +268,15 @@ fn the_picture_of_the_gallery_is_what_the_program_draws() {
 }
 
 #[test]
-fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden() {
-    let mut stage = open();
+fn delete_removes_the_chosen_participant_and_hidden_names_appear_nowhere() {
+    let mut stage = join_page();
     assert!(stage.text(80, 24).contains("Nobody has joined yet"));
     for name in ["ada", "李雷", "cyn"] {
         stage.ui.class.join(None, name, name).expect("a place");
     }
-    // The newest stands first.
+    // The newest participant is listed first.
     stage.keys("▼:delete⏎");
-    let standing = |name| {
+    let status = |name| {
         stage
             .ui
             .class
@@ -286,7 +285,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
             .map(|person| person.status)
     };
     assert_eq!(
-        ["ada", "李雷", "cyn"].map(standing),
+        ["ada", "李雷", "cyn"].map(status),
         [
             ParticipantStatus::Here,
             ParticipantStatus::Removed,
@@ -306,15 +305,12 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
     assert!(
         ["3 have joined", "@1", "@3", "@4"]
             .iter()
-            .all(|told| text.contains(told)),
+            .all(|expected| text.contains(expected)),
         "{text}"
     );
     assert!(!text.contains("@ada") && !text.contains('雷'), "{text}");
     let join = Command::Join(ClientSpec::new("@ada", NodeId(1)));
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
-        vec![join],
-        CommandSource::Program,
-    ))]);
+    stage.execute(join);
     stage.keys(":join⏎⇥⇥");
     let text = stage.text(120, 36);
     assert!(
@@ -325,7 +321,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
 
 #[test]
 fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
-    let mut stage = open();
+    let mut stage = join_page();
     for number in 0..6 {
         let address = Some([10, 0, 0, 7].into());
         stage
@@ -337,7 +333,7 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
     assert!(
         ["6 sessions", "10.0.0.7", "session6"]
             .iter()
-            .all(|told| text.contains(told)),
+            .all(|expected| text.contains(expected)),
         "{text}"
     );
     assert!(
@@ -351,7 +347,7 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
 
 #[test]
 fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same() {
-    let mut stage = open();
+    let mut stage = join_page();
     for name in ["1", "b", "c", "d", "e", "f", "g", "h", "i", "j", "2"] {
         stage.ui.class.join(None, name, name).expect("a place");
     }
@@ -362,10 +358,7 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         "{text}"
     );
     let join = Command::Join(ClientSpec::new("@2", NodeId(1)));
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
-        vec![join],
-        CommandSource::Program,
-    ))]);
+    stage.execute(join);
     stage.keys(":join⏎⇥⇥");
     let text = stage.text(120, 36);
     assert!(text.contains("@11 joined: at"), "{text}");
@@ -379,10 +372,7 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         level: None,
         wait: None,
     };
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
-        vec![Command::Submit(read)],
-        CommandSource::Program,
-    ))]);
+    stage.execute(Command::Submit(read));
     let text = stage.text(120, 36);
     assert!(
         text.contains("@11 asks") || text.contains("@11 read"),

@@ -1,4 +1,4 @@
-//! Two runs side by side, as people press for them.
+//! Comparing two runs side by side.
 
 use laggard_lab::ComparisonKind;
 use laggard_sim::{SimDuration, SimTime};
@@ -9,7 +9,7 @@ use crate::tui::{
     ui::{ListKind, Overlay, View},
 };
 
-/// Three replicas, read level ALL beside ONE.
+/// Compares three replicas at read level ONE with the same at ALL, and presses `keys`.
 fn comparison(keys: &str) -> Stage {
     let mut stage = Stage::after(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
@@ -56,17 +56,17 @@ fn one_reads_stale_where_the_other_does_not() {
 #[test]
 fn the_other_side_goes_back_and_forth_with_the_playhead() {
     let mut stage = comparison("w||||||");
-    let there = |stage: &Stage| {
+    let distinct_values = |stage: &Stage| {
         let snapshot = stage.snapshot();
         let comparison = snapshot.comparison.as_ref().expect("beside");
         assert_eq!(comparison.other.view.position.at, snapshot.view.position.at);
         comparison.other.convergence.groups.len()
     };
-    assert_eq!(there(&stage), 1);
+    assert_eq!(distinct_values(&stage), 1);
     stage.keys(" ");
     stage.act(KeymapLayer::Main, Action::ToStart);
     stage.keys(".");
-    assert_eq!(there(&stage), 2);
+    assert_eq!(distinct_values(&stage), 2);
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
     let mut stage = Stage::after(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
     stage.keys("latency⏎");
-    let comparison = |stage: &Stage| {
+    let has_other_converged = |stage: &Stage| {
         stage
             .snapshot()
             .comparison
@@ -86,11 +86,11 @@ fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
     };
     stage.keys("w|||");
     stage.keys("||||||");
-    assert!(comparison(&stage));
+    assert!(has_other_converged(&stage));
 }
 
 #[test]
-fn an_abandoned_future_stands_beside_the_line() {
+fn an_abandoned_branch_is_compared_with_the_present_one() {
     let mut stage = Stage::after(3, "w|| ,,2w|:branches⏎");
     stage.keys("beside⏎");
     assert_eq!(stage.ui.view, View::Replicas);
@@ -108,7 +108,7 @@ fn an_abandoned_future_stands_beside_the_line() {
 
 #[test]
 fn the_clock_stops_where_an_answer_first_differs_and_only_there() {
-    // Under ALL the write waits longer, which is no other answer.
+    // At ALL the write takes longer, but its answer is the same.
     let mut stage = Stage::after(3, "Vwrite level all⏎w||||||||");
     assert!(stage.snapshot().is_running(), "{}", stage.status());
     // Behind a partition it times out.

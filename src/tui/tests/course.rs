@@ -1,4 +1,4 @@
-//! The course, walked by key presses alone.
+//! The lessons of the course, played by keys alone.
 
 use laggard_lab::{GoalProgress, StatusMessage, sentences::Refusal};
 use laggard_run::script::LessonPrompt;
@@ -15,18 +15,19 @@ use crate::{
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
 
-/// More would not fit into a class.
-const MOST_PRESSES: usize = 12;
+/// A lesson with more key presses would not fit into a class.
+const MAX_PRESSES: usize = 12;
 /// A lecture of 90 minutes has room for the course, and for questions.
-const MINUTES: u32 = 70;
-/// From a press to the next sentence.
+const MAX_MINUTES: u32 = 70;
+/// The longest time from a key press to the next sentence.
 const LONGEST_WAIT_MS: u64 = 5_000;
 
 fn lesson(name: &str) -> Scenario {
     crate::presets::find(name).expect("built in")
 }
 
-/// Presses `n`, or `answer` and Enter at a question, and lets the story come to its next sentence; says what it said.
+/// Presses `n`, or `answer` and Enter at a question, and waits for the script's next sentence.
+/// Returns that sentence.
 pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
     if stage.ui.layer() == KeymapLayer::Question {
         stage.keys(answer);
@@ -77,8 +78,8 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
                 go_on(&mut stage, answer);
                 presses += 1;
                 assert!(
-                    presses <= MOST_PRESSES,
-                    "{name} takes more than {MOST_PRESSES} presses"
+                    presses <= MAX_PRESSES,
+                    "{name} takes more than {MAX_PRESSES} presses"
                 );
             }
             let words = stage
@@ -154,7 +155,7 @@ fn one_goes_back_through_a_lesson_and_forth_again() {
     }
 }
 
-/// What the back row can read in the time it takes to say it.
+/// A sentence must be short enough to be read from the back row while it is spoken.
 #[test]
 fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
     let mut minutes = 0;
@@ -172,10 +173,10 @@ fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
             }
         }
     }
-    assert!(minutes <= MINUTES, "{minutes} minutes");
+    assert!(minutes <= MAX_MINUTES, "{minutes} minutes");
 }
 
-/// A lesson, told to its end, whose goal the user begins to try.
+/// Plays a lesson to its end, and starts the attempt at its goal.
 fn attempt(name: &str) -> Stage {
     let mut stage = Stage::new(lesson(name));
     while stage.ui.summary_page == SummaryPage::Hidden {
@@ -282,7 +283,8 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
     assert_eq!(progress(&stage), GoalProgress::NeedsTime);
 }
 
-/// Where the run answers at once, the screen covers the replica that holds the answer, or hides the verdicts.
+/// While a question is open, the screen covers the replica that holds the answer, and hides the
+/// verdicts.
 #[test]
 fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
     let mut questions = 0;
@@ -303,6 +305,7 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
                     .all(|verdict| !text.contains(verdict)),
                 "{text}"
             );
+
             let result = stage.ui.question.results.last().expect("an answer");
             assert_eq!(result.step, asked.script.next, "{name}");
             let is_covered =
@@ -316,16 +319,18 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
                 }
                 _ => {}
             }
+
             let Some(LessonPrompt::Question { choices, .. }) = &asked.script.said else {
                 unreachable!()
             };
-            letters[choices
+            let correct = choices
                 .iter()
-                .position(|choice| choice.text == result.answer)
-                .expect("a choice")] += 1;
-            let mut rest =
-                asked.scenario.script[asked.script.next..stage.snapshot().script.next].iter();
-            let by_a_read = rest.any(|step| {
+                .position(|choice| choice.text == result.answer);
+            letters[correct.expect("a choice")] += 1;
+
+            let after = stage.snapshot();
+            let played = &asked.scenario.script[asked.script.next..after.script.next];
+            let has_read = played.iter().any(|step| {
                 matches!(
                     step.action,
                     StepAction::Request {
@@ -334,9 +339,9 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
                     }
                 )
             });
-            about_a_stale_read += usize::from(
-                by_a_read && stage.snapshot().tally.stale_reads > asked.tally.stale_reads,
-            );
+            if has_read && after.tally.stale_reads > asked.tally.stale_reads {
+                about_a_stale_read += 1;
+            }
             questions += 1;
         }
     }
@@ -350,7 +355,7 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
     );
 }
 
-/// New readers found these beside sentences that they contradict.
+/// These labels once stayed on the screen beside a sentence that they contradicted.
 #[test]
 fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
     for (name, over) in [

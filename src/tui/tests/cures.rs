@@ -7,9 +7,10 @@ use laggard_lab::statistics::{CureEffect, CureRanking, Figure};
 use super::stage::Stage;
 use crate::terminal::theme::ASCII;
 
-/// Green is written, and read too early at the second replica. Waits for the figures of at least `seeds` seeds.
+/// Causes a stale read, opens the page of all changes, and waits until they have been tried with at
+/// least `seeds` seeds.
 fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
-    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
+    let mut stage = Stage::built_in("favorite-color");
     stage.keys("w|2re▼▼▼▼⏎");
     for _ in 0..10_000 {
         if let Some(ranking) = stage
@@ -17,7 +18,7 @@ fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
             .explanation
             .cures
             .clone()
-            .filter(|it| it.runs >= seeds)
+            .filter(|ranking| ranking.runs >= seeds)
         {
             return (stage, ranking);
         }
@@ -27,13 +28,12 @@ fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
 }
 
 #[test]
-fn the_commands_of_the_user_are_played_under_a_thousand_seeds_and_enter_shows_the_best_cure_beside_them()
- {
+fn cures_are_ranked_over_a_thousand_seeds_and_enter_compares_with_the_best() {
     let (mut stage, ranking) = cures_of_a_stale_read(1_000);
     let share = |index: usize| {
         ranking.rows()[index]
             .get(Figure::ANOMALIES[0])
-            .map(|it| it.value)
+            .map(|estimate| estimate.value)
     };
     assert_eq!(
         (share(0), share(1), ranking.cures[0].effect),

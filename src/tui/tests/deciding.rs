@@ -1,4 +1,5 @@
-//! The widgets that draw what decides: the fork, the logs and the tiles. Each test plays a short script.
+//! The widgets that show why a run ended as it did: the fork of two writes, the logs and the tiles.
+//! Each test plays a short script.
 
 mod fork;
 mod logs;

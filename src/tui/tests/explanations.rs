@@ -14,7 +14,7 @@ use crate::{
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
 
-/// At the last sentence of a story whose stale read was at db2.
+/// Plays a script with a stale read at db2 to its last sentence.
 fn after_the_stale_read(seed: u64) -> Stage {
     let preset = include_bytes!("../../../tests/cases/the-read-just-judged.yaml");
     let scenario = laggard_preset::parse("case", preset).expect("a preset");
@@ -28,7 +28,7 @@ fn after_the_stale_read(seed: u64) -> Stage {
 }
 
 #[test]
-fn e_explains_the_stale_read_of_a_story_where_it_was() {
+fn e_explains_the_stale_read_of_a_script_where_it_was() {
     for seed in 1..=20 {
         let mut stage = after_the_stale_read(seed);
         stage.keys("e");
@@ -61,7 +61,7 @@ fn a_replica_that_the_user_picks_while_the_panel_is_open_is_explained_instead() 
 fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
     let mut answers = 0;
     for name in lesson_names() {
-        let mut stage = Stage::new(crate::presets::find(&name).expect("built in"));
+        let mut stage = Stage::built_in(&name);
         while stage.ui.summary_page == SummaryPage::Hidden {
             let was_asked = stage.ui.layer() == KeymapLayer::Question;
             let from = stage.snapshot().script.next;
@@ -73,6 +73,7 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
                     .iter()
                     .map(|step| &step.action)
             };
+
             let is_answer = |action: &StepAction| {
                 matches!(
                     action,
@@ -82,10 +83,14 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
                     }
                 )
             };
-            let is_told = matches!(snapshot.script.said, Some(LessonPrompt::Text(_)));
-            let Some(answer) = steps().position(is_answer).filter(|_| was_asked && is_told) else {
+            let is_at_sentence = matches!(snapshot.script.said, Some(LessonPrompt::Text(_)));
+            if !was_asked || !is_at_sentence {
+                continue;
+            }
+            let Some(answer) = steps().position(is_answer) else {
                 continue;
             };
+
             let is_operation = |action: &&StepAction| {
                 matches!(
                     action,
@@ -125,36 +130,25 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
 }
 
 fn favorite_color(keys: &str) -> Stage {
-    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
+    let mut stage = Stage::built_in("favorite-color");
     stage.keys(keys);
     stage
-}
-
-#[track_caller]
-fn assert_shows(stage: &mut Stage, texts: &[&str]) {
-    let screen = stage.text(80, 24);
-    for text in texts {
-        assert!(screen.contains(text), "{text}\n{screen}");
-    }
 }
 
 #[test]
 fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
     let mut stage = favorite_color("w|2re");
-    assert_shows(
-        &mut stage,
-        &[
-            "Why did Ann read blue?",
-            "oslo acknowledged  green v2  and waited for no other replica.",
-            "Ann asked only lima, which still had  blue v1",
-            "2 s  ○  The copy is in flight, and will reach lima.",
-            "Reads and writes at QUORUM",
-            "each waits up to 4 s",
-            "Read your writes for Ann",
-            "a read waits 1 s",
-            "No help: hybrid logical clocks",
-        ],
-    );
+    stage.assert_shows(&[
+        "Why did Ann read blue?",
+        "oslo acknowledged  green v2  and waited for no other replica.",
+        "Ann asked only lima, which still had  blue v1",
+        "2 s  ○  The copy is in flight, and will reach lima.",
+        "Reads and writes at QUORUM",
+        "each waits up to 4 s",
+        "Read your writes for Ann",
+        "a read waits 1 s",
+        "No help: hybrid logical clocks",
+    ]);
     let narrow = stage.text(40, 28);
     for text in [
         "Why did Ann read blue?",
@@ -200,16 +194,13 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
             Some(StatusMessage::LostWrite),
             "{keys}"
         );
-        assert_shows(
-            &mut stage,
-            &[
-                "Why is Ann's green lost?",
-                "Ann wrote  green v2  at lima, timestamp",
-                "Ben wrote  red v3  at tokyo, timestamp",
-                "Last write wins keeps the later timestamp",
-                "Siblings",
-            ],
-        );
+        stage.assert_shows(&[
+            "Why is Ann's green lost?",
+            "Ann wrote  green v2  at lima, timestamp",
+            "Ben wrote  red v3  at tokyo, timestamp",
+            "Last write wins keeps the later timestamp",
+            "Siblings",
+        ]);
         stage.keys("⎋ ||");
         assert!(
             stage.snapshot().is_running(),
@@ -220,28 +211,19 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
 
 #[test]
 fn without_an_anomaly_the_selected_replica_is_explained() {
-    assert_shows(
-        &mut favorite_color("w| 3e"),
-        &["Why is tokyo behind?", "tokyo still has  blue v1"],
-    );
-    assert_shows(
-        &mut favorite_color("2pw|3w e"),
-        &[
-            "Why do the replicas disagree?",
-            "The later timestamp will win.",
-        ],
-    );
-    assert_shows(&mut favorite_color(" 2e"), &["lima is fresh"]);
+    favorite_color("w| 3e").assert_shows(&["Why is tokyo behind?", "tokyo still has  blue v1"]);
+    favorite_color("2pw|3w e").assert_shows(&[
+        "Why do the replicas disagree?",
+        "The later timestamp will win.",
+    ]);
+    favorite_color(" 2e").assert_shows(&["lima is fresh"]);
 }
 
 #[test]
 fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
     let mut stage = Stage::new(super::pictures::monitored());
     stage.keys(&format!("pw{}P{}e", "|".repeat(10), "|".repeat(16)));
-    assert_shows(
-        &mut stage,
-        &["became the primary without", "The primary's log decides"],
-    );
+    stage.assert_shows(&["became the primary without", "The primary's log decides"]);
 }
 
 #[test]

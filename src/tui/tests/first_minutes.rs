@@ -1,4 +1,5 @@
-//! The first minutes of somebody who is slow, or presses keys in another order than the advice says.
+//! The first minutes of a user who is slow, or who presses keys in another order than the advice
+//! says.
 
 use laggard_lab::{EventCategory, StatusMessage};
 use laggard_sim::{
@@ -20,7 +21,7 @@ fn preset(name: &str, seed: u64) -> Scenario {
 }
 
 #[test]
-fn a_story_begins_the_same_whatever_the_user_did_before() {
+fn a_script_begins_the_same_whatever_the_user_did_before() {
     let lessons = lesson_names().map(|name| preset(&name, 1));
     for scenario in SEEDS
         .map(|seed| preset("favorite-color", seed))
@@ -35,20 +36,20 @@ fn a_story_begins_the_same_whatever_the_user_did_before() {
         };
         let untouched = begin("");
         for (keys, branches) in [("w", 1), ("w|2r", 1), ("2pw||c", 1), ("w|,", 1), ("|||", 0)] {
-            let story = begin(keys);
+            let begun = begin(keys);
             let name = &scenario.title;
             assert_eq!(
-                story.script.said, untouched.script.said,
+                begun.script.said, untouched.script.said,
                 "{name} after {keys}"
             );
             assert_eq!(
-                story.view.position, untouched.view.position,
+                begun.view.position, untouched.view.position,
                 "{name} after {keys}"
             );
-            assert_eq!(story.events, untouched.events, "{name} after {keys}");
-            assert!(!story.script.changed_by_user, "{name} after {keys}");
+            assert_eq!(begun.events, untouched.events, "{name} after {keys}");
+            assert!(!begun.script.changed_by_user, "{name} after {keys}");
             assert_eq!(
-                story.run.branches().len(),
+                begun.run.branches().len(),
                 branches,
                 "{name} after {keys}: the user's run is kept"
             );
@@ -57,7 +58,7 @@ fn a_story_begins_the_same_whatever_the_user_did_before() {
 }
 
 #[test]
-fn a_story_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings() {
+fn a_script_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings() {
     let mut stage = Stage::new(preset("favorite-color", 1));
     stage.keys("nNNwn");
     assert!(stage.snapshot().convergence.converged());
@@ -72,8 +73,9 @@ fn a_story_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings
     );
 }
 
-/// Ann writes, and Bob reads elsewhere at this level; then come these steps.
-fn stale_story(level: &str, then: &str, seed: u64) -> Stage {
+/// Opens a script in which Ann writes and Bob reads elsewhere at `level`. The steps in `then`
+/// follow.
+fn stale_script(level: &str, then: &str, seed: u64) -> Stage {
     let text = format!(
         "title: Stale
 seed: {seed}
@@ -94,7 +96,7 @@ fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
     let silent =
         "  - write: {by: ann, key: x, value: newer}\n  - until: converged\n  - say: All agree.\n";
     for (seed, level) in SEEDS.flat_map(|seed| [(seed, "one"), (seed, "quorum")]) {
-        let mut stage = stale_story(level, silent, seed);
+        let mut stage = stale_script(level, silent, seed);
         stage.keys("n||");
         let stopped = stage.snapshot();
         assert_eq!(
@@ -119,7 +121,7 @@ fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
             "{level}: one press goes on"
         );
 
-        let mut stage = stale_story(level, "  - say: Bob read the old value.\n", seed);
+        let mut stage = stale_script(level, "  - say: Bob read the old value.\n", seed);
         stage.keys("n||");
         assert!(
             stage.snapshot().script.said.is_some(),

@@ -7,18 +7,20 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 
-/// The screen in fog after these keys on three replicas that do not gossip.
+/// Returns the screen after pressing `keys` on three replicas without anti-entropy.
 fn fog(keys: &str) -> String {
+    without_anti_entropy(keys).text(80, 24)
+}
+
+fn without_anti_entropy(keys: &str) -> Stage {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
-    let mut stage = Stage::new(scenario);
-    stage.keys(keys);
-    stage.text(80, 24)
+    Stage::played(scenario, keys)
 }
 
 #[test]
 fn the_others_are_what_they_last_said_and_nothing_else_shows() {
-    // Green everywhere, and acknowledged; then a partition, and red behind it.
+    // Green reaches every replica and is acknowledged. Then red is written behind a partition.
     let text = fog("w|||||1p2w|||1:fog⏎");
     assert!(
         text.contains("only what ams can know") && text.contains("heard from 2 of 2 others"),
@@ -51,11 +53,8 @@ fn another_replica_knows_other_things() {
 }
 
 #[test]
-fn who_is_picked_in_fog_is_the_one_whose_knowledge_is_drawn() {
-    let mut scenario = favourite_colour(3);
-    scenario.settings.anti_entropy = None;
-    let mut stage = Stage::new(scenario);
-    stage.keys("w|||||:fog⏎");
+fn the_fog_shows_the_knowledge_of_the_selected_replica() {
+    let mut stage = without_anti_entropy("w|||||:fog⏎");
     for (key, name, heard) in [
         ("1", "ams", "2"),
         ("2", "lon", "1"),
@@ -101,10 +100,7 @@ fn where_replicas_do_not_say_what_they_hold_there_is_no_fog_and_the_screen_says_
 
 #[test]
 fn in_fog_no_list_tells_what_the_replica_cannot_know() {
-    let mut scenario = favourite_colour(3);
-    scenario.settings.anti_entropy = None;
-    let mut stage = Stage::new(scenario);
-    stage.keys("w:fog⏎");
+    let mut stage = without_anti_entropy("w:fog⏎");
     for key in ["d", ":verdicts⏎", ":next-anomaly⏎", "/"] {
         stage.keys(key);
         assert!(
@@ -119,7 +115,7 @@ fn in_fog_no_list_tells_what_the_replica_cannot_know() {
         );
     }
     stage.keys(":fog⏎:fog⏎d");
-    assert!(stage.text(80, 24).contains("v2"), "{}", stage.text(80, 24));
+    stage.assert_shows(&["v2"]);
 }
 
 #[test]

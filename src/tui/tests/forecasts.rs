@@ -1,4 +1,4 @@
-//! Staleness measured against predicted, and running until a replica holds a chosen value.
+//! Measured and predicted staleness, and running until a replica holds a chosen value.
 
 use laggard_sim::{
     action::{PrimaryPolicy, Protocol},
@@ -6,7 +6,10 @@ use laggard_sim::{
 };
 
 use super::stage::{Stage, favourite_colour};
-use crate::tui::ui::{Overlay, PromptKind};
+use crate::tui::{
+    registry::{Action, KeymapLayer},
+    ui::{Overlay, PromptKind},
+};
 
 #[test]
 fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
@@ -15,7 +18,7 @@ fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
         let text = stage.text(width, height);
         assert!(text.contains("measured  │ predicted (PBS)"), "{text}");
         assert!(text.contains("any coordinator"), "{text}");
-        // Every delay is two seconds: stale at two of three until then.
+        // Every message takes 2 s. Until then a read is stale at two of the three replicas.
         let line = text
             .lines()
             .find(|line| line.contains("1 of 1"))
@@ -67,7 +70,7 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
         "{:?}",
         stage.ui.overlay
     );
-    // Tab goes through what is held somewhere.
+    // Tab cycles through the values that the replicas hold.
     stage.keys("⇥⇥");
     assert!(
         matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.text() == "lon holds green")
@@ -94,10 +97,7 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
     ] {
         let mut stage = Stage::after(3, "w2 gg");
         stage.keys("or another⏎");
-        stage.act(
-            crate::tui::registry::KeymapLayer::Prompt,
-            crate::tui::registry::Action::EraseAll,
-        );
+        stage.act(KeymapLayer::Prompt, Action::EraseAll);
         stage.keys(typed);
         stage.keys("⏎");
         assert!(stage.status().contains(says), "{typed}: {}", stage.status());

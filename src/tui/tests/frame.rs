@@ -1,6 +1,6 @@
-//! The frame around the picture: the header, the tab bar, panels and the big mode.
+//! The parts of the screen around the cluster: the header, the tab bar, panels and the big mode.
 
-use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{MouseButton, MouseEventKind};
 use strum::VariantArray;
 
 use super::{
@@ -8,10 +8,6 @@ use super::{
     stage::{Stage, rows},
 };
 use crate::{presets::builtin_presets, tui::ui::View};
-
-fn preset(name: &str) -> Stage {
-    Stage::new(crate::presets::find(name).expect("built in"))
-}
 
 /// Returns a row of the screen with single blanks between its words.
 fn row(stage: &mut Stage, width: u16, height: u16, index: usize) -> String {
@@ -25,15 +21,8 @@ fn click(stage: &mut Stage, row: u16, text: &str) {
     let start = line
         .rfind(text)
         .unwrap_or_else(|| panic!("{text} in {line}"));
-    let event = MouseEvent {
-        kind: MouseEventKind::Down(MouseButton::Left),
-        column: u16::try_from(line[..start].chars().count()).expect("a column"),
-        row,
-        modifiers: KeyModifiers::NONE,
-    };
-    let snapshot = stage.snapshot();
-    let effects = stage.ui.on_mouse(event, &snapshot);
-    stage.obey(effects);
+    let column = u16::try_from(line[..start].chars().count()).expect("a column");
+    stage.mouse(MouseEventKind::Down(MouseButton::Left), column, row);
 }
 
 #[test]
@@ -73,7 +62,7 @@ fn the_header_states_the_rules_of_each_protocol() {
         ("lossy-network", "loss 20%"),
         ("sixty-four", "64 copies · writes spread by gossip"),
     ] {
-        let header = row(&mut preset(name), 100, 24, 1);
+        let header = row(&mut Stage::built_in(name), 100, 24, 1);
         assert!(header.contains(rules), "{name}: {header}");
     }
 }
@@ -81,7 +70,7 @@ fn the_header_states_the_rules_of_each_protocol() {
 #[test]
 fn no_preset_has_its_rules_cut_off_on_a_projector() {
     for (name, _) in builtin_presets() {
-        let header = row(&mut preset(name), 80, 24, 1);
+        let header = row(&mut Stage::built_in(name), 80, 24, 1);
         assert!(
             !header.contains('…') && !header.starts_with("latency"),
             "{name}: {header}"
@@ -137,7 +126,7 @@ fn a_panel_replaces_the_tab_bar_and_leaves_every_card_in_sight() {
                 let inside: String = card.positions().map(|at| buffer[at].symbol()).collect();
                 let has_version = ["v1", "v2", "version", "?"]
                     .iter()
-                    .any(|it| inside.contains(it));
+                    .any(|word| inside.contains(word));
                 assert!(has_version, "{card} in\n{text}");
             }
         }

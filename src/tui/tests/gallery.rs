@@ -1,5 +1,5 @@
-//! `docs/gallery.md`: real screens, each with the keys that lead there. `UPDATE_DOCS=1 cargo test --lib gallery`
-//! writes it anew.
+//! Generates `docs/gallery.md`, which shows real screens with the keys that lead to them.
+//! `UPDATE_DOCS=1 cargo test --lib gallery` writes it again.
 
 use std::{env, fmt::Write, fs, path::Path, time::Duration};
 
@@ -25,10 +25,10 @@ struct Plate {
     name: &'static str,
     title: &'static str,
     preset: &'static str,
-    /// As [`Stage::keys`] takes them: a bar lets a second pass. Words between ‹ and › are typed.
+    /// The keys, as [`Stage::keys`] takes them. Words between ‹ and › are shown as typed text.
     keys: &'static str,
     size: Size,
-    /// What to look at.
+    /// The caption, which says what to look at.
     see: &'static str,
 }
 
@@ -166,46 +166,32 @@ impl Plate {
     }
 }
 
-/// Keys as a person would read them.
-fn spelled(keys: &str) -> String {
-    let mut words: Vec<String> = Vec::new();
-    let mut seconds = 0;
-    let mut typed: Option<String> = None;
-    for key in keys.chars().chain(['\0']) {
-        if key == '|' {
-            seconds += 1;
-            continue;
-        }
-        if seconds > 0 {
-            words.push(format!("*{seconds} s*"));
-            seconds = 0;
-        }
-        match (key, &mut typed) {
-            ('›', Some(text)) => {
-                words.push(format!("`{text}`"));
-                typed = None;
-                continue;
+/// Returns a string of keys as Markdown, such as `` `w` *2 s* `Enter` ``.
+fn keys_as_markdown(keys: &str) -> String {
+    let mut words = Vec::new();
+    let mut keys = keys.chars().peekable();
+    while let Some(key) = keys.next() {
+        words.push(match key {
+            '·' => continue,
+            '|' => {
+                let mut seconds = 1;
+                while keys.next_if_eq(&'|').is_some() {
+                    seconds += 1;
+                }
+                format!("*{seconds} s*")
             }
-            (_, Some(text)) => {
-                text.push(key);
-                continue;
+            '‹' => {
+                let typed: String = keys.by_ref().take_while(|key| *key != '›').collect();
+                format!("`{typed}`")
             }
-            ('‹', None) => {
-                typed = Some(String::new());
-                continue;
-            }
-            _ => {}
-        }
-        match key {
-            '\0' | '·' => {}
-            '⏎' => words.push("`Enter`".into()),
-            '⎋' => words.push("`Esc`".into()),
-            '▼' => words.push("`↓`".into()),
-            '►' => words.push("`→`".into()),
-            '⇥' => words.push("`Tab`".into()),
-            ' ' => words.push("`Space`".into()),
-            other => words.push(format!("`{other}`")),
-        }
+            '⏎' => "`Enter`".into(),
+            '⎋' => "`Esc`".into(),
+            '▼' => "`↓`".into(),
+            '►' => "`→`".into(),
+            '⇥' => "`Tab`".into(),
+            ' ' => "`Space`".into(),
+            other => format!("`{other}`"),
+        });
     }
     words.join(" ")
 }
@@ -221,7 +207,7 @@ fn gallery() -> String {
             text,
             "\n## {title}\n\n`laggard {}`, then {}. {}\n\n![{title}](../{})\n",
             plate.preset,
-            spelled(plate.keys),
+            keys_as_markdown(plate.keys),
             plate.see,
             plate.file(),
             title = plate.title
@@ -243,7 +229,8 @@ fn stage(preset: &str) -> Stage {
     stage
 }
 
-/// The keys of the README's moving picture, and for how many tenths of a second the film shows what each led to.
+/// The keys of the README's animation, each with the time until the next one, in tenths of a
+/// second.
 const FIRST_MINUTE: [(&str, u16); 6] = [
     ("", 8),
     ("w", 12),
@@ -253,7 +240,8 @@ const FIRST_MINUTE: [(&str, u16); 6] = [
     ("g", 50),
 ];
 
-/// The favourite colour as somebody plays it; below the screen stand the keys, the last one lit up.
+/// Renders the README's animation. The keys pressed so far are listed below the screen, and the
+/// newest is highlighted.
 fn first_minute() -> String {
     let Size { width, height } = PROJECTOR;
     let mut stage = stage("favorite-color");
@@ -287,7 +275,7 @@ fn first_minute() -> String {
     )
 }
 
-/// Both sides of a partition have confirmed another value.
+/// Renders the moment at which the two sides of a partition have acknowledged different values.
 fn split_brain() -> String {
     let mut stage = stage("split-brain");
     stage.keys("nn||||");
@@ -301,6 +289,7 @@ fn split_brain() -> String {
     )
 }
 
+/// Asserts that `file` contains `drawn`. With `UPDATE_DOCS` set, writes the file instead.
 fn check_drawn(file: &str, drawn: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
     if env::var_os("UPDATE_DOCS").is_some() {

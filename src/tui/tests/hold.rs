@@ -1,7 +1,6 @@
-//! A message that a hand holds: it stays where it is, everybody says so, and it comes when it is let go.
+//! A message that the user holds stays where it is, the screen says so, and it arrives once it is
+//! released.
 
-use laggard_lab::LaboratoryRequest;
-use laggard_run::CommandSource;
 use laggard_sim::{
     MessageId,
     action::{Command, MessageFault},
@@ -9,9 +8,9 @@ use laggard_sim::{
 };
 
 use super::stage::{Stage, favourite_colour};
-use crate::tui::ui::Effect;
 
-/// Green is written at the first replica; the copy for the second is held, and nothing repairs.
+/// Writes green at the first replica and holds the message to the second, in a cluster without
+/// anti-entropy.
 fn held() -> Stage {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
@@ -65,16 +64,12 @@ fn value(stage: &Stage, node: usize) -> String {
         .to_string()
 }
 
-fn hands(stage: &mut Stage, message: MessageId, fault: MessageFault) {
-    let request = LaboratoryRequest::Execute(
-        vec![Command::Message { id: message, fault }],
-        CommandSource::Program,
-    );
-    stage.obey(vec![Effect::Request(request)]);
+fn apply_fault(stage: &mut Stage, id: MessageId, fault: MessageFault) {
+    stage.execute(Command::Message { id, fault });
 }
 
 #[test]
-fn it_does_not_come_however_long_one_waits_and_the_screen_says_why() {
+fn a_held_message_never_arrives_and_the_screen_says_why() {
     let mut stage = held();
     for _ in 0..20 {
         stage.keys("|");
@@ -87,12 +82,12 @@ fn it_does_not_come_however_long_one_waits_and_the_screen_says_why() {
     let text = stage.text(80, 24);
     assert!(text.contains("You hold the copy for lon back"), "{text}");
     assert!(text.contains("deliver the message"), "{text}");
-    let text = Stage::text(&mut held(), 80, 24);
+    let text = held().text(80, 24);
     assert!(text.contains("green v2 ► ┃"), "it stands: {text}");
 }
 
 #[test]
-fn no_arrival_is_promised_for_it() {
+fn no_arrival_is_promised_for_a_held_message() {
     let mut stage = held();
     for keys in ["", "||||||"] {
         stage.keys(keys);
@@ -109,7 +104,7 @@ fn no_arrival_is_promised_for_it() {
 }
 
 #[test]
-fn let_go_it_arrives_and_all_agree() {
+fn a_held_message_can_be_delivered_delayed_or_dropped() {
     for word in ["deliver", "delay"] {
         let mut stage = held();
         stage.keys("|||dams→lon⏎");
@@ -131,13 +126,13 @@ fn held_twice_is_refused_and_a_copy_comes_while_the_original_stays() {
         .view
         .messages
         .iter()
-        .find(|m| m.held_since().is_some())
+        .find(|message| message.held_since().is_some())
         .expect("held")
         .id;
-    hands(&mut stage, message, MessageFault::Hold);
+    apply_fault(&mut stage, message, MessageFault::Hold);
     let text = stage.text(80, 24);
     assert!(text.contains("that message is on hold already"), "{text}");
-    hands(&mut stage, message, MessageFault::Duplicate);
+    apply_fault(&mut stage, message, MessageFault::Duplicate);
     stage.keys("||||");
     assert_eq!(value(&stage, 1), "green");
 }

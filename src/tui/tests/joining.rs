@@ -1,7 +1,6 @@
-//! Who joins a run is on the screen like everybody else.
+//! A client that joins a run is shown like any other.
 
 use laggard_lab::LaboratoryRequest;
-use laggard_run::CommandSource;
 use laggard_sim::{
     NodeId, SimTime,
     action::{ClientSpec, Command},
@@ -10,7 +9,6 @@ use laggard_sim::{
 use super::stage::Stage;
 use crate::tui::{
     registry::{Action, KeymapLayer},
-    ui::Effect,
     views::View,
 };
 
@@ -22,14 +20,11 @@ fn shows_ann(stage: &mut Stage) -> bool {
 }
 
 #[test]
-fn who_joins_acts_and_stands_above_a_card_and_is_gone_where_the_run_goes_back() {
+fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
     let mut stage = Stage::after(3, "|");
     assert!(!shows_ann(&mut stage));
     let join = Command::Join(ClientSpec::new("ann", NodeId(1)));
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
-        vec![join],
-        CommandSource::Program,
-    ))]);
+    stage.execute(join);
     stage.act(KeymapLayer::Main, Action::Client);
     assert_eq!(stage.status(), "you act as ann");
     stage.keys("w|");
@@ -41,8 +36,6 @@ fn who_joins_acts_and_stands_above_a_card_and_is_gone_where_the_run_goes_back() 
         "{text}"
     );
     stage.ui.view = View::Replicas;
-    stage.obey(vec![Effect::Request(LaboratoryRequest::SeekTime(
-        SimTime::ZERO,
-    ))]);
+    stage.request(LaboratoryRequest::SeekTime(SimTime::ZERO));
     assert!(!shows_ann(&mut stage));
 }

@@ -74,12 +74,8 @@ fn open(opens: Opens) -> Stage {
             stage.ui.options.remote = Toggle::On;
             stage
         }
-        Opens::BuiltIn(name) => open_built_in(name),
+        Opens::BuiltIn(name) => Stage::built_in(name),
     }
-}
-
-fn open_built_in(name: &str) -> Stage {
-    Stage::new(crate::presets::find(name).expect("built in"))
 }
 
 /// Returns the name of the action that `chord` runs in the current layer.
@@ -160,7 +156,7 @@ fn check_effect(stage: &mut Stage, what: &str, keys: &str, effect: Effect, delay
     let mut needs_event_loop = false;
     for requested in mem::take(&mut stage.effects) {
         match (requested, effect) {
-            (UiEffect::OpenPreset(name), _) => *stage = open_built_in(&name),
+            (UiEffect::OpenPreset(name), _) => *stage = Stage::built_in(&name),
             (UiEffect::Repaint, Effect::Redraws) | (UiEffect::Copy { .. }, Effect::Copies) => {
                 return;
             }
@@ -269,6 +265,7 @@ fn every_layer_can_quit_and_suspend() {
     }
 }
 
+/// Returns the values that a replica holds of the shown key, joined by `+`.
 fn value(stage: &Stage, index: usize) -> String {
     let snapshot = stage.snapshot();
     let held = &snapshot.view.replicas[index].held[snapshot.focus.index()];
@@ -281,7 +278,7 @@ fn value(stage: &Stage, index: usize) -> String {
 
 #[test]
 fn a_partition_is_drawn_up_by_hand_and_may_stop_one_way_only() {
-    // lon over to the first side; then the partition.
+    // Moves lon to the first side, and then starts the partition.
     let mut stage = Stage::after(3, ":groups⏎lon: other⏎");
     stage.act(KeymapLayer::Choice, Action::EraseAll);
     stage.keys("⏎");
@@ -360,7 +357,7 @@ fn a_marked_moment_is_gone_back_to_and_its_mark_taken_away() {
 }
 
 #[test]
-fn y_copies_what_is_chosen() {
+fn copy_takes_what_is_selected() {
     for (keys, what, text) in [
         ("2:copy⏎", "the line of lon", "2 lon"),
         ("w|2re:copy⏎", "the explanation of lon", "lon is STALE"),
@@ -394,23 +391,23 @@ fn y_copies_what_is_chosen() {
 
 #[test]
 fn a_key_that_does_nothing_here_says_why() {
-    let is = |name: &str, status| Refusal::Unavailable {
+    let unavailable = |name: &str, status| Refusal::Unavailable {
         name: name.into(),
         status,
     };
-    let is_not = |name: &str, needed| Refusal::NotInStatus {
+    let not_in_status = |name: &str, needed| Refusal::NotInStatus {
         name: name.into(),
         needed,
     };
     for (keys, why) in [
         ("P", Refusal::NoPartition),
-        ("C", is_not("ams", NodeStatus::Crashed)),
-        ("Z", is_not("ams", NodeStatus::Frozen)),
-        ("cz", is("ams", NodeStatus::Crashed)),
+        ("C", not_in_status("ams", NodeStatus::Crashed)),
+        ("Z", not_in_status("ams", NodeStatus::Frozen)),
+        ("cz", unavailable("ams", NodeStatus::Crashed)),
         ("pp", Refusal::AlreadyIsolated("ams".into())),
         (":promote⏎", Refusal::NoPrimary),
-        ("cf", is("ams", NodeStatus::Crashed)),
-        ("zf", is("ams", NodeStatus::Frozen)),
+        ("cf", unavailable("ams", NodeStatus::Crashed)),
+        ("zf", unavailable("ams", NodeStatus::Frozen)),
         (
             "9",
             Refusal::NoSuchReplica {
@@ -425,16 +422,16 @@ fn a_key_that_does_nothing_here_says_why() {
         assert_eq!(Stage::after(3, keys).refusal(), Some(&why), "{keys:?}");
     }
     assert!(Stage::after(3, "u").status().contains("nothing"));
-    let mut set = Stage::new(monitored());
+    let mut primary = Stage::new(monitored());
     for (keys, why) in [
         (":promote⏎", Refusal::AlreadyPrimary("ams".into())),
         ("f", Refusal::NoRepair("primary")),
         (":write-level⏎", Refusal::NoLevels("primary")),
-        ("2c:promote⏎", is("lon", NodeStatus::Crashed)),
-        ("Cz:promote⏎", is("lon", NodeStatus::Frozen)),
+        ("2c:promote⏎", unavailable("lon", NodeStatus::Crashed)),
+        ("Cz:promote⏎", unavailable("lon", NodeStatus::Frozen)),
     ] {
-        set.keys(keys);
-        assert_eq!(set.refusal(), Some(&why), "{keys:?}");
+        primary.keys(keys);
+        assert_eq!(primary.refusal(), Some(&why), "{keys:?}");
     }
     let mut alone = Stage::new(favourite_colour(1));
     for key in ["p", "f", "x"] {
@@ -475,4 +472,9 @@ fn every_rule_of_a_session_goes_round_and_its_list_shows_it() {
             stage.status()
         );
     }
+}
+
+#[test]
+fn the_caption_says_that_the_clock_runs_until_converged() {
+    Stage::after(3, " w2r.g").assert_shows(&["Running until converged"]);
 }

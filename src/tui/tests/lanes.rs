@@ -1,28 +1,25 @@
-//! The luck curve under the ribbons, by its keys.
+//! The keys for the curve that shows how often an anomaly recurs with other seeds.
 
 use laggard_lab::sentences::{LuckFinding, Refusal};
 
 use super::stage::Stage;
 use crate::terminal::theme::ASCII;
 
+/// Waits until the curve is complete.
 fn with_curve(mut stage: Stage) -> Stage {
-    while matches!(
-        stage
-            .snapshot()
-            .luck_curve
-            .as_ref()
-            .expect("a curve")
-            .finding(),
-        LuckFinding::Trying { .. }
-    ) {
+    loop {
+        let snapshot = stage.snapshot();
+        let curve = snapshot.luck_curve.as_ref().expect("a curve");
+        if !matches!(curve.finding(), LuckFinding::Trying { .. }) {
+            return stage;
+        }
         stage.frame();
     }
-    stage
 }
 
 #[test]
-fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_its_line() {
-    let mut stage = Stage::new(crate::presets::find("lossy-network").expect("built in"));
+fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_its_branch() {
+    let mut stage = Stage::built_in("lossy-network");
     stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoLuckCurve));
     stage.keys(":next-anomaly⏎|:next-anomaly⏎|:luck-curve⏎");

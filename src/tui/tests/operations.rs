@@ -1,6 +1,6 @@
-//! The view of operations over a run: what it shows, where it leads.
+//! The Operations tab: its table, its filter and its keys.
 
-use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{MouseButton, MouseEventKind};
 
 use super::{
     pictures::hinting,
@@ -12,7 +12,7 @@ use crate::tui::{
     ui::{SidePanel, View},
 };
 
-/// Rows of the table: those with a verdict at their end.
+/// Returns the rows of the table, without its heading.
 fn rows(stage: &mut Stage, width: u16, height: u16) -> Vec<String> {
     let text = stage.text(width, height);
     let begin = text
@@ -36,7 +36,7 @@ fn chosen(stage: &Stage) -> Option<usize> {
 }
 
 #[test]
-fn every_operation_is_told_with_what_the_core_says_of_it() {
+fn each_row_shows_the_level_and_the_verdict_of_its_operation() {
     let mut stage = Stage::after(3, "w|2r⇥⇥⇥");
     let text = stage.text(80, 24);
     let write = text
@@ -69,22 +69,14 @@ fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
 }
 
 #[test]
-fn what_still_waits_and_what_nobody_knows_are_told_apart() {
+fn a_pending_operation_differs_from_one_with_an_unknown_outcome() {
     let mut scenario = hinting();
     scenario.settings.timeout = laggard_sim::SimDuration::secs(2);
     let mut stage = Stage::new(scenario);
     stage.keys(":write-level⏎:write-level⏎1pw⇥⇥⇥");
-    assert!(
-        stage.text(80, 24).contains("waiting"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["waiting"]);
     stage.keys("|||");
-    assert!(
-        stage.text(80, 24).contains("unknown: TIMEOUT 1/3"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["unknown: TIMEOUT 1/3"]);
 }
 
 #[test]
@@ -114,15 +106,11 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
         (stage.ui.view, stage.ui.side_panel),
         (View::Replicas, SidePanel::Explanation)
     );
-    assert!(
-        stage.text(80, 24).contains("asked only lon"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["asked only lon"]);
 }
 
 #[test]
-fn keys_of_the_table_lie_over_those_of_the_laboratory_and_the_others_act_as_ever() {
+fn the_table_takes_its_own_keys_and_leaves_the_others_to_the_main_layer() {
     let mut stage = Stage::after(3, "wwwwwwwwwwwwwwwwwwwwww⇥⇥⇥");
     stage.text(80, 24);
     assert_eq!(
@@ -139,7 +127,7 @@ fn keys_of_the_table_lie_over_those_of_the_laboratory_and_the_others_act_as_ever
     stage.act(KeymapLayer::Operations, Action::PageDown);
     stage.act(KeymapLayer::Operations, Action::Down);
     assert_eq!(chosen(&stage), Some(21 - page));
-    // What is chosen stays chosen while more comes.
+    // The selection stays on its row when an operation is added.
     stage.keys("w");
     assert_eq!(chosen(&stage), Some(21 - page));
     stage.act(KeymapLayer::Operations, Action::ToLast);
@@ -154,25 +142,13 @@ fn keys_of_the_table_lie_over_those_of_the_laboratory_and_the_others_act_as_ever
 }
 
 #[test]
-fn a_filter_is_heard_while_it_is_typed_and_dropped_by_escape() {
+fn a_filter_applies_while_it_is_typed_and_dropped_by_escape() {
     let mut stage = Stage::after(3, "w2r3r/lost");
-    assert!(
-        stage.text(80, 24).contains("/lost: 0 of 3"),
-        "{}",
-        stage.text(80, 24)
-    );
-    assert!(
-        stage.text(80, 24).contains("No operation matches"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["/lost: 0 of 3"]);
+    stage.assert_shows(&["No operation matches"]);
     stage.act(KeymapLayer::Prompt, Action::EraseAll);
     stage.keys("read");
-    assert!(
-        stage.text(80, 24).contains("/read: 2 of 3"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["/read: 2 of 3"]);
     stage.keys("⏎r");
     assert!(
         stage.text(80, 24).contains("/read: 3 of 4"),
@@ -214,15 +190,7 @@ fn a_click_chooses_a_row_and_the_wheel_scrolls() {
     stage.text(80, 24);
     let (place, third) = stage.ui.frame.list.items[2];
     let mut mouse = |kind| {
-        let event = MouseEvent {
-            kind,
-            column: place.x + 5,
-            row: place.y,
-            modifiers: KeyModifiers::NONE,
-        };
-        let snapshot = stage.snapshot();
-        let effects = stage.ui.on_mouse(event, &snapshot);
-        stage.obey(effects);
+        stage.mouse(kind, place.x + 5, place.y);
         chosen(&stage)
     };
     assert_eq!(mouse(MouseEventKind::Down(MouseButton::Left)), Some(third));
@@ -241,22 +209,14 @@ fn each_write_says_what_became_of_it() {
         "{text}"
     );
     let mut stage = Stage::after(3, "1pw||⇥⇥⇥");
-    assert!(
-        stage.text(80, 24).contains("stranded"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["stranded"]);
     stage.keys("⏎");
     let text = stage.text(80, 24);
     assert!(
         text.contains("Stranded: few replicas or none show it"),
         "{text}"
     );
-    // In the past it has the fate that it had then.
+    // A write is superseded by a later write that has seen it.
     let mut stage = Stage::after(3, "w||||1w|||||⇥⇥⇥");
-    assert!(
-        stage.text(80, 24).contains("superseded"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["superseded"]);
 }

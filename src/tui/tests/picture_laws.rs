@@ -22,7 +22,8 @@ use crate::{
     tui::{cluster::ClusterPicture, ui::Ui},
 };
 
-/// The picture's share of screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and of other tabs.
+/// The size of the cluster's picture on screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and
+/// above another tab.
 const SIZES: [Size; 6] = [
     Size::new(78, 15),
     Size::new(38, 17),
@@ -37,7 +38,9 @@ struct Picture<'a> {
     snapshot: &'a Snapshot,
     ui: &'a Ui,
     buffer: Buffer,
-    /// By replica, with the row of its name.
+    /// The preset, the moment and the size, for the message of a failed check.
+    place: String,
+    /// The card of each replica, including the row of its name.
     cards: Vec<Rect>,
 }
 
@@ -51,6 +54,10 @@ impl<'a> Picture<'a> {
             snapshot,
             ui,
             buffer,
+            place: format!(
+                "{} at {}, {size}",
+                snapshot.scenario.title, snapshot.view.position
+            ),
             cards,
         }
     }
@@ -80,7 +87,14 @@ impl<'a> Picture<'a> {
             .collect()
     }
 
-    fn check_colours(&self) -> Result<(), String> {
+    #[track_caller]
+    fn fail(&self, why: &str) -> ! {
+        panic!("{}: {why}\n{}", self.place, rows(&self.buffer).join("\n"));
+    }
+
+    /// Two cards have the same colour exactly if they hold the same value. Grey is allowed only when
+    /// the palette has run out, and the colour of trouble never fills a cell.
+    fn check_colours(&self) {
         let styles = self.ui.styles();
         let mut cards = self.plain_cards();
         cards.retain(|(_, value, _)| !value.is_tombstone());
@@ -91,13 +105,13 @@ impl<'a> Picture<'a> {
         for (_, value, area) in &cards {
             if Some(colour(area)) == styles.fill("").bg {
                 if values.len() <= PALETTE_SIZE {
-                    return Err(format!("{value} is grey"));
+                    self.fail(&format!("{value} is grey"));
                 }
                 continue;
             }
             for (_, other, other_area) in &cards {
                 if (value == other) != (colour(area) == colour(other_area)) {
-                    return Err(format!("the colours of {value} and {other} mislead"));
+                    self.fail(&format!("the colours of {value} and {other} mislead"));
                 }
             }
         }
@@ -108,12 +122,11 @@ impl<'a> Picture<'a> {
             .iter()
             .any(|cell| Some(cell.bg) == amber)
         {
-            return Err("something is filled with amber".to_owned());
+            self.fail("something is filled with amber");
         }
-        Ok(())
     }
 
-    fn check_versions(&self) -> Result<(), String> {
+    fn check_versions(&self) {
         let snapshot = self.snapshot;
         for (node, _, area) in self.plain_cards() {
             let held = snapshot.run.simulation().held(node, snapshot.focus);
@@ -125,17 +138,16 @@ impl<'a> Picture<'a> {
             let text: Vec<String> = area.rows().map(|row| self.text_of(row)).collect();
             let text = text.join("\n");
             if !Regex::new(&pattern).expect("a pattern").is_match(&text) {
-                return Err(format!("the card {text:?} lacks version {number}"));
+                self.fail(&format!("the card {text:?} lacks version {number}"));
             }
         }
-        Ok(())
     }
 
     /// A chip has a blank at each end. A chip that another one covers has lost one of them.
-    fn check_chips(&self) -> Result<(), String> {
+    fn check_chips(&self) {
         let has_tiles = self.cards.iter().all(|card| card.height < 2);
         if has_tiles {
-            return Ok(());
+            return;
         }
         for row in self.buffer.area.rows() {
             let cells: Vec<Position> = row.positions().collect();
@@ -146,16 +158,15 @@ impl<'a> Picture<'a> {
                 }
                 let text: String = run.iter().map(|at| self.buffer[*at].symbol()).collect();
                 if !text.starts_with(' ') || !text.ends_with(' ') {
-                    return Err(format!("the chip {text:?} is covered"));
+                    self.fail(&format!("the chip {text:?} is covered"));
                 }
             }
         }
         for (_, _, area) in self.plain_cards() {
             if self.text_of(area).contains(['►', '◄', '▲', '│', '─', '┃']) {
-                return Err("a chip or a wire lies on a card".to_owned());
+                self.fail("a chip or a wire lies on a card");
             }
         }
-        Ok(())
     }
 }
 
@@ -193,18 +204,9 @@ fn colours_versions_and_chips_are_right_in_every_picture() {
                 ui.theme = theme;
                 let picture = Picture::draw(snapshot, &ui, size);
                 checked_cards += picture.plain_cards().len();
-                let results = [
-                    picture.check_colours(),
-                    picture.check_versions(),
-                    picture.check_chips(),
-                ];
-                if let Some(Err(why)) = results.into_iter().find(Result::is_err) {
-                    let text = rows(&picture.buffer).join("\n");
-                    panic!(
-                        "{name} at {}, {size}: {why}\n{text}",
-                        snapshot.view.position
-                    );
-                }
+                picture.check_colours();
+                picture.check_versions();
+                picture.check_chips();
             }
         });
     }
@@ -247,8 +249,8 @@ fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
             .lines()
             .find(|line| line.contains("green v2 ►"))
             .expect("a chip");
-        let ends = ['╰', 'g', '►', '╯'].map(|sign| wire.chars().position(|it| it == sign));
-        let [start, chip_start, chip_end, end] = ends.map(|it| it.expect("a whole wire"));
+        let ends = ['╰', 'g', '►', '╯'].map(|sign| wire.chars().position(|symbol| symbol == sign));
+        let [start, chip_start, chip_end, end] = ends.map(|column| column.expect("a whole wire"));
         (chip_start - start).cast_signed() - (end - chip_end).cast_signed()
     };
     assert!(column("w·") < -15);
@@ -294,7 +296,7 @@ fn brackets_show_whether_a_read_overlaps_the_write() {
             let misses = text.contains("no overlap");
             let is_stale = text
                 .lines()
-                .any(|it| it.contains("STALE") && it.contains("answered"));
+                .any(|row| row.contains("STALE") && row.contains("answered"));
             assert!(!(overlaps && (misses || is_stale)), "{name}\n{text}");
             seen.push((overlaps, misses));
         });
@@ -315,7 +317,7 @@ fn a_reply_that_overtakes_its_post_shows_both_keys() {
 #[test]
 fn the_cards_of_a_busy_cluster_change_twice_a_second_and_at_once_after_a_key() {
     let preset = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/busy-screen.yaml");
-    let mut stage = Stage::new(crate::presets::find(preset).expect("a preset"));
+    let mut stage = Stage::built_in(preset);
     stage.wait(1_000);
     let mut pictures = Vec::new();
     for _ in 0..30 {

@@ -1,4 +1,5 @@
-//! Pictures of the screen with their styles, in states worth seeing, and what holds for all of them.
+//! Scenarios and states of the screen that many tests share, and snapshots of some of them with
+//! their styles.
 
 use laggard_sim::{
     NodeId, SimDuration,
@@ -14,10 +15,11 @@ use laggard_sim::{
 use super::{
     State, class,
     stage::{Stage, favourite_colour},
-    stages,
+    state,
 };
 
-/// Three sides of the ocean, two clients, siblings, a wrong clock, long names and wide values.
+/// Returns a cluster that is hard to draw: three zones, two clients, siblings, a skewed clock, and
+/// long names with wide characters.
 pub(super) fn crowded() -> Scenario {
     let mut scenario = favourite_colour(5);
     let zones = ["europe", "europe", "north-america-east-1", "asia", "asia"];
@@ -34,7 +36,7 @@ pub(super) fn crowded() -> Scenario {
     scenario
 }
 
-/// Writes for whoever is away are kept for it; nothing else repairs.
+/// Returns a cluster with hinted handoff and without anti-entropy.
 pub(super) fn hinting() -> Scenario {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
@@ -50,7 +52,8 @@ pub(super) fn hinting() -> Scenario {
     scenario
 }
 
-/// A primary and two replicas; monitors beside each wait three seconds before they promote another.
+/// Returns a primary with two replicas. Monitors promote another replica once the primary has been
+/// down for 3 s.
 pub(crate) fn monitored() -> Scenario {
     let mut scenario = favourite_colour(3);
     let places = (0..3).map(NodeId::at).collect();
@@ -71,7 +74,8 @@ pub(crate) fn monitored() -> Scenario {
     scenario
 }
 
-/// Each replica has an opinion of its own about the others, and forgets what was deleted after a minute.
+/// Returns a cluster in which each replica runs a failure detector, and tombstones expire after a
+/// minute.
 pub(crate) fn opinionated() -> Scenario {
     let mut scenario = hinting();
     let policy = scenario.settings.leaderless_mut().expect("leaderless");
@@ -90,12 +94,12 @@ pub(crate) fn opinionated() -> Scenario {
     scenario
 }
 
-/// A preset that speaks and asks.
+/// Returns a script with a sentence, a question and another sentence.
 pub(crate) fn lesson() -> Scenario {
     let mut scenario = favourite_colour(3);
-    let step = |deed| ScriptStep {
+    let step = |action| ScriptStep {
         timing: StepTiming::Next,
-        action: deed,
+        action,
         claim: None,
         note: None,
         line: 1,
@@ -120,87 +124,86 @@ pub(crate) fn lesson() -> Scenario {
     scenario
 }
 
+/// Returns the states of the screen on which the general properties are checked.
 pub(super) fn states() -> Vec<State> {
-    let with = |scenario, keys: &str| {
-        let mut stage = Stage::new(scenario);
-        stage.keys(keys);
-        stage
-    };
-    let mut all = stages![
-        ("start", Stage::after(3, "")),
-        ("stale-read", Stage::after(3, "w|2r")),
-        ("why", Stage::after(3, "w|2re")),
-        ("split", Stage::after(3, "2pw1w|")),
-        ("lost", Stage::after(3, "2pw1w|||Pg||||||||||")),
-        ("past", Stage::after(3, "w|2r,")),
-        ("down-and-frozen", Stage::after(6, "wc2z|5x6")),
-        (
-            "siblings",
-            with(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
-        ),
-        ("zones", with(crowded(), "5pw|")),
-        ("tiles", Stage::after(64, "w||5")),
-        ("heat-map", Stage::after(1_000, "w||5")),
-        ("help", Stage::after(3, "?partition")),
-        ("prompt", Stage::after(3, "Wgreen level=five⏎")),
-        ("session", with(crowded(), "iw:session⏎⏎")),
-        ("hints", with(hinting(), "3c1w|Wtea key=drink⏎|||")),
-        ("opinions", with(opinionated(), "3p1:delete⏎||||||||⏎·")),
-        ("lagging", with(monitored(), "3p1w||||")),
-        ("split-brain", with(monitored(), "1pw||||||||2w|⏎·")),
-        ("settings-primary", with(monitored(), "K►")),
-        ("settings", Stage::after(3, "wK▼►►|")),
-        ("timeline", Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
-        ("metrics", Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥⇥")),
-        ("cause-and-effect", Stage::after(3, "w|2r ||||2w|3w||,2⇥⏎")),
-        ("operations", Stage::after(3, "w|2r3r1p2w|1w|⇥⇥⇥")),
-        (
-            "events",
+    let mut all = vec![
+        state("start", || Stage::after(3, "")),
+        state("stale-read", || Stage::after(3, "w|2r")),
+        state("why", || Stage::after(3, "w|2re")),
+        state("split", || Stage::after(3, "2pw1w|")),
+        state("lost", || Stage::after(3, "2pw1w|||Pg||||||||||")),
+        state("past", || Stage::after(3, "w|2r,")),
+        state("down-and-frozen", || Stage::after(6, "wc2z|5x6")),
+        state("siblings", || {
+            Stage::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
+        }),
+        state("zones", || Stage::played(crowded(), "5pw|")),
+        state("tiles", || Stage::after(64, "w||5")),
+        state("heat-map", || Stage::after(1_000, "w||5")),
+        state("help", || Stage::after(3, "?partition")),
+        state("prompt", || Stage::after(3, "Wgreen level=five⏎")),
+        state("session", || Stage::played(crowded(), "iw:session⏎⏎")),
+        state("hints", || {
+            Stage::played(hinting(), "3c1w|Wtea key=drink⏎|||")
+        }),
+        state("opinions", || {
+            Stage::played(opinionated(), "3p1:delete⏎||||||||⏎·")
+        }),
+        state("lagging", || Stage::played(monitored(), "3p1w||||")),
+        state("split-brain", || {
+            Stage::played(monitored(), "1pw||||||||2w|⏎·")
+        }),
+        state("settings-primary", || Stage::played(monitored(), "K►")),
+        state("settings", || Stage::after(3, "wK▼►►|")),
+        state("timeline", || Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
+        state("metrics", || Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥⇥")),
+        state("cause-and-effect", || {
+            Stage::after(3, "w|2r ||||2w|3w||,2⇥⏎")
+        }),
+        state("operations", || Stage::after(3, "w|2r3r1p2w|1w|⇥⇥⇥")),
+        state("events", || {
             Stage::after(3, "w|2r3p|P►:write-level⏎:write-level⏎1w⇥⇥")
-        ),
-        ("details", with(crowded(), "2pw1w|3⏎")),
-        ("operation", Stage::after(3, "w|2r⇥⇥⇥⏎")),
-        ("question", with(lesson(), "nnb++++a++b")),
-        ("compare", Stage::after(3, "Vread level all⏎w|2r| ||")),
-        (
-            "compare-branch",
+        }),
+        state("details", || Stage::played(crowded(), "2pw1w|3⏎")),
+        state("operation", || Stage::after(3, "w|2r⇥⇥⇥⏎")),
+        state("question", || Stage::played(lesson(), "nnb++++a++b")),
+        state("compare", || Stage::after(3, "Vread level all⏎w|2r| ||")),
+        state("compare-branch", || {
             Stage::after(3, "w|| ,,2w|:branches⏎beside⏎")
-        ),
-        (
-            "compare-split",
-            with(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")
-        ),
-        ("fog", Stage::after(6, "2pw||1w3c|||1:fog⏎·")),
-        (
-            "fog-of-a-client",
+        }),
+        state("compare-split", || {
+            Stage::played(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")
+        }),
+        state("fog", || Stage::after(6, "2pw||1w3c|||1:fog⏎·")),
+        state("fog-of-a-client", || {
             Stage::after(6, "2pw||1w3c|2r||1:fog⏎:fog⏎")
-        ),
-        ("verdicts", Stage::after(3, "w|2r:verdicts⏎")),
-        ("verdicts-nothing-yet", Stage::after(3, ":verdicts⏎")),
-        ("palette", Stage::after(3, "w|:partition")),
-        ("messages", Stage::after(6, "2pw|d")),
-        ("surgery", Stage::after(3, "w|d⏎")),
-        (
-            "branches",
+        }),
+        state("verdicts", || Stage::after(3, "w|2r:verdicts⏎")),
+        state("verdicts-nothing-yet", || Stage::after(3, ":verdicts⏎")),
+        state("palette", || Stage::after(3, "w|:partition")),
+        state("messages", || Stage::after(6, "2pw|d")),
+        state("surgery", || Stage::after(3, "w|d⏎")),
+        state("branches", || {
             Stage::after(3, "w|:mark⏎||| ,,,2w|:mark⏎|:branches⏎")
-        ),
-        ("groups", Stage::after(6, "2pw|:groups⏎")),
-        ("run-until", Stage::after(3, "wgg")),
-        ("versus", Stage::after(3, "w|V")),
-        ("big", Stage::after(3, "bw|")),
-        ("big-split", Stage::after(3, "b2pw1w|")),
-        ("big-why", Stage::after(3, "w|2reb")),
-        ("big-down", Stage::after(5, "bwc2z|")),
-        ("big-many", Stage::after(64, "bw||5")),
+        }),
+        state("groups", || Stage::after(6, "2pw|:groups⏎")),
+        state("run-until", || Stage::after(3, "wgg")),
+        state("versus", || Stage::after(3, "w|V")),
+        state("big", || Stage::after(3, "bw|")),
+        state("big-split", || Stage::after(3, "b2pw1w|")),
+        state("big-why", || Stage::after(3, "w|2reb")),
+        state("big-down", || Stage::after(5, "bwc2z|")),
+        state("big-many", || Stage::after(64, "bw||5")),
     ];
     all.extend(class::states());
     all
 }
 
-/// The sizes at which the picture is laid out anew.
+/// One size for each layout of the screen.
 pub(super) const TIERS: [(u16, u16); 4] = [(60, 18), (80, 24), (120, 36), (200, 55)];
 
-/// The states that are kept as snapshots, with their sizes. Laws cover the other states, and the gallery shows more.
+/// The states that are stored as snapshots, with their sizes. Property tests cover the other
+/// states.
 const KEPT: [(&str, u16, u16); 12] = [
     ("stale-read", 40, 28),
     ("stale-read", 60, 18),
@@ -219,8 +222,8 @@ const KEPT: [(&str, u16, u16); 12] = [
 #[test]
 fn the_screen_looks_right() {
     for (name, width, height) in KEPT {
-        let state = states().into_iter().find(|(other, _)| *other == name);
-        let (_, play) = state.expect("a state of that name");
+        let state = states().into_iter().find(|state| state.name == name);
+        let play = state.expect("a state of that name").play;
         insta::assert_snapshot!(
             format!("{name}-{width}x{height}"),
             play().picture(width, height)

@@ -1,4 +1,4 @@
-//! A presenter's remote, and how much moves: both are switched in the palette.
+//! The options that the palette switches: the presenter's remote, motion and the mouse.
 
 use crossterm::event::KeyCode;
 use laggard_run::script::LessonPrompt;
@@ -15,8 +15,8 @@ use crate::{
     },
 };
 
-/// Chosen from the palette.
-fn chosen(stage: &mut Stage, words: &str) {
+/// Types `words` into the palette, and accepts the best match.
+fn choose(stage: &mut Stage, words: &str) {
     stage.keys(":");
     stage.keys(words);
     stage.keys("⏎");
@@ -28,9 +28,9 @@ fn with_remote(mut stage: Stage) -> Stage {
 }
 
 #[test]
-fn the_palette_switches_the_remote_and_the_head_says_so() {
+fn the_palette_switches_the_remote_and_the_header_says_so() {
     let mut stage = Stage::after(3, "");
-    chosen(&mut stage, "presenter's remote: on");
+    choose(&mut stage, "presenter's remote: on");
     assert_eq!(stage.ui.layer(), KeymapLayer::Remote);
     assert!(
         stage
@@ -39,13 +39,13 @@ fn the_palette_switches_the_remote_and_the_head_says_so() {
             .next()
             .is_some_and(|head| head.contains("REMOTE"))
     );
-    chosen(&mut stage, "presenter's remote: off");
+    choose(&mut stage, "presenter's remote: off");
     assert_eq!(stage.ui.layer(), KeymapLayer::Main);
     assert!(!stage.text(80, 24).contains("REMOTE"));
 }
 
 #[test]
-fn forward_alone_tells_the_first_minute() {
+fn forward_alone_plays_the_first_minute() {
     let mut stage = with_remote(Stage::after(3, ""));
     let forward = |stage: &mut Stage| stage.code(KeyCode::PageDown);
     forward(&mut stage);
@@ -72,7 +72,7 @@ fn forward_alone_tells_the_first_minute() {
 }
 
 #[test]
-fn forward_goes_through_a_story_and_answers_its_question() {
+fn forward_goes_through_a_script_and_answers_its_question() {
     let mut stage = with_remote(Stage::new(lesson()));
     stage.code(KeyCode::PageDown);
     assert!(matches!(
@@ -101,7 +101,7 @@ fn back_goes_an_event_back_and_forward_returns() {
 #[test]
 fn in_every_lesson_forward_returns_to_each_sentence_that_back_has_left() {
     for name in lesson_names() {
-        let mut stage = with_remote(Stage::new(crate::presets::find(&name).expect("built in")));
+        let mut stage = with_remote(Stage::built_in(&name));
         let place = |stage: &Stage| {
             let snapshot = stage.snapshot();
             (snapshot.script.said.clone(), snapshot.view.position)
@@ -113,7 +113,9 @@ fn in_every_lesson_forward_returns_to_each_sentence_that_back_has_left() {
             places.push(place(&stage));
         }
         for back in [1, 2, places.len()] {
-            (0..back).for_each(|_| stage.code(KeyCode::PageUp));
+            for _ in 0..back {
+                stage.code(KeyCode::PageUp);
+            }
             for expected in &places[places.len() - back..] {
                 stage.code(KeyCode::PageDown);
                 assert_eq!(place(&stage), *expected, "{name}, {back} back");
@@ -167,7 +169,8 @@ fn no_hint_names_a_key_that_the_remote_has_taken() {
             let event = super::stage::key_event(layer, entry.action);
             if registry::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action))
             {
-                // Its first key is taken: the hint names another.
+                // The action's first key runs another action here, so the hint must name a
+                // different key.
                 assert_ne!(
                     Some(key),
                     registry::keys_of(entry.action)
@@ -181,10 +184,10 @@ fn no_hint_names_a_key_that_the_remote_has_taken() {
 }
 
 #[test]
-fn the_palette_sets_how_much_moves() {
+fn the_palette_sets_the_motion() {
     let mut stage = Stage::after(3, "");
     for motion in [Motion::Off, Motion::Reduced, Motion::Full] {
-        chosen(&mut stage, &format!("motion {}", motion.name()));
+        choose(&mut stage, &format!("motion {}", motion.name()));
         assert_eq!(stage.ui.options.motion, motion);
         assert!(
             stage
@@ -205,7 +208,7 @@ fn the_palette_takes_the_mouse_and_gives_it_back() {
         } else {
             "mouse off"
         };
-        chosen(&mut stage, word);
+        choose(&mut stage, word);
         assert_eq!(stage.ui.options.mouse, mouse);
         assert!(matches!(stage.effects.pop(), Some(Effect::Mouse(switched)) if switched == mouse));
         assert!(stage.status().starts_with(word), "{}", stage.status());

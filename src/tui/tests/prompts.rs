@@ -1,4 +1,4 @@
-//! Typed lines, lists, the mouse, the question.
+//! Prompts, lists, the mouse and questions to the class.
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use laggard_lab::sentences::Refusal;
@@ -12,6 +12,7 @@ use crate::tui::{
     ui::{ListKind, Overlay, View},
 };
 
+/// Returns the text of the open prompt and the position of its cursor, as `text|position`.
 fn typed(stage: &Stage) -> String {
     match &stage.ui.overlay {
         Overlay::Prompt(prompt) => format!("{}|{}", prompt.text(), prompt.input.cursor()),
@@ -29,12 +30,7 @@ fn mouse(kind: MouseEventKind, column: u16, row: u16) -> MouseEvent {
 }
 
 fn click(stage: &mut Stage, column: u16, row: u16) {
-    let snapshot = stage.snapshot();
-    let effects = stage.ui.on_mouse(
-        mouse(MouseEventKind::Down(MouseButton::Left), column, row),
-        &snapshot,
-    );
-    stage.obey(effects);
+    stage.mouse(MouseEventKind::Down(MouseButton::Left), column, row);
 }
 
 #[test]
@@ -105,7 +101,7 @@ fn pasted_control_characters_and_new_lines_are_left_out() {
 }
 
 #[test]
-fn a_line_that_cannot_be_meant_says_what_to_try_and_stays() {
+fn an_invalid_line_says_what_to_try_and_stays() {
     for (keys, says) in [
         ("W⏎", "For example green"),
         ("Wgreen level=seven⏎", "levels are one, two"),

@@ -1,4 +1,4 @@
-//! What holds of every picture: each state, in each view, at each tier, in each theme, depth and set of glyphs.
+//! Properties of every frame: in each state, view, size, theme, colour depth and set of glyphs.
 
 use std::collections::BTreeMap;
 
@@ -16,16 +16,17 @@ use crate::{
 use super::{
     every,
     pictures::{TIERS, states},
-    some,
+    sample,
     stage::{Stage, rows},
 };
 
-/// What people typed in the states: names and values are theirs.
+/// The wide characters that the states type as values. They stay as they are in the ASCII set.
 const TYPED: &str = "千代田区の値";
 
-/// Draws every state as it is at every tier, and in every other view at two of them.
-fn everywhere(mut look: impl FnMut(&mut Stage, (u16, u16), &str)) {
-    for (name, mut stage) in some(states(), 7) {
+/// Calls `check` for each sampled state: at every size in its own view, and at two sizes in each
+/// other view.
+fn everywhere(mut check: impl FnMut(&mut Stage, (u16, u16), &str)) {
+    for (name, mut stage) in sample(states(), 7) {
         let own = stage.ui.view;
         for &view in View::VARIANTS {
             let sizes = if view == own {
@@ -36,7 +37,7 @@ fn everywhere(mut look: impl FnMut(&mut Stage, (u16, u16), &str)) {
             stage.ui.view = view;
             for (width, height) in sizes.iter().step_by(every(2)) {
                 let place = format!("{name}, {} view at {width}x{height}", view.name());
-                look(&mut stage, (*width, *height), &place);
+                check(&mut stage, (*width, *height), &place);
             }
         }
     }

@@ -1,6 +1,7 @@
-//! Whatever is pressed, pasted, clicked, the screen lives and Esc leads back.
+//! No sequence of keys, pastes and clicks makes the screen panic, and Esc always leads back to the
+//! main screen.
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind};
 use proptest::prelude::*;
 
 use super::{
@@ -11,8 +12,8 @@ use super::{
 use crate::tui::registry::{Action, KeymapLayer, TABLE};
 
 #[derive(Debug, Clone)]
-enum Doing {
-    /// This entry of the table, by the key of its first layer.
+enum Input {
+    /// Runs the action with this index in the table, by its first key or else by its name.
     Bound(usize),
     Key(char),
     Code(KeyCode),
@@ -22,7 +23,7 @@ enum Doing {
     Draw(u16, u16),
 }
 
-fn doing() -> impl Strategy<Value = Doing> {
+fn input() -> impl Strategy<Value = Input> {
     let codes = prop::sample::select(vec![
         KeyCode::Enter,
         KeyCode::Esc,
@@ -43,44 +44,50 @@ fn doing() -> impl Strategy<Value = Doing> {
         MouseEventKind::Moved,
     ]);
     prop_oneof![
-        6 => (0..TABLE.len()).prop_map(Doing::Bound),
-        4 => prop::char::range(' ', '~').prop_map(Doing::Key),
-        2 => codes.prop_map(Doing::Code),
-        1 => "\\PC{0,20}|[\\x00-\\x20a-z=]{0,30}".prop_map(Doing::Paste),
-        1 => (mouse, 0..90_u16, 0..30_u16).prop_map(|(kind, x, y)| Doing::Mouse(kind, x, y)),
-        2 => (0..3_000_u64).prop_map(Doing::Wait),
-        2 => (0..130_u16, 0..40_u16).prop_map(|(width, height)| Doing::Draw(width, height)),
+        6 => (0..TABLE.len()).prop_map(Input::Bound),
+        4 => prop::char::range(' ', '~').prop_map(Input::Key),
+        2 => codes.prop_map(Input::Code),
+        1 => "\\PC{0,20}|[\\x00-\\x20a-z=]{0,30}".prop_map(Input::Paste),
+        1 => (mouse, 0..90_u16, 0..30_u16).prop_map(|(kind, x, y)| Input::Mouse(kind, x, y)),
+        2 => (0..3_000_u64).prop_map(Input::Wait),
+        2 => (0..130_u16, 0..40_u16).prop_map(|(width, height)| Input::Draw(width, height)),
     ]
 }
 
-fn perform(stage: &mut Stage, doing: &Doing) {
+fn perform(stage: &mut Stage, input: &Input) {
     let snapshot = stage.snapshot();
-    match doing {
-        Doing::Bound(index) => {
+    match input {
+        Input::Bound(index) => {
             let entry = &TABLE[*index];
             match entry.keys.first() {
                 Some((layers, _)) => stage.press(key_event(layers[0], entry.action)),
                 None => stage.run(entry.name),
             }
         }
-        Doing::Key(character) => stage.code(KeyCode::Char(*character)),
-        Doing::Code(code) => stage.press(KeyEvent::new(*code, KeyModifiers::NONE)),
-        Doing::Paste(text) => {
+        Input::Key(character) => stage.code(KeyCode::Char(*character)),
+        Input::Code(code) => stage.press(KeyEvent::new(*code, KeyModifiers::NONE)),
+        Input::Paste(text) => {
             let effects = stage.ui.type_text(text, &snapshot);
             stage.obey(effects);
         }
-        Doing::Mouse(kind, column, row) => {
-            let event = MouseEvent {
-                kind: *kind,
-                column: *column,
-                row: *row,
-                modifiers: KeyModifiers::NONE,
-            };
-            let effects = stage.ui.on_mouse(event, &snapshot);
-            stage.obey(effects);
-        }
-        Doing::Wait(millis) => stage.wait(*millis),
-        Doing::Draw(width, height) => drop(stage.text(*width, *height)),
+        Input::Mouse(kind, column, row) => stage.mouse(*kind, *column, *row),
+        Input::Wait(millis) => stage.wait(*millis),
+        Input::Draw(width, height) => drop(stage.text(*width, *height)),
+    }
+}
+
+fn open(which: usize) -> Stage {
+    match which {
+        0 => of_preset("dynamodb-global"),
+        1 => of_preset("cosmos-levels"),
+        2 => of_preset("cassandra-multi-dc"),
+        3 => Stage::new(favourite_colour(3)),
+        4 => Stage::new(crowded()),
+        5 => Stage::new(lesson()),
+        6 => Stage::new(hinting()),
+        7 => Stage::new(monitored()),
+        8 => Stage::new(opinionated()),
+        _ => Stage::new(favourite_colour(12)),
     }
 }
 
@@ -95,27 +102,17 @@ proptest! {
     #[test]
     fn no_sequence_of_events_panics_and_escape_leads_back(
         which in 0..10_usize,
-        doings in prop::collection::vec(doing(), 200..400),
+        inputs in prop::collection::vec(input(), 200..400),
     ) {
-        let preset = ["dynamodb-global", "cosmos-levels", "cassandra-multi-dc"].get(which);
-        let scenario = match which.saturating_sub(3) {
-            0 => favourite_colour(3),
-            1 => crowded(),
-            2 => lesson(),
-            3 => hinting(),
-            4 => monitored(),
-            5 => opinionated(),
-            _ => favourite_colour(12),
-        };
-        let mut stage = preset.map_or_else(|| Stage::new(scenario), |preset| of_preset(preset));
-        for doing in &doings {
-            perform(&mut stage, doing);
+        let mut stage = open(which);
+        for input in &inputs {
+            perform(&mut stage, input);
         }
         stage.text(80, 24);
         for _ in 0..5 {
             stage.code(KeyCode::Esc);
         }
-        // A question that was put aside comes back by the same key.
+        // Esc hides and shows an open question in turn, so one more press may be needed.
         if stage.ui.layer() == KeymapLayer::Question {
             stage.code(KeyCode::Esc);
         }

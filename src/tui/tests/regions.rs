@@ -1,9 +1,14 @@
-//! Several regions on the screen: each has its leader, which is no split brain, and what is said of them is so.
+//! Clusters with several regions. Each region has its own leader, and the screen must not call that
+//! split brain.
+
+use laggard_lab::LaboratoryRequest;
+use laggard_run::CommandSource;
+use laggard_sim::{NodeId, action::Command, net::PartitionShape};
 
 use super::stage::Stage;
 use crate::{presets::builtin_text, tui::coach};
 
-/// A built-in preset without its script.
+/// Opens a built-in preset without its script.
 pub(crate) fn stage(preset: &str) -> Stage {
     let text = builtin_text(preset).expect("a built-in preset");
     let mut scenario = laggard_preset::parse(preset, text.as_bytes()).expect("valid");
@@ -66,7 +71,7 @@ fn leaders_of_regions_are_called_leaders_and_never_primaries() {
 }
 
 #[test]
-fn a_write_on_its_way_to_another_region_is_told_of_and_then_no_more() {
+fn a_write_in_flight_to_another_region_is_mentioned_until_it_arrives() {
     let mut stage = stage("dynamodb-global");
     stage.keys("1w");
     stage.wait(50);
@@ -86,23 +91,19 @@ fn a_write_on_its_way_to_another_region_is_told_of_and_then_no_more() {
 }
 
 #[test]
-fn behind_a_partition_the_far_region_of_one_log_cannot_write_and_the_other_may_until_the_bound() {
+fn behind_a_partition_only_the_write_region_can_write_and_only_up_to_the_bound() {
     let mut stage = stage("cosmos-levels");
     advises(
         &mut stage,
         "5",
         "Press w to write here; us takes all writes",
     );
-    let partition = laggard_sim::action::Command::Partition {
+    let partition = Command::Partition {
         name: None,
-        shape: laggard_sim::net::PartitionShape::Groups(vec![
-            (0..4).map(laggard_sim::NodeId).collect(),
-        ]),
+        shape: PartitionShape::Groups(vec![(0..4).map(NodeId).collect()]),
     };
-    let cause = laggard_run::CommandSource::Key("G".into());
-    stage.obey(vec![crate::tui::ui::Effect::Request(
-        laggard_lab::LaboratoryRequest::Execute(vec![partition], cause),
-    )]);
+    let source = CommandSource::Key("G".into());
+    stage.request(LaboratoryRequest::Execute(vec![partition], source));
     advises(
         &mut stage,
         "",
@@ -110,9 +111,9 @@ fn behind_a_partition_the_far_region_of_one_log_cannot_write_and_the_other_may_u
     );
     advises(&mut stage, "1", "until eu is as far behind as allowed");
     stage.keys("w|| 5e");
-    let story = stage.snapshot().explanation.lines.join(" ");
-    assert!(story.contains("heal the partition"), "{story}");
+    let explanation = stage.snapshot().explanation.lines.join(" ");
+    assert!(explanation.contains("heal the partition"), "{explanation}");
     stage.keys("P |5e");
-    let story = stage.snapshot().explanation.lines.join(" ");
-    assert!(!story.contains("primary"), "{story}");
+    let explanation = stage.snapshot().explanation.lines.join(" ");
+    assert!(!explanation.contains("primary"), "{explanation}");
 }

@@ -1,8 +1,9 @@
-//! The ribbons: their colours are true, they keep secrets, and they lead through time.
+//! The ribbons of the timeline show the right colours, hide the answer to an open question, and let
+//! the user travel in time.
 
 use std::sync::Arc;
 
-use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyCode, MouseButton, MouseEventKind};
 use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus};
@@ -26,26 +27,6 @@ fn layout(stage: &Stage) -> RibbonsLayout {
     stage.ui.frame.ribbons.clone().expect("ribbons")
 }
 
-fn mouse(stage: &mut Stage, kind: MouseEventKind, column: u16, row: u16) {
-    let modifiers = KeyModifiers::NONE;
-    let event = MouseEvent {
-        kind,
-        column,
-        row,
-        modifiers,
-    };
-    let snapshot = stage.snapshot();
-    let effects = stage.ui.on_mouse(event, &snapshot);
-    stage.obey(effects);
-}
-
-fn assert_shows(stage: &mut Stage, words: &[&str]) {
-    let text = stage.text(80, 24);
-    for word in words {
-        assert!(text.contains(word), "no {word} in\n{text}");
-    }
-}
-
 fn render(ui: &Ui, snapshot: &Snapshot, area: Rect) -> (Buffer, Option<RibbonsLayout>) {
     let mut buffer = Buffer::empty(area);
     let mut layout = None;
@@ -54,31 +35,29 @@ fn render(ui: &Ui, snapshot: &Snapshot, area: Rect) -> (Buffer, Option<RibbonsLa
 }
 
 /// Compares each column with a plain replay up to the column's last instant.
-fn assert_true_colours(name: &str, line: &Timeline) -> usize {
-    let key = line.simulation().scenario().focus;
-    let snapshot = paused_snapshot(line, key, None);
+fn assert_true_colours(name: &str, timeline: &Timeline) -> usize {
+    let key = timeline.simulation().scenario().focus;
+    let snapshot = paused_snapshot(timeline, key, None);
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
     ui.assign_colours(&snapshot);
     let (buffer, layout) = render(&ui, &snapshot, Rect::new(0, 0, 100, 40));
     let layout = layout.expect("ribbons");
     let is_thinned = snapshot.chart().marks.is_none();
-    let mut replay = line.restarted();
+    let mut replay = timeline.restarted();
     let mut compared = 0;
-    for column in 0..=layout.axis.column(line.end().at) {
+    for column in 0..=layout.axis.column(timeline.end().at) {
         if layout.axis.period(column).is_empty() {
             continue;
         }
         let last = SimTime(layout.axis.period(column).end.0.saturating_sub(1));
-        let until = RunPosition::end_of_instant(last);
-        replay.replay_to(
-            line,
-            if last < line.end().at {
-                until
-            } else {
-                line.end()
-            },
-        );
-        if is_thinned && last < line.end().at {
+        let is_last_column = last >= timeline.end().at;
+        let until = if is_last_column {
+            timeline.end()
+        } else {
+            RunPosition::end_of_instant(last)
+        };
+        replay.replay_to(timeline, until);
+        if is_thinned && !is_last_column {
             continue;
         }
         for lane in &layout.rows.lanes {
@@ -113,7 +92,7 @@ fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
 }
 
 #[test]
-fn a_stale_read_is_told_by_marks_a_wire_and_a_note() {
+fn a_stale_read_is_shown_by_marks_a_wire_and_a_note() {
     let mut stage = Stage::after(3, "·w|2r⇥");
     let words = [
         "blue v1",
@@ -124,22 +103,22 @@ fn a_stale_read_is_told_by_marks_a_wire_and_a_note() {
         "have differed for 1 s",
         "now",
     ];
-    assert_shows(&mut stage, &words);
+    stage.assert_shows(&words);
 }
 
 #[test]
 fn a_partition_sorts_the_ribbons_and_stops_wires_and_a_lost_write_is_marked() {
     let mut stage = Stage::after(3, "2p|w|1w|||· ⇥");
-    assert_shows(&mut stage, &["━", " partition ", "×"]);
+    stage.assert_shows(&["━", " partition ", "×"]);
     let order: Vec<usize> = layout(&stage)
         .rows
         .lanes
         .iter()
-        .map(|it| it.nodes[0].index())
+        .map(|lane| lane.nodes[0].index())
         .collect();
     assert_eq!(order, [0, 2, 1]);
     stage.keys("Pg||||||||");
-    assert_shows(&mut stage, &["LOST"]);
+    stage.assert_shows(&["LOST"]);
 }
 
 #[test]
@@ -148,7 +127,7 @@ fn the_initial_value_stays_visible_before_a_write_in_the_first_instant() {
     let text = stage.text(80, 24);
     let ribbon = text
         .lines()
-        .find(|it| it.starts_with(" ams"))
+        .find(|row| row.starts_with(" ams"))
         .expect("a ribbon");
     assert!(
         ribbon.contains("v1") && ribbon.contains("green v2"),
@@ -159,7 +138,7 @@ fn the_initial_value_stays_visible_before_a_write_in_the_first_instant() {
 #[test]
 fn crashes_and_freezes_are_named() {
     let mut stage = Stage::after(3, "|2c3:freeze⏎||· ⇥");
-    assert_shows(&mut stage, &["× down", "frozen"]);
+    stage.assert_shows(&["× down", "frozen"]);
 }
 
 #[test]
@@ -188,7 +167,7 @@ fn many_replicas_are_grouped_and_no_size_panics() {
                     assert!(width < 25 || height < 3);
                     continue;
                 };
-                let shown: usize = layout.rows.lanes.iter().map(|it| it.nodes.len()).sum();
+                let shown: usize = layout.rows.lanes.iter().map(|lane| lane.nodes.len()).sum();
                 assert_eq!(shown, replicas);
             }
         }
@@ -206,33 +185,23 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
         .next()
         .expect("one");
     let end = stage.snapshot().end;
-    assert_shows(&mut stage, &["─1"]);
+    stage.assert_shows(&["─1"]);
     let ribbons = layout(&stage);
     let row = ribbons.rows.lanes[0].rows.start;
     let left = MouseButton::Left;
-    mouse(
-        &mut stage,
-        MouseEventKind::Down(left),
-        ribbons.x(anomaly.at),
-        row,
-    );
+    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.at), row);
     assert_eq!(stage.snapshot().view.position, anomaly);
     assert_eq!(stage.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
-    assert_shows(&mut stage, &["▲ 3 s", "partition"]);
+    stage.assert_shows(&["▲ 3 s", "partition"]);
     assert_eq!(layout(&stage), ribbons, "travel moves no column");
-    mouse(&mut stage, MouseEventKind::Drag(left), 0, 0);
+    stage.mouse(MouseEventKind::Drag(left), 0, 0);
     assert_eq!(stage.snapshot().view.position.at, SimTime::ZERO);
-    mouse(&mut stage, MouseEventKind::Drag(left), 79, 0);
+    stage.mouse(MouseEventKind::Drag(left), 79, 0);
     assert_eq!(stage.snapshot().view.position, end);
 
-    mouse(
-        &mut stage,
-        MouseEventKind::Down(left),
-        ribbons.x(anomaly.at),
-        row,
-    );
+    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.at), row);
     stage.keys("w");
-    assert_shows(&mut stage, &["╲"]);
+    stage.assert_shows(&["╲"]);
     assert!(
         !stage.text(80, 24).contains('━'),
         "the partition is on the old branch"
@@ -257,7 +226,7 @@ fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
 
     let before = stage.buffer(80, 24);
     stage.keys("⏎");
-    assert_shows(&mut stage, &["what may have caused the event"]);
+    stage.assert_shows(&["what may have caused the event"]);
     let after = stage.buffer(80, 24);
     let ribbons = layout(&stage);
     let is_bright = |node: usize, second: u64| {
@@ -277,7 +246,7 @@ fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
 #[test]
 fn an_open_question_hides_its_replica_and_the_verdicts() {
     let mut questions = 0;
-    let mut stage = Stage::new(crate::presets::find("lesson-lag").expect("built in"));
+    let mut stage = Stage::built_in("lesson-lag");
     for _ in 0..30 {
         stage.keys("n");
         stage.wait_for_script();
@@ -291,7 +260,7 @@ fn an_open_question_hides_its_replica_and_the_verdicts() {
         let lanes = layout.expect("ribbons").rows.lanes;
         let lane = lanes
             .iter()
-            .find(|it| it.nodes == [hidden])
+            .find(|lane| lane.nodes == [hidden])
             .expect("its ribbon");
         let ribbon = &text[usize::from(lane.rows.start)];
         assert!(ribbon.ends_with('?'), "{ribbon}");
@@ -308,14 +277,14 @@ fn an_open_question_hides_its_replica_and_the_verdicts() {
 fn under_load_a_frame_changes_only_the_newest_columns() {
     let preset = "{title: Busy, cluster: {replicas: 5}, network: {latency: 400ms}, workload: {rate: 200/s, reads: 50%, keys: 3}}";
     let scenario = laggard_preset::parse("busy.yaml", preset.as_bytes()).expect("a preset");
-    let mut line = Timeline::new(Arc::new(scenario), Seed(1));
+    let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
     let mut series = laggard_lab::SnapshotSeries::default();
     let mut last: Option<Buffer> = None;
     let mut changed = 0;
     for frame in 0..100 {
-        line.advance_to(SimTime(10_100_000_000 + frame * 15_000_000));
-        let snapshot = series.take(&line, KeyId(0));
+        timeline.advance_to(SimTime(10_100_000_000 + frame * 15_000_000));
+        let snapshot = series.take(&timeline, KeyId(0));
         ui.assign_colours(&snapshot);
         let (buffer, _) = render(&ui, &snapshot, Rect::new(0, 0, 194, 20));
         changed += last.map_or(0, |last| last.diff(&buffer).len());
@@ -331,13 +300,13 @@ fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
     let mut stage = Stage::after(3, "|w|2r ||· ⇥⇥");
     assert_eq!(stage.ui.view, View::Events);
     let text = stage.text(80, 24);
-    let line = |words: &str| text.lines().position(|it| it.contains(words));
+    let line = |words: &str| text.lines().position(|row| row.contains(words));
     let write = line("wrote  green v2").unwrap_or_else(|| panic!("{text}"));
     assert!(Some(write) < line("read  blue v1  STALE"), "{text}");
     assert!(
         text.lines()
             .nth(write)
-            .is_some_and(|it| it.contains("ams") && it.ends_with(" w"))
+            .is_some_and(|row| row.contains("ams") && row.ends_with(" w"))
     );
     for _ in 0..10 {
         stage.code(KeyCode::Up);

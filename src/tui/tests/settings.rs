@@ -13,7 +13,7 @@ use crate::{
 };
 
 fn opened(preset: &str, keys: &str) -> Stage {
-    let mut stage = Stage::new(crate::presets::find(preset).expect("a built-in preset"));
+    let mut stage = Stage::built_in(preset);
     stage.keys(keys);
     stage
 }
@@ -75,7 +75,7 @@ fn the_sentence_about_the_levels_follows_them() {
     let text = stage.text(80, 24);
     assert!(text.contains("W 2 + R 2 is more than N 3"), "{text}");
 
-    // With stand-ins, W + R > N promises no overlap.
+    // With a sloppy quorum, W + R > N does not guarantee an overlap.
     let text = opened("dynamo-sloppy", "K▼▼").text(80, 24);
     assert!(text.contains("a read may miss a write"), "{text}");
 }
@@ -159,7 +159,10 @@ fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() 
         let run = run.unwrap_or_else(|why| panic!("{name}: {why}"));
         assert_eq!(run.scenario.replicas.len(), count + 1, "{name}");
         if let Err(why) = Restart::Replicas(1).plan(&snapshot) {
-            assert!(why.starts_with("no restart with 1 replica: "), "{why}");
+            assert!(
+                why.to_string().starts_with("no restart with 1 replica: "),
+                "{why}"
+            );
         }
     }
 }

@@ -1,4 +1,5 @@
-//! PostgreSQL and MariaDB on the screen: what a card says of a standby is so, and the keys can repair a failover by hand.
+//! PostgreSQL and MariaDB on the screen: the card of a standby is accurate, and the keys can carry
+//! out a failover by hand.
 
 use laggard_lab::sentences::Refusal;
 
@@ -9,7 +10,7 @@ use crate::{
 };
 
 /// Returns the card of a server, by its number, with the log below it.
-fn card(stage: &mut Stage, number: usize, (width, height): (u16, u16)) -> String {
+fn card(stage: &mut Stage, number: usize, width: u16, height: u16) -> String {
     let buffer = stage.buffer(width, height);
     let mut area = stage.ui.frame.cards[number - 1];
     area.height += ReplicaLogs::HEIGHT + 1;
@@ -18,7 +19,7 @@ fn card(stage: &mut Stage, number: usize, (width, height): (u16, u16)) -> String
 
 #[track_caller]
 fn card_shows(stage: &mut Stage, number: usize, texts: &[&str]) {
-    let card = card(stage, number, (80, 24));
+    let card = card(stage, number, 80, 24);
     assert!(
         texts.iter().all(|text| card.contains(text)),
         "{texts:?}\n{card}"
@@ -75,7 +76,7 @@ fn a_standby_shows_what_it_has_received_and_what_it_has_applied() {
         &["received 2, applied 0", "readers do not see v2 v3"],
     );
     stage.keys("|");
-    let applied = card(&mut stage, 2, (80, 24));
+    let applied = card(&mut stage, 2, 80, 24);
     assert!(
         applied.contains(" #2 ") && !applied.contains('['),
         "{applied}"
@@ -89,7 +90,7 @@ fn the_reported_lag_stays_wrong_for_the_first_minute_of_a_partition() {
     stage.keys("3p1w");
     stage.wait(50_000);
     card_shows(&mut stage, 3, &["reports lag 0", "1 behind", "log empty"]);
-    assert!(card(&mut stage, 3, (200, 55)).contains("Seconds_Behind_Master: 0"));
+    assert!(card(&mut stage, 3, 200, 55).contains("Seconds_Behind_Master: 0"));
     stage.wait(20_000);
     card_shows(&mut stage, 3, &["reports lag NULL", "not connected"]);
 }
@@ -111,7 +112,7 @@ fn a_waiting_commit_stands_under_the_card_and_can_be_cancelled() {
     stage.keys("f⏎");
     card_shows(&mut stage, 1, &["version 2"]);
     assert!(stage.text(80, 24).contains(" OK"));
-    assert!(!card(&mut stage, 1, (80, 24)).contains("wait"));
+    assert!(!card(&mut stage, 1, 80, 24).contains("wait"));
 }
 
 #[test]

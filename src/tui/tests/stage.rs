@@ -1,15 +1,16 @@
-//! A stage for tests: the screen, the actor, and a clock that only the test moves.
+//! The test harness: the screen, the actor, and a clock that only the test moves.
 
 use std::{sync::Arc, time::Duration};
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use laggard_lab::{
-    ActorHandle, ClockState, LaboratoryOptions, Snapshot, StaleReadAction, sentences::Refusal,
-    spawn,
+    ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
+    sentences::Refusal, spawn,
 };
+use laggard_run::CommandSource;
 use laggard_sim::{
     KeyId, SimDuration,
-    action::{AntiEntropy, AntiEntropyMode as Exchange},
+    action::{AntiEntropy, AntiEntropyMode, Command, DigestKind},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
@@ -34,16 +35,18 @@ use crate::{
     },
 };
 
+/// A screen and its actor, on a paused Tokio clock.
 pub(crate) struct Stage {
     runtime: tokio::runtime::Runtime,
     handle: ActorHandle,
     pub(crate) ui: Ui,
     pub(crate) screen: Screen,
-    /// What else keys asked for: quit, repaint, open.
+    /// The effects that only the event loop could carry out, such as quitting or opening a preset.
     pub(crate) effects: Vec<Effect>,
 }
 
-/// The favourite colour: blue everywhere, two seconds from replica to replica, gossip every three.
+/// Returns a leaderless cluster in which every replica holds blue. A message takes 2 s, and
+/// anti-entropy runs every 3 s.
 pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
     let mut scenario = Scenario::with_replicas(replicas);
     for (replica, name) in scenario.replicas.iter_mut().zip(["ams", "lon", "nyc"]) {
@@ -59,9 +62,9 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
     scenario.settings.timeout = SimDuration::secs(30);
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::secs(3),
-        style: Exchange::PushPull,
+        style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
+        digest: DigestKind::Full,
     });
     scenario
 }
@@ -71,7 +74,7 @@ impl Stage {
         Self::with(scenario, StaleReadAction::Pause)
     }
 
-    /// As in the real program, the clock waits after the first write.
+    /// Returns a stage whose clock pauses after the first write, as in the real program.
     pub(crate) fn for_newcomer(scenario: Scenario) -> Self {
         Self::with(scenario, StaleReadAction::Invite)
     }
@@ -101,18 +104,28 @@ impl Stage {
         stage
     }
 
-    /// A stage with the favourite colour on it, after these keys.
-    pub(crate) fn after(replicas: usize, keys: &str) -> Self {
-        let mut stage = Self::new(favourite_colour(replicas));
+    /// Opens a built-in preset.
+    pub(crate) fn built_in(name: &str) -> Self {
+        Self::new(crate::presets::find(name).expect("built in"))
+    }
+
+    /// Opens `scenario`, and presses `keys`.
+    pub(crate) fn played(scenario: Scenario, keys: &str) -> Self {
+        let mut stage = Self::new(scenario);
         stage.keys(keys);
         stage
+    }
+
+    /// Opens [`favourite_colour`] with this many replicas, and presses `keys`.
+    pub(crate) fn after(replicas: usize, keys: &str) -> Self {
+        Self::played(favourite_colour(replicas), keys)
     }
 
     pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
         Arc::new(self.ui.shown(&self.handle.snapshots.borrow()))
     }
 
-    /// Lets the actor answer, in no time.
+    /// Lets the actor handle its pending requests. No time passes.
     pub(crate) fn settle(&mut self) {
         self.runtime.block_on(async {
             for _ in 0..8 {
@@ -139,15 +152,36 @@ impl Stage {
         }
     }
 
-    /// What a picture in between is: the present instant.
+    /// Asks for a snapshot of the present instant, as the event loop does for a frame between two events.
     pub(crate) fn frame(&mut self) {
-        let _ = self
-            .handle
-            .requests
-            .send(laggard_lab::LaboratoryRequest::Frame);
-        self.settle();
+        self.request(LaboratoryRequest::Frame);
     }
 
+    pub(crate) fn request(&mut self, request: LaboratoryRequest) {
+        self.obey(vec![Effect::Request(request)]);
+    }
+
+    /// Executes a command as if a program had sent it.
+    pub(crate) fn execute(&mut self, command: Command) {
+        self.request(LaboratoryRequest::Execute(
+            vec![command],
+            CommandSource::Program,
+        ));
+    }
+
+    pub(crate) fn mouse(&mut self, kind: MouseEventKind, column: u16, row: u16) {
+        let event = MouseEvent {
+            kind,
+            column,
+            row,
+            modifiers: KeyModifiers::NONE,
+        };
+        let snapshot = self.snapshot();
+        let effects = self.ui.on_mouse(event, &snapshot);
+        self.obey(effects);
+    }
+
+    /// Sends requests to the actor, and collects all other effects in `self.effects`.
     pub(crate) fn obey(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
@@ -166,8 +200,8 @@ impl Stage {
         self.obey(effects);
     }
 
-    /// Presses characters; `⏎` is Enter, `⎋` Esc, `⇥` Tab, `◄►▲▼` are the arrow keys, and
-    /// `:mark⏎` runs an action by its name. A bar lets a second pass, and `·` is a [`Self::frame`].
+    /// Presses one key for each character. `⏎` is Enter, `⎋` is Esc, `⇥` is Tab, and `◄►▲▼` are the
+    /// arrow keys. A `|` lets one second pass, and `·` calls [`Self::frame`].
     pub(crate) fn keys(&mut self, keys: &str) {
         for character in keys.chars() {
             match character {
@@ -240,19 +274,28 @@ impl Stage {
         buffer
     }
 
-    /// The screen as text.
+    /// Returns the screen as text.
     pub(crate) fn text(&mut self, width: u16, height: u16) -> String {
         rows(&self.buffer(width, height)).join("\n")
     }
 
-    /// The screen as text, and below it a letter for the style of every cell.
+    /// Asserts that the screen, at 80x24, contains each of `texts`.
+    #[track_caller]
+    pub(crate) fn assert_shows(&mut self, texts: &[&str]) {
+        let screen = self.text(80, 24);
+        for text in texts {
+            assert!(screen.contains(text), "no {text:?} in\n{screen}");
+        }
+    }
+
+    /// Returns the screen as text, and below it a letter for the style of every cell.
     pub(crate) fn picture(&mut self, width: u16, height: u16) -> String {
         styled(&self.buffer(width, height))
     }
 
     pub(crate) fn glyphs(&mut self, glyphs: &'static Glyphs) {
         self.ui.glyphs = glyphs;
-        // Lists that are open have theirs in them.
+        // The entries of an open list contain glyphs, so they must be built again.
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
     }
@@ -261,7 +304,7 @@ impl Stage {
         self.ui.theme = Theme::new(kind, depth);
     }
 
-    /// Draws through the terminal's own path; gives the bytes written.
+    /// Draws a frame as the real terminal does, and returns the number of bytes written.
     pub(crate) fn show(&mut self) -> usize {
         let snapshot = self.snapshot();
         let ui = &mut self.ui;
@@ -274,7 +317,7 @@ impl Stage {
     }
 }
 
-/// The first key of an action in a layer, pressed.
+/// Returns the event for the first key of an action in a layer.
 pub(crate) fn key_event(layer: KeymapLayer, action: Action) -> KeyEvent {
     use crate::tui::registry::KeyChord;
     let entry = registry::entry(action).expect("in the table");
@@ -287,7 +330,7 @@ pub(crate) fn key_event(layer: KeymapLayer, action: Action) -> KeyEvent {
     }
 }
 
-/// A picture as text, and below it a letter for the style of every cell.
+/// Returns a buffer as text, and below it a letter for the style of every cell, with a legend.
 pub(crate) fn styled(buffer: &Buffer) -> String {
     let mut styles: Vec<Style> = Vec::new();
     let mut letters = Vec::new();
@@ -299,7 +342,7 @@ pub(crate) fn styled(buffer: &Buffer) -> String {
     }
     let legend: Vec<String> = (b'a'..)
         .zip(&styles)
-        .map(|(name, style)| format!("{} {}", char::from(name), words(*style)))
+        .map(|(name, style)| format!("{} {}", char::from(name), describe_style(*style)))
         .collect();
     format!(
         "{}\n\n{}\n\n{}",
@@ -309,7 +352,7 @@ pub(crate) fn styled(buffer: &Buffer) -> String {
     )
 }
 
-/// The text of each row, without what a wide character covers.
+/// Returns the text of each row, without the cells that a wide character covers.
 pub(crate) fn rows(buffer: &Buffer) -> Vec<String> {
     let row = |y| {
         let mut text = String::new();
@@ -325,11 +368,8 @@ pub(crate) fn rows(buffer: &Buffer) -> Vec<String> {
     (0..buffer.area.height).map(row).collect()
 }
 
+/// Returns the letter that stands for `style`, or `.` for the plain one. A new style is added to `styles`.
 fn letter(styles: &mut Vec<Style>, style: Style) -> char {
-    let style = Style {
-        add_modifier: style.add_modifier,
-        ..style
-    };
     if is_plain(style) {
         return '.';
     }
@@ -348,7 +388,7 @@ fn is_plain(style: Style) -> bool {
     reset(style.fg) && reset(style.bg) && style.add_modifier.is_empty()
 }
 
-fn words(style: Style) -> String {
+fn describe_style(style: Style) -> String {
     let colour = |colour: Option<Color>| match colour {
         None | Some(Color::Reset) => "-".to_owned(),
         Some(colour) => colour.to_string(),

@@ -1,11 +1,15 @@
-//! The advice, along the story of the first minute and everywhere else.
+//! The advice in the caption: during the first minute, and in other situations.
 
+use laggard_sim::{
+    SimDuration,
+    scenario::{ScriptStep, StepAction, StepTiming},
+};
 use unicode_width::UnicodeWidthStr;
 
 use super::stage::{Stage, favourite_colour};
 use crate::tui::coach;
 
-/// The columns of a caption on a screen of 80.
+/// The width of a caption on a screen of 80 columns.
 const MAX_WIDTH: usize = 78;
 
 fn advice(stage: &Stage) -> String {
@@ -19,7 +23,7 @@ fn advice(stage: &Stage) -> String {
     text
 }
 
-/// Keys, and what the advice begins with after them.
+/// Presses the keys of each step, and asserts that the advice then begins with the step's text.
 #[track_caller]
 fn walk(stage: &mut Stage, steps: &[(&str, &str)]) {
     for (keys, expected) in steps {
@@ -64,7 +68,7 @@ fn the_advice_leads_through_the_first_minute() {
 }
 
 #[test]
-fn a_lost_write_is_told_with_its_cause_within_eighty_columns() {
+fn a_lost_write_is_shown_with_its_cause_within_eighty_columns() {
     let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||");
     let text = stage.text(80, 24);
     assert!(text.contains("LOST"), "{text}");
@@ -73,7 +77,7 @@ fn a_lost_write_is_told_with_its_cause_within_eighty_columns() {
 }
 
 #[test]
-fn while_the_clock_stands_and_something_is_on_its_way_the_key_line_says_that_space_lets_time_run() {
+fn the_key_line_offers_space_while_the_clock_is_paused_with_messages_in_flight() {
     for keys in [
         "w ", " w", " wp", " wx2", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
     ] {
@@ -149,19 +153,19 @@ fn what_a_key_did_is_said_only_once_the_actor_has_done_it() {
 }
 
 #[test]
-fn a_story_begun_is_gone_on_with() {
+fn the_advice_is_to_continue_a_script_that_has_begun() {
     let mut scenario = favourite_colour(3);
-    let say = |text: &str| laggard_sim::scenario::StepAction::Say(text.into());
-    let deeds = [
+    let say = |text: &str| StepAction::Say(text.into());
+    let actions = [
         say("All hold blue."),
-        laggard_sim::scenario::StepAction::Pause(laggard_sim::SimDuration::secs(1)),
+        StepAction::Pause(SimDuration::secs(1)),
         say("Still."),
     ];
-    scenario.script = deeds
+    scenario.script = actions
         .into_iter()
-        .map(|deed| laggard_sim::scenario::ScriptStep {
-            timing: laggard_sim::scenario::StepTiming::Next,
-            action: deed,
+        .map(|action| ScriptStep {
+            timing: StepTiming::Next,
+            action,
             claim: None,
             note: None,
             line: 1,
@@ -246,7 +250,7 @@ fn the_advice_follows_a_failover() {
 }
 
 #[test]
-fn the_inspector_holds_an_opinion_against_the_truth() {
+fn the_inspector_compares_the_failure_detector_with_the_truth() {
     let mut stage = Stage::new(super::pictures::opinionated());
     stage.keys("3p1:delete⏎||||||||⏎");
     let text = stage.text(120, 36);

@@ -1,4 +1,5 @@
-//! The picture is the story's: what a preset's script speaks of is what the screen shows.
+//! The screen follows the script: it shows the key, the client and the replica that a step is
+//! about.
 
 use std::sync::Arc;
 
@@ -8,22 +9,17 @@ use laggard_run::script::LessonPrompt;
 use super::{stage::Stage, truth::text_of};
 use crate::tui::registry::Action;
 
-/// A preset on the stage.
-fn preset(name: &str) -> Stage {
-    Stage::new(crate::presets::find(name).expect("built in"))
-}
-
-/// The next step of the script, to its end.
-fn tell(stage: &mut Stage) {
+/// Plays the next step of the script to its end.
+fn play_step(stage: &mut Stage) {
     stage.keys("⎋:next-step⏎");
     while stage.snapshot().run_until.is_some() {
         stage.wait(1_000);
     }
 }
 
-/// Goes on to where the preset says this.
+/// Plays the script up to the sentence that contains `words`.
 #[track_caller]
-fn tell_until(stage: &mut Stage, words: &str) {
+fn play_until(stage: &mut Stage, words: &str) {
     let said = |snapshot: &Snapshot| {
         let said = snapshot
             .script
@@ -35,11 +31,11 @@ fn tell_until(stage: &mut Stage, words: &str) {
     while !said(&stage.snapshot()) {
         let script = &stage.snapshot().script;
         assert!(script.next < script.steps, "it never says {words:?}");
-        tell(stage);
+        play_step(stage);
     }
 }
 
-/// The key, the client and the replica that the screen shows.
+/// Returns the selected key, client and replica, as `key, client at replica`.
 fn shown(stage: &Stage) -> String {
     let snapshot = stage.snapshot();
     let client = &snapshot.view.clients[usize::from(stage.ui.selection.client.0)].name;
@@ -52,27 +48,27 @@ fn shown(stage: &Stage) -> String {
 
 #[test]
 fn what_a_step_speaks_of_is_what_the_screen_shows() {
-    let mut stage = preset("split-brain");
-    tell_until(&mut stage, "both hold a confirmed ticket");
+    let mut stage = Stage::built_in("split-brain");
+    play_until(&mut stage, "both hold a confirmed ticket");
     assert_eq!(shown(&stage), "seat12a, bob at nyc");
-    tell_until(&mut stage, "Who sits in 12A?");
+    play_until(&mut stage, "Who sits in 12A?");
     assert_eq!(shown(&stage), "seat12a, alice at ams", "who will read");
-    tell_until(&mut stage, "The second act");
+    play_until(&mut stage, "The second act");
     assert_eq!(
         shown(&stage),
         "seat12a, alice at ams",
         "a sentence tells of what was last"
     );
-    tell_until(&mut stage, "Bob's side finds two of three");
+    play_until(&mut stage, "Bob's side finds two of three");
     assert_eq!(shown(&stage), "seat12b, bob at nyc");
-    tell_until(&mut stage, "Who sits in 12B?");
+    play_until(&mut stage, "Who sits in 12B?");
     assert_eq!(shown(&stage), "seat12b, alice at ams");
 }
 
 #[test]
-fn who_looks_elsewhere_sees_it_until_the_story_speaks_of_something_again() {
-    let mut stage = preset("split-brain");
-    tell_until(&mut stage, "both hold a confirmed ticket");
+fn the_selection_of_the_user_lasts_until_the_script_names_another() {
+    let mut stage = Stage::built_in("split-brain");
+    play_until(&mut stage, "both hold a confirmed ticket");
     stage.keys("2a");
     assert_eq!(
         shown(&stage),
@@ -81,13 +77,13 @@ fn who_looks_elsewhere_sees_it_until_the_story_speaks_of_something_again() {
     );
     stage.wait(1_000);
     assert_eq!(shown(&stage), "seat12b, bob at lon");
-    tell(&mut stage);
+    play_step(&mut stage);
     assert_eq!(shown(&stage), "seat12a, alice at ams");
 }
 
 #[test]
-fn what_is_written_at_a_replica_is_written_by_who_stands_there() {
-    let mut stage = preset("favorite-color");
+fn a_write_at_a_replica_comes_from_the_client_beside_it() {
+    let mut stage = Stage::built_in("favorite-color");
     // As the README's first minute: write in Oslo, isolate it, write in Tokyo, heal.
     stage.keys("wp3w");
     let writers: Vec<_> = stage
@@ -95,10 +91,11 @@ fn what_is_written_at_a_replica_is_written_by_who_stands_there() {
         .operations
         .operations
         .iter()
-        .map(|it| it.client.0)
+        .map(|operation| operation.client.0)
         .collect();
     assert_eq!(writers, [0, 1], "{}", stage.text(80, 24));
-    // Lima has nobody: the last one goes on. Whoever is chosen by hand stays until another replica is picked.
+    // Lima has no client, so the last one stays selected. A client chosen by hand stays until
+    // another replica is selected.
     stage.keys("2");
     assert_eq!(shown(&stage), "color, ben at lima");
     stage.keys("1i");
@@ -107,7 +104,7 @@ fn what_is_written_at_a_replica_is_written_by_who_stands_there() {
     assert_eq!(shown(&stage), "color, ann at oslo");
 }
 
-/// The text of a replica's card on the projector.
+/// Returns the text of a replica's card at 80x24.
 fn card(stage: &mut Stage, name: &str) -> String {
     let buffer = stage.buffer(80, 24);
     let view = &stage.snapshot().view;
@@ -131,38 +128,27 @@ fn assert_card(stage: &mut Stage, name: &str, words: &[&str]) {
     }
 }
 
-#[track_caller]
-fn assert_shows(stage: &mut Stage, words: &[&str]) {
-    let text = stage.text(80, 24);
-    for words in words {
-        assert!(text.contains(words), "{words:?}\n{text}");
-    }
-}
-
 #[test]
 fn the_picture_tells_who_asked_and_what_came_back() {
-    let mut stage = preset("quorum");
-    tell_until(&mut stage, "Two of three are enough");
-    assert_shows(
-        &mut stage,
-        &["Alice wrote  150  OK", "2 confirmed", "Bob read  150"],
-    );
-    tell_until(&mut stage, "What does she get?");
+    let mut stage = Stage::built_in("quorum");
+    play_until(&mut stage, "Two of three are enough");
+    stage.assert_shows(&["Alice wrote  150  OK", "2 confirmed", "Bob read  150"]);
+    play_until(&mut stage, "What does she get?");
     stage.keys("⎋n|");
-    assert_shows(&mut stage, &["Carol", "1 of 2"]);
+    stage.assert_shows(&["Carol", "1 of 2"]);
     stage.keys("|||");
-    assert_shows(&mut stage, &["Carol", "TIMEOUT"]);
-    tell_until(&mut stage, "Unavailable");
-    assert_shows(&mut stage, &["Alice", "REFUSED"]);
+    stage.assert_shows(&["Carol", "TIMEOUT"]);
+    play_until(&mut stage, "Unavailable");
+    stage.assert_shows(&["Alice", "REFUSED"]);
 }
 
 #[test]
 fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
-    let mut stage = preset("split-brain");
-    tell_until(&mut stage, "gives up");
-    assert_shows(&mut stage, &["bob  TIMEOUT", "alice  OK"]);
+    let mut stage = Stage::built_in("split-brain");
+    play_until(&mut stage, "gives up");
+    stage.assert_shows(&["bob  TIMEOUT", "alice  OK"]);
     stage.keys("⏎");
-    assert_shows(&mut stage, &["Details of nyc", "unconfirmed"]);
+    stage.assert_shows(&["Details of nyc", "unconfirmed"]);
     stage.keys("1");
     assert!(
         !stage.text(80, 24).contains("unconfirmed"),
@@ -172,71 +158,67 @@ fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
 
 #[test]
 fn both_sides_that_wrote_are_in_conflict_on_the_cards_and_in_the_events() {
-    let mut stage = preset("cart");
-    tell_until(&mut stage, "Bob's cannot know");
+    let mut stage = Stage::built_in("cart");
+    play_until(&mut stage, "Bob's cannot know");
     for name in ["ams", "lon", "nyc"] {
         assert_card(&mut stage, name, &["conflict"]);
     }
     let logged = |event: &laggard_lab::EventLine| event.text.ends_with("IN CONFLICT with v2");
     assert!(stage.snapshot().events.iter().any(logged));
     while stage.snapshot().script.next < stage.snapshot().script.steps {
-        tell(&mut stage);
+        play_step(&mut stage);
     }
     assert!(!card(&mut stage, "ams").contains("conflict"));
 }
 
-/// What comes next in the story, by its number from 0.
+/// Returns the index of the script's next step.
 fn next(stage: &Stage) -> usize {
     stage.snapshot().script.next
 }
 
 #[test]
-fn after_a_step_back_the_story_tells_what_belongs_there() {
-    let mut stage = preset("favorite-color");
-    tell_until(&mut stage, "Oslo has stored green");
+fn after_a_step_back_the_script_continues_from_there() {
+    let mut stage = Stage::built_in("favorite-color");
+    play_until(&mut stage, "Oslo has stored green");
     let after = next(&stage);
     let there = stage.snapshot().view.position;
     while next(&stage) == after {
         stage.keys(",");
     }
     assert_eq!(next(&stage), after - 2, "the write comes next");
-    tell(&mut stage);
+    play_step(&mut stage);
     assert_eq!(
         stage.snapshot().script.said,
         None,
         "a write says nothing, least of all what was true before it"
     );
-    tell(&mut stage);
+    play_step(&mut stage);
     let snapshot = stage.snapshot();
     assert_eq!((next(&stage), snapshot.view.position), (after, there));
-    assert!(
-        stage.text(80, 24).contains("Oslo has stored green"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["Oslo has stored green"]);
     assert!(snapshot.run.branches().is_empty(), "it is the same story");
-    tell_until(&mut stage, "Which color does he see?");
+    play_until(&mut stage, "Which color does he see?");
 }
 
-/// What was true in the preset's own run need not be after somebody has done something else in between.
+/// A sentence that is true in the preset's own run may be false after the user has changed the run.
 #[test]
-fn a_sentence_that_is_not_so_here_is_told_as_the_story_s() {
-    let mut stage = preset("favorite-color");
-    tell_until(&mut stage, "Oslo has stored green");
+fn a_sentence_is_marked_if_the_run_has_gone_another_way() {
+    let mut stage = Stage::built_in("favorite-color");
+    play_until(&mut stage, "Oslo has stored green");
     assert!(!stage.snapshot().script.changed_by_user);
-    let story = |stage: &mut Stage, by_hand: &str| {
+    let play_to_end = |stage: &mut Stage, by_hand: &str| {
         stage.keys(by_hand);
         let mut marks = Vec::new();
         while next(stage) < stage.snapshot().script.steps {
-            tell(stage);
+            play_step(stage);
             let script = &stage.snapshot().script;
             if let Some(LessonPrompt::Text(_)) = script.said {
                 let text = stage.text(120, 36);
-                let told = ["This run went another way.", "You changed this run."]
+                let shown_marks = ["This run went another way.", "You changed this run."]
                     .map(|mark| text.contains(mark));
                 let fails = matches!(script.claim_result, Some((_, false)));
                 assert_eq!(
-                    told,
+                    shown_marks,
                     [fails && !script.changed_by_user, script.changed_by_user],
                     "{text}"
                 );
@@ -246,39 +228,39 @@ fn a_sentence_that_is_not_so_here_is_told_as_the_story_s() {
         marks
     };
     assert!(
-        story(&mut stage, "3r")
+        play_to_end(&mut stage, "3r")
             .iter()
             .all(|marks| *marks == (false, false)),
         "a read changes nothing"
     );
-    let mut stage = preset("favorite-color");
-    tell(&mut stage);
-    let marks = story(&mut stage, "3w");
-    assert!(marks.iter().all(|(_, improvised)| *improvised), "{marks:?}");
+    let mut stage = Stage::built_in("favorite-color");
+    play_step(&mut stage);
+    let marks = play_to_end(&mut stage, "3w");
+    assert!(marks.iter().all(|(_, is_changed)| *is_changed), "{marks:?}");
     assert!(marks.iter().any(|(fails, _)| *fails), "{marks:?}");
 }
 
 #[test]
-fn undoing_what_the_story_did_takes_the_story_back() {
-    let mut stage = preset("favorite-color");
-    tell_until(&mut stage, "Oslo has stored green");
+fn undoing_a_step_of_the_script_rewinds_the_script() {
+    let mut stage = Stage::built_in("favorite-color");
+    play_until(&mut stage, "Oslo has stored green");
     let after = next(&stage);
     stage.keys("u");
     assert_eq!(
         (next(&stage), stage.snapshot().run.log().len()),
         (after - 2, 0)
     );
-    tell_until(&mut stage, "Oslo has stored green");
+    play_until(&mut stage, "Oslo has stored green");
     assert_eq!((next(&stage), stage.snapshot().run.log().len()), (after, 1));
-    // What people did themselves is no part of it.
+    // Undoing the user's own command leaves the script where it is.
     stage.keys("3pu");
     assert_eq!(next(&stage), after);
 }
 
 #[test]
-fn cards_stay_in_their_columns_when_a_story_begins_to_speak_and_ends() {
+fn cards_stay_in_their_columns_while_a_script_plays() {
     for name in ["favorite-color", "quorum", "cart"] {
-        let mut stage = preset(name);
+        let mut stage = Stage::built_in(name);
         let cards = |stage: &mut Stage| {
             stage.text(80, 24);
             let cards = stage.ui.frame.cards.iter();
@@ -288,7 +270,7 @@ fn cards_stay_in_their_columns_when_a_story_begins_to_speak_and_ends() {
         let before = cards(&mut stage);
         let partition = |stage: &Stage| !stage.snapshot().view.partitions.is_empty();
         while next(&stage) < stage.snapshot().script.steps {
-            tell(&mut stage);
+            play_step(&mut stage);
             assert!(
                 partition(&stage) || cards(&mut stage) == before,
                 "{name}\n{}",
@@ -310,13 +292,13 @@ fn a_message_moves_and_two_messages_on_one_link_are_both_seen() {
     }
     assert!(places.len() > 4, "{places:?}\n{}", stage.text(80, 24));
     let mut stage = Stage::after(2, "ww·");
-    assert_shows(&mut stage, &["v2", "v3"]);
+    stage.assert_shows(&["v2", "v3"]);
 }
 
 #[test]
 fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
-    let mut stage = preset("split-brain");
-    tell_until(&mut stage, "both hold a confirmed ticket");
+    let mut stage = Stage::built_in("split-brain");
+    play_until(&mut stage, "both hold a confirmed ticket");
     let before = stage.snapshot();
     assert!(stage.ui.on_action(Action::NextKey, &before).is_empty());
     stage.settle();
@@ -331,7 +313,7 @@ fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
         stage.snapshot().explained,
         Some((stage.ui.selection.replica, stage.snapshot().focus))
     );
-    tell_until(&mut stage, "Who sits in 12A?");
+    play_until(&mut stage, "Who sits in 12A?");
     assert_eq!(
         shown(&stage),
         "seat12a, alice at ams",

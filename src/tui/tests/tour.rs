@@ -1,4 +1,4 @@
-//! Every preset that is shipped, played through on the screen.
+//! Plays every built-in preset to its end on the screen.
 
 use super::stage::Stage;
 use crate::{
@@ -7,11 +7,11 @@ use crate::{
 };
 
 const SIZES: [(u16, u16); 5] = [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)];
-/// More presses without getting on, and something waits in vain.
+/// After this many key presses without progress, the script counts as stuck.
 const PATIENCE: usize = 60;
 
 /// Checks what every frame has: the time, the key for help, and the whole caption unless a panel hides it.
-fn look(name: &str, stage: &mut Stage) {
+fn check_frames(name: &str, stage: &mut Stage) {
     for (width, height) in SIZES {
         let text = stage.text(width, height);
         let place = format!("{name} at {width}x{height}\n{text}");
@@ -45,7 +45,7 @@ fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
         let mut stage = Stage::new(laggard_preset::parse(name, text.as_bytes()).expect("valid"));
         let steps = stage.snapshot().script.steps;
         let mut stuck = 0;
-        look(name, &mut stage);
+        check_frames(name, &mut stage);
         while stage.snapshot().script.next < steps {
             let next = stage.snapshot().script.next;
             stage.keys(if stage.ui.layer() == KeymapLayer::Question {
@@ -54,11 +54,11 @@ fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
                 "n"
             });
             stage.wait(1_500);
-            stuck = if stage.snapshot().script.next == next {
-                stuck + 1
+            if stage.snapshot().script.next == next {
+                stuck += 1;
             } else {
-                0
-            };
+                stuck = 0;
+            }
             assert!(
                 stuck < PATIENCE,
                 "{name} does not get on at step {next}\n{}",
@@ -69,9 +69,9 @@ fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
                 stage.keys(" ");
             }
             if next.is_multiple_of(4) {
-                look(name, &mut stage);
+                check_frames(name, &mut stage);
             }
         }
-        look(name, &mut stage);
+        check_frames(name, &mut stage);
     }
 }

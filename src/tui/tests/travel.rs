@@ -7,13 +7,10 @@ use laggard_run::script::AwaitedEvent;
 use laggard_sim::{KeyId, Probability, SimDuration, SimTime, scenario::WorkloadSpec};
 
 use super::stage::{Stage, favourite_colour};
-use crate::tui::{
-    registry::{Action, KeymapLayer},
-    ui::Effect,
-};
+use crate::tui::registry::{Action, KeymapLayer};
 
 #[test]
-fn a_mark_on_another_line_is_gone_to_by_its_time_and_never_beyond_the_head() {
+fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {
     let mut stage = Stage::after(3, "w||:mark⏎||||:mark⏎ ");
     let marks: Vec<SimTime> = stage.ui.marks.iter().map(|mark| mark.at.at).collect();
     stage.keys(":branches⏎⏎|");
@@ -33,12 +30,12 @@ fn a_mark_on_another_line_is_gone_to_by_its_time_and_never_beyond_the_head() {
 
 #[test]
 fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
-    let since = |stage: &Stage| stage.snapshot().view.position.at;
-    // Two seconds to the others: green is there when the message is.
+    let now = |stage: &Stage| stage.snapshot().view.position.at;
+    // The write reaches the second replica after 2 s.
     let mut stage = Stage::after(3, "w");
     stage.keys("2ggnewest ack⏎|||");
     assert_eq!(
-        since(&stage),
+        now(&stage),
         SimTime(SimDuration::secs(2).0),
         "{}",
         stage.status()
@@ -49,7 +46,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
         "{}",
         stage.status()
     );
-    // The partition kills what is sent against it.
+    // The partition drops the messages that reach it.
     let stage = Stage::after(3, "wggmessage is dropped⏎p||||||||");
     let snapshot = stage.snapshot();
     assert_eq!(
@@ -65,11 +62,9 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
         "{}",
         stage.status()
     );
-    // Nobody is stale, and nothing is ahead that could fail.
+    // No replica is stale, and no operation that could fail is pending.
     stage.keys(" wu");
-    stage.obey(vec![Effect::Request(LaboratoryRequest::RunTo(
-        AwaitedEvent::Failed,
-    ))]);
+    stage.request(LaboratoryRequest::RunTo(AwaitedEvent::Failed));
     assert!(stage.status().starts_with("never: "), "{}", stage.status());
 }
 
@@ -104,7 +99,7 @@ fn what_goes_wrong_without_a_key_is_known_as_it_happens() {
 }
 
 #[test]
-fn to_travel_ends_what_was_run_for() {
+fn stepping_back_ends_a_run_to_a_condition() {
     let mut stage = Stage::after(3, "wg");
     stage.wait(500);
     assert!(stage.snapshot().run_until.is_some());
@@ -121,7 +116,7 @@ fn to_travel_ends_what_was_run_for() {
 #[test]
 fn what_was_undone_is_no_longer_among_the_events() {
     let mut stage = Stage::after(3, "w|2p|");
-    let told = |stage: &Stage, words: &str| {
+    let count_events = |stage: &Stage, words: &str| {
         stage
             .snapshot()
             .events
@@ -129,16 +124,16 @@ fn what_was_undone_is_no_longer_among_the_events() {
             .filter(|event| event.text.contains(words))
             .count()
     };
-    let partitions = told(&stage, "lon");
+    let partitions = count_events(&stage, "lon");
     stage.keys("u");
     assert!(
-        told(&stage, "lon") < partitions && told(&stage, "v2") > 0,
+        count_events(&stage, "lon") < partitions && count_events(&stage, "v2") > 0,
         "{:?}",
         stage.snapshot().events
     );
     stage.keys("u");
     assert_eq!(
-        (told(&stage, "lon"), told(&stage, "v2")),
+        (count_events(&stage, "lon"), count_events(&stage, "v2")),
         (0, 0),
         "{:?}",
         stage.snapshot().events
@@ -158,19 +153,12 @@ fn after_another_command_what_was_undone_before_is_not_done_again() {
 }
 
 #[test]
-fn a_smaller_cluster_has_nobody_picked_whom_it_lacks() {
+fn loading_a_smaller_cluster_selects_a_replica_that_exists() {
     let mut stage = Stage::after(6, "6");
     let seed = stage.snapshot().scenario.seed;
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Load(
-        Arc::new(favourite_colour(3)),
-        seed,
-    ))]);
+    stage.request(LaboratoryRequest::Load(Arc::new(favourite_colour(3)), seed));
     assert_eq!(stage.ui.selection.replica.index(), 2);
-    assert!(
-        stage.text(80, 24).contains("► 3 nyc"),
-        "{}",
-        stage.text(80, 24)
-    );
+    stage.assert_shows(&["► 3 nyc"]);
 }
 
 #[test]

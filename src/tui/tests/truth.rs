@@ -1,4 +1,5 @@
-//! What the screen says of the cluster is what is so: by laws over all states, without a picture to compare with.
+//! The screen agrees with the state of the cluster. These tests compare it with the snapshot of the
+//! run, and not with a stored frame.
 
 use laggard_lab::ReplicaFreshness;
 use laggard_sim::{NodeId, NodeStatus};
@@ -9,7 +10,7 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 
-/// The text of a part of a picture.
+/// Returns the text in an area of a buffer.
 pub(super) fn text_of(buffer: &Buffer, area: Rect) -> String {
     let row = |y| {
         (area.x..area.right())
@@ -67,22 +68,8 @@ fn no_message_is_drawn_beyond_the_partition_that_will_stop_it() {
         for (width, height) in [(80, 24), (120, 36), (200, 55)] {
             let buffer = stage.buffer(width, height);
             let [ams, lon] = [0, 1].map(|index| stage.ui.frame.cards[index]);
-            let below = Rect::new(0, ams.bottom(), width, 4);
-            let near = text_of(
-                &buffer,
-                Rect {
-                    width: lon.x,
-                    ..below
-                },
-            );
-            let far = text_of(
-                &buffer,
-                Rect {
-                    x: lon.x,
-                    width: width - lon.x,
-                    ..below
-                },
-            );
+            let near = text_of(&buffer, Rect::new(0, ams.bottom(), lon.x, 4));
+            let far = text_of(&buffer, Rect::new(lon.x, ams.bottom(), width - lon.x, 4));
             assert!(
                 near.contains("v2") && !far.contains("v2"),
                 "{}",
@@ -110,7 +97,8 @@ fn fog_shows_what_was_said_and_not_what_is() {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
     let mut stage = Stage::new(scenario);
-    // lon tells ams of green; then it takes red, which ams is never told, for a partition stands between.
+    // Ams receives green from lon. Then lon accepts red behind a partition, so ams never receives
+    // it.
     stage.keys("2w|||2p2w|||1:fog⏎");
     let snapshot = stage.snapshot();
     let held = |node: NodeId| format!("{:?}", snapshot.view.replicas[node.index()].held[0]);

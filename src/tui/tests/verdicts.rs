@@ -1,4 +1,5 @@
-//! What went wrong, on the screen: marks, badges, the list, and stopping where it happens.
+//! Anomalies on the screen: their marks and badges, the list of verdicts, and stopping the clock at
+//! one.
 
 use laggard_lab::EventCategory;
 
@@ -11,19 +12,19 @@ use crate::{
     },
 };
 
-/// Green is written at ams as alice, who then reads blue at lon: stale, and not her own write.
-fn not_her_own() -> Stage {
+/// Writes green at ams and reads blue at lon, which is stale and breaks read-your-writes.
+fn stale_read() -> Stage {
     Stage::after(3, "w|2r")
 }
 
 #[test]
 fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future() {
-    let mut stage = not_her_own();
+    let mut stage = stale_read();
     let broken = stage.snapshot().anomaly_counts().0;
     assert!(broken >= 1);
     stage.act(KeymapLayer::Main, Action::ToStart);
     assert_eq!(stage.snapshot().anomaly_counts(), (0, broken));
-    // Another future begins here: nothing has gone wrong in it.
+    // This write starts a new branch, which has no anomaly.
     stage.keys("w");
     assert_eq!(stage.snapshot().anomaly_counts(), (0, 0));
     stage.keys(":branches⏎⏎");
@@ -36,7 +37,7 @@ fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future()
 
 #[test]
 fn a_read_that_breaks_a_promise_says_so_in_words() {
-    let mut stage = not_her_own();
+    let mut stage = stale_read();
     let snapshot = stage.snapshot();
     let read = &snapshot.events[0];
     assert_eq!(read.category, EventCategory::StaleRead);
@@ -51,32 +52,36 @@ fn a_read_that_breaks_a_promise_says_so_in_words() {
 
 #[test]
 fn what_would_have_prevented_it_is_tried() {
-    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
+    let mut stage = Stage::built_in("favorite-color");
     stage.keys("w|2r");
     stage.act(KeymapLayer::Main, Action::ToStart);
     stage.act(KeymapLayer::Main, Action::NextAnomaly);
     stage.keys("e");
     let snapshot = stage.snapshot();
-    let told = snapshot.explanation.lines.join("\n");
+    let explanation = snapshot.explanation.lines.join("\n");
     let line = |begins: &str| {
-        told.lines()
+        explanation
+            .lines()
             .find(|line| line.starts_with(begins))
-            .unwrap_or_else(|| panic!("{told}"))
+            .unwrap_or_else(|| panic!("{explanation}"))
     };
     assert!(
         line("What would have prevented it").contains("reads and writes at QUORUM"),
-        "{told}"
+        "{explanation}"
     );
     assert!(
         line("These would not have helped").contains("hybrid logical clocks"),
-        "{told}"
+        "{explanation}"
     );
-    assert!(!told.contains("Trying"), "all is known: {told}");
+    assert!(
+        !explanation.contains("Trying"),
+        "all is known: {explanation}"
+    );
 }
 
 #[test]
 fn enter_on_what_would_have_prevented_it_shows_both_runs() {
-    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
+    let mut stage = Stage::built_in("favorite-color");
     stage.keys("w|2r");
     stage.keys("e⏎");
     let text = stage.text(120, 36);
@@ -87,13 +92,13 @@ fn enter_on_what_would_have_prevented_it_shows_both_runs() {
         .unwrap_or_default();
     let counts = reads
         .split_whitespace()
-        .filter(|it| it.parse::<u32>().is_ok());
+        .filter(|word| word.parse::<u32>().is_ok());
     assert_eq!(counts.collect::<Vec<_>>(), ["1", "0"], "{text}");
 }
 
 #[test]
 fn badges_say_what_held_what_broke_and_what_nobody_tested() {
-    let mut stage = not_her_own();
+    let mut stage = stale_read();
     stage.keys("⏎");
     let text = stage.text(120, 36);
     assert!(

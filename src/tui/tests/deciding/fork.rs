@@ -1,4 +1,5 @@
-//! The fork names what has really decided, and exists only while that is news.
+//! The fork of two concurrent writes names the rule that decided between them, and is shown only
+//! until the next write.
 
 use laggard_lab::{ClockState, Observer};
 use laggard_sim::NodeId;

@@ -1,4 +1,4 @@
-//! The instant at which a script ends, ready to be drawn.
+//! A snapshot of the instant at which a script ends, ready to be drawn.
 
 use std::sync::Arc;
 
