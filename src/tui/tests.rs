@@ -1,5 +1,6 @@
 //! Tests of the whole screen with the real actor behind it. Time passes only when a test lets it.
 
+mod advice;
 mod budget;
 mod captions;
 mod class;
@@ -27,12 +28,11 @@ mod properties;
 mod random;
 pub(crate) mod regions;
 mod ribbons;
+mod script;
 mod settings;
 mod sizes;
 mod sql;
 pub(crate) mod stage;
-mod story;
-mod told;
 mod tour;
 mod travel;
 mod truth;
