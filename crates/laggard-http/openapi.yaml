@@ -1,6 +1,7 @@
-# The HTTP interface in the words of OpenAPI 3.1. A test adds the schemas of the program's types and writes `openapi.json`, which
-# the program serves: `UPDATE_DOCS=1 cargo test --lib shipped_document`. The tables of `docs/http.md` come from this file, too:
-# `UPDATE_DOCS=1 cargo test --test docs`. The parts under `x-shared` appear wherever an alias names them.
+# The HTTP interface in OpenAPI 3.1. The parts under `x-shared` appear wherever an alias names them.
+#
+# After a change, run `cargo xtask schema` and `cargo xtask docs`. The first writes `openapi.json`,
+# which the server embeds, and the second writes the tables of `docs/http.md`.
 openapi: 3.1.0
 info:
   title: laggard

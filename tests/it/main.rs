@@ -2,7 +2,6 @@
 
 mod browser;
 mod command_line;
-mod docs;
 mod find;
 mod grade;
 mod handout;

@@ -26,7 +26,7 @@ use crate::{
 
 /// The cluster at one moment.
 #[derive(Debug, Serialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct ClusterSummary<'a> {
     clients: Vec<&'a str>,
     clock: &'static str,
@@ -40,7 +40,7 @@ pub(crate) struct ClusterSummary<'a> {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct VerdictSummary {
     judged: String,
     /// The observation behind the verdict.
@@ -50,7 +50,7 @@ struct VerdictSummary {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct ReplicaSummary<'a> {
     /// By key: its value; several if versions conflict, `null` for a deleted one.
     holds: BTreeMap<&'a str, Vec<Json>>,

@@ -51,5 +51,7 @@ mod story;
 
 pub use access::parse_join_code;
 pub use address::{listen, parse_address};
+#[cfg(feature = "schema")]
+pub use openapi::generate::generate_openapi;
 pub use origin::parse_host_name;
 pub use server::run;

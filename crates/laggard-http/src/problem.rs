@@ -61,8 +61,8 @@ impl HttpError {
 
 /// The JSON of an error.
 #[derive(Debug, Serialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
-#[cfg_attr(all(test, feature = "schema"), schemars(rename = "Problem"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Problem"))]
 pub(crate) struct ProblemDetails {
     /// What went wrong.
     detail: String,

@@ -37,32 +37,20 @@ type JsonObject = Map<String, Json>;
 
 /// Changes a counter or a set.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum PatchOperation {
     /// Adds to a counter.
-    Increment(
-        #[cfg_attr(all(test, feature = "schema"), schemars(range(min = 1, max = MAX_AMOUNT)))] u32,
-    ),
+    Increment(#[cfg_attr(feature = "schema", schemars(range(min = 1, max = MAX_AMOUNT)))] u32),
     /// Subtracts from a counter.
-    Decrement(
-        #[cfg_attr(all(test, feature = "schema"), schemars(range(min = 1, max = MAX_AMOUNT)))] u32,
-    ),
+    Decrement(#[cfg_attr(feature = "schema", schemars(range(min = 1, max = MAX_AMOUNT)))] u32),
     /// Adds an element to a set.
     Add(
-        #[cfg_attr(
-            all(test, feature = "schema"),
-            schemars(with = "crate::openapi::tests::Value")
-        )]
-        Literal,
+        #[cfg_attr(feature = "schema", schemars(with = "crate::openapi::generate::Value"))] Literal,
     ),
     /// Removes an element from a set: every copy that the replica has seen.
     Remove(
-        #[cfg_attr(
-            all(test, feature = "schema"),
-            schemars(with = "crate::openapi::tests::Value")
-        )]
-        Literal,
+        #[cfg_attr(feature = "schema", schemars(with = "crate::openapi::generate::Value"))] Literal,
     ),
 }
 

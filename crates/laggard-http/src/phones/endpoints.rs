@@ -81,11 +81,11 @@ fn html_response(content_security_policy: &str, page: String) -> Response {
 }
 
 #[derive(Deserialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(crate) struct JoinRequest {
     /// The participant's name.
-    #[cfg_attr(all(test, feature = "schema"), schemars(length(min = 1)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1)))]
     name: String,
 }
 
@@ -129,7 +129,7 @@ pub(crate) async fn leave(service: ServiceState, headers: HeaderMap) -> HttpResu
 }
 
 #[derive(Deserialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(crate) struct VoteRequest {
     /// Index of the chosen answer.
@@ -158,11 +158,11 @@ pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes)
 }
 
 #[derive(Deserialize)]
-#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(crate) struct OperationRequest {
     /// The value to write; without it the request reads.
-    #[cfg_attr(all(test, feature = "schema"), schemars(length(min = 1, max = MAX_VALUE_LENGTH)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = MAX_VALUE_LENGTH)))]
     write: Option<String>,
     /// Means the participant's own key. In a story every write does.
     #[serde(default)]

@@ -1,0 +1,75 @@
+//! Runs the commands of the docs as a reader would: in a shell, with `laggard` on the search path.
+
+use std::{env, fs, path::Path, process::Command};
+
+use anyhow::{Context as _, Result, ensure};
+use tempfile::TempDir;
+
+use crate::repository::{root, write};
+
+/// The exit statuses with which `laggard` reports a verdict: holds, violated and unknown.
+const VERDICT_STATUSES: [i32; 3] = [0, 1, 3];
+
+/// A temporary folder in which commands run.
+pub(super) struct Shell {
+    folder: TempDir,
+}
+
+impl Shell {
+    /// Creates the folder, with a link to this executable under the name `laggard`. `main`
+    /// recognises that name and behaves as the program.
+    pub(super) fn new() -> Result<Self> {
+        let executable = env::current_exe()?;
+        // A hard link must be on the same file system as its target.
+        let build_folder = executable.parent().context("xtask is in no folder")?;
+        let folder = tempfile::tempdir_in(build_folder)?;
+        fs::hard_link(&executable, folder.path().join("laggard"))?;
+        Ok(Self { folder })
+    }
+
+    pub(super) fn add_file(&self, name: &str, text: &str) -> Result<()> {
+        write(&self.folder.path().join(name), text)
+    }
+
+    /// Runs one command line and returns its standard output. Fails if the command is refused.
+    pub(super) fn run(&self, line: &str) -> Result<String> {
+        self.copy_named_files(line)?;
+
+        let folder = self.folder.path();
+        let output = Command::new("sh")
+            .args(["-c", line])
+            .current_dir(folder)
+            // The settings of the person who runs xtask must not reach the docs.
+            .env_clear()
+            .env("HOME", folder)
+            .env(
+                "PATH",
+                format!("{}:{}", folder.display(), env::var("PATH")?),
+            )
+            .output()
+            .context("cannot start sh")?;
+
+        // A pipe hides the exit status of its first command, so look at the messages too.
+        let messages = String::from_utf8_lossy(&output.stderr);
+        let has_verdict = output
+            .status
+            .code()
+            .is_some_and(|status| VERDICT_STATUSES.contains(&status));
+        ensure!(
+            has_verdict && !messages.contains("error:"),
+            "`{line}` failed:\n{messages}"
+        );
+        Ok(String::from_utf8(output.stdout)?)
+    }
+
+    /// Copies the files of the repository that `line` names, such as `assets/histories/set.edn`.
+    fn copy_named_files(&self, line: &str) -> Result<()> {
+        for word in line.split(' ') {
+            let source = root().join(word);
+            if Path::new(word).is_relative() && source.is_file() {
+                write(&self.folder.path().join(word), fs::read(source)?)?;
+            }
+        }
+        Ok(())
+    }
+}

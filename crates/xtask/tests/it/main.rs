@@ -1,0 +1,8 @@
+//! Tests that the generated files are up to date, and that the docs tell the truth.
+
+mod examples;
+mod generated;
+mod links;
+mod questions;
+mod support;
+mod systems;
