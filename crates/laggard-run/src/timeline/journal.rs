@@ -55,9 +55,7 @@ impl FactJournal {
     pub(super) fn append_step(&mut self, facts: &mut Vec<Fact>) {
         let forgotten = self.facts.forgotten();
         self.facts.keep_newest(KEPT_FACTS + facts.len());
-        for fact in facts.drain(..) {
-            self.facts.push(fact);
-        }
+        self.facts.append(facts);
         if self.facts.forgotten() > forgotten {
             self.find_first_whole_step();
         }

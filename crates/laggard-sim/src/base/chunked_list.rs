@@ -96,6 +96,18 @@ impl<T, const CHUNK: usize> ChunkedList<T, CHUNK> {
         self.newest.push(item);
     }
 
+    /// Moves all `items` to the end of the list, as pushing each of them does.
+    #[inline]
+    pub fn append(&mut self, items: &mut Vec<T>) {
+        if !self.is_empty() && self.newest.len() + items.len() <= CHUNK {
+            self.newest.append(items);
+            return;
+        }
+        for item in items.drain(..) {
+            self.push(item);
+        }
+    }
+
     fn full_len(&self) -> usize {
         self.full_chunks.len() * CHUNK
     }
