@@ -62,7 +62,7 @@ pub(crate) fn parse_level(
 ) -> Result<ConsistencyLevel, ValueError> {
     let settings = &snapshot.view.settings;
     let Some(level) = ConsistencyLevel::parse(text) else {
-        let known = level_names(settings);
+        let known = level_names(settings).to_owned();
         return Err(ValueError::UnknownLevel { known });
     };
     if let Err(error) = settings.check_level(level, operation) {

@@ -85,7 +85,7 @@ fn stages() -> Vec<Stage> {
 /// Returns the value that a setting shows.
 fn value(stage: &Stage, setting: SettingId) -> String {
     match setting.state(&stage.snapshot()) {
-        Ok(state) => state.value,
+        Ok(current) => current.value,
         Err(why) => format!("missing: {why}"),
     }
 }
@@ -225,12 +225,12 @@ fn an_end_of_the_scale_says_so() {
 fn arrows_change_n_in_all_zones_and_typing_changes_it_in_one() {
     let mut stage = of_preset("cassandra-multi-dc");
     assert_eq!(value(&stage, SettingId::Copies), "eu 3, us 3");
-    let state = SettingId::Copies.state(&stage.snapshot()).expect("a state");
+    let copies = SettingId::Copies.state(&stage.snapshot()).expect("a state");
     assert!(
-        state.command_for(TurnDirection::Up).is_none(),
+        copies.command_for(TurnDirection::Up).is_none(),
         "no zone has more than three replicas"
     );
-    let fewer = state.command_for(TurnDirection::Down).expect("a command");
+    let fewer = copies.command_for(TurnDirection::Down).expect("a command");
     stage.execute(fewer.clone());
     assert_eq!(value(&stage, SettingId::Copies), "eu 2, us 2");
 

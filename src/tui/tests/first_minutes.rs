@@ -36,20 +36,20 @@ fn a_script_begins_the_same_whatever_the_user_did_before() {
         };
         let untouched = begin("");
         for (keys, branches) in [("w", 1), ("w|2r", 1), ("2pw||c", 1), ("w|,", 1), ("|||", 0)] {
-            let begun = begin(keys);
+            let snapshot = begin(keys);
             let name = &scenario.title;
             assert_eq!(
-                begun.script.said, untouched.script.said,
+                snapshot.script.said, untouched.script.said,
                 "{name} after {keys}"
             );
             assert_eq!(
-                begun.view.position, untouched.view.position,
+                snapshot.view.position, untouched.view.position,
                 "{name} after {keys}"
             );
-            assert_eq!(begun.events, untouched.events, "{name} after {keys}");
-            assert!(!begun.script.changed_by_user, "{name} after {keys}");
+            assert_eq!(snapshot.events, untouched.events, "{name} after {keys}");
+            assert!(!snapshot.script.changed_by_user, "{name} after {keys}");
             assert_eq!(
-                begun.run.branches().len(),
+                snapshot.run.branches().len(),
                 branches,
                 "{name} after {keys}: the user's run is kept"
             );

@@ -29,7 +29,7 @@ fn levels() -> Result<String> {
         let rules = scenario.level.as_ref().context("a level has no goal")?;
         table.add_row(&[
             &format!("{} `{name}`", index + 1),
-            &scenario.title,
+            &scenario.title.to_string(),
             &rules.goal,
         ]);
     }
