@@ -175,7 +175,7 @@ impl Ui {
             RemotePause => self.control_time(PauseOrRun, snapshot)?,
             Branches => self.open_branches(snapshot)?,
             MarkMoment => self.toggle_mark(snapshot)?,
-            LuckCurve => self.toggle_luck_curve(),
+            RecurrenceCurve => self.toggle_recurrence_curve(),
             TurningPoint => self.go_to_turning_point(snapshot)?,
             Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | Reveal => {
                 self.on_question_action(action, snapshot)?

@@ -231,7 +231,7 @@ impl StatefulWidget for Ribbons<'_> {
         let chart = snapshot.chart();
         let Causes { past, legend } = self.causes(&chart);
         let legend_height = cells(legend.width().div_ceil(usize::from(area.width.max(1))));
-        let mut curve = snapshot.luck_curve.as_ref();
+        let mut curve = snapshot.recurrence_curve.as_ref();
         if !self.shows_recurrence || snapshot.has_question() {
             curve = None;
         }

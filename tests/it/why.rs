@@ -1,8 +1,8 @@
 //! `laggard run PRESET --why` and `--set` in the real program: kinds of mistakes that explanations by rule used to make.
 
-mod luck;
 mod names;
 mod prevention;
+mod recurrence;
 mod replay;
 mod sql;
 mod support;

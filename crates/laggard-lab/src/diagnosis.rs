@@ -15,11 +15,11 @@
 mod admin_options;
 mod change_options;
 mod cure_trials;
-mod luck_curve;
-mod luck_survey;
-mod luck_trial;
 mod operation_costs;
 mod prevention;
+mod recurrence_curve;
+mod recurrence_survey;
+mod recurrence_trial;
 mod repair_attempt;
 mod repair_options;
 mod target;
@@ -34,9 +34,9 @@ use std::{
 use cure_trials::CureTrials;
 use laggard_run::Timeline;
 use laggard_sim::{MessageId, NodeId, action::Command, scenario::PresetChange};
-pub use luck_curve::{LuckCurve, LuckMoment};
-pub use luck_survey::LuckSurvey;
 use prevention::ChangedReplay;
+pub use recurrence_curve::{RecurrenceCurve, RecurrenceMoment};
+pub use recurrence_survey::RecurrenceSurvey;
 pub use repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use repair_attempt::{MissingWrites, RepairAttempt, RepairGoal, SimulationFork};
 pub use repair_options::effect;

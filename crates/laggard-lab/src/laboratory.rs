@@ -175,7 +175,7 @@ impl Laboratory {
             verdicts: crate::snapshot::verdicts_on_demand(run, self.judge.clone()),
             notification: self.notification.clone(),
             comparison,
-            luck_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),
+            recurrence_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),
             ..instant
         }
     }
@@ -346,7 +346,7 @@ impl Laboratory {
             Request::Explain(about) => self.diagnoses.explain(about),
             Request::ExplainLatest(node, key) => self.diagnoses.explain_latest(node, key),
             Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
-            Request::ToggleLuckCurve => self.toggle_luck_survey(),
+            Request::ToggleRecurrenceCurve => self.toggle_recurrence_survey(),
             Request::Reload(..) if cfg!(target_family = "wasm") => {}
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
             Request::Load(scenario, seed) => {

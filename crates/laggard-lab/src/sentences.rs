@@ -32,12 +32,12 @@ mod conditions;
 mod config;
 mod events;
 mod explanations;
-mod luck;
 mod news;
 mod operations;
 mod outcomes;
 mod partitions;
 mod protocols;
+mod recurrence;
 mod refusals;
 mod reload;
 mod requests;
@@ -64,7 +64,6 @@ pub use explanations::{
     commands_text, delivery_text, endless_wait_text, missing_write_text, prevention_lines,
     read_text, repair_text,
 };
-pub use luck::{LUCK_OFFER, LuckFinding, luck_heading, luck_text};
 pub use news::{
     Contents, Headline, Laggard, MissedWrite, News, Totals, fog_headline, split_first_sentence,
 };
@@ -77,6 +76,7 @@ pub use partitions::{partition_name, partition_side, partition_text};
 pub use protocols::{
     clock_setting, failover_setting, option_meaning, rollback_source_text, write_order_text,
 };
+pub use recurrence::{RECURRENCE_OFFER, RecurrenceFinding, recurrence_heading, recurrence_text};
 pub use refusals::{Refusal, command_error_text};
 pub use reload::{ReloadProblem, SkipReason};
 pub use requests::CallError;

@@ -43,7 +43,7 @@ use crate::{
     EventLine, Explanation, GoalAttempt, Notification, ReloadReport, ReplicaFreshness, Speed,
     StepFocus, TimePrecision, ToldRead,
     chart::{Detail, KeyChart},
-    diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
+    diagnosis::{DeliveryPreviews, RecurrenceCurve, RepairPlan},
     explain::{explanation::preview_deliveries, told_read::anomaly_to_explain},
     snapshot::{
         cache::{AnswerCache, SnapshotCache},
@@ -116,7 +116,7 @@ pub struct Snapshot {
     pub notification: Notification,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
-    pub luck_curve: Option<LuckCurve>,
+    pub recurrence_curve: Option<RecurrenceCurve>,
 }
 
 #[derive(Debug, Clone)]
@@ -312,7 +312,7 @@ impl Snapshot {
             breakpoint: None,
             notification: Notification::default(),
             comparison: None,
-            luck_curve: None,
+            recurrence_curve: None,
             run,
         }
     }

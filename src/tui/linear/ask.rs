@@ -13,7 +13,8 @@
 use std::{cell::Cell, mem, sync::Arc};
 
 use laggard_lab::{
-    Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision, sentences::LUCK_OFFER,
+    Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision,
+    sentences::RECURRENCE_OFFER,
 };
 use laggard_run::{CommandSource, check::Verdict, script::LessonPrompt};
 
@@ -76,7 +77,7 @@ impl Repl {
         match request {
             LaboratoryRequest::Comparison(_) => say("side by side is for the screen"),
             LaboratoryRequest::Step => self.step(say),
-            LaboratoryRequest::ToggleLuckCurve => self.print_luck_curve(say),
+            LaboratoryRequest::ToggleRecurrenceCurve => self.print_recurrence_curve(say),
             request => self.run_request(request, say),
         }
         self.print_script(say);
@@ -101,20 +102,20 @@ impl Repl {
         let explanation = self.snapshot().explanation.clone();
         say(&explanation.lines.join("\n"));
         if explanation.is_about_anomaly {
-            say(LUCK_OFFER);
+            say(RECURRENCE_OFFER);
         }
         self.run_request(LaboratoryRequest::Explain(None), say);
     }
 
     /// Prints the curve of the last anomaly. The request toggles the curve, so an existing one is
     /// removed first.
-    fn print_luck_curve(&mut self, say: LineOutput<'_>) {
-        if self.snapshot().luck_curve.is_some() {
-            self.run_request(LaboratoryRequest::ToggleLuckCurve, say);
+    fn print_recurrence_curve(&mut self, say: LineOutput<'_>) {
+        if self.snapshot().recurrence_curve.is_some() {
+            self.run_request(LaboratoryRequest::ToggleRecurrenceCurve, say);
         }
-        self.run_request(LaboratoryRequest::ToggleLuckCurve, say);
+        self.run_request(LaboratoryRequest::ToggleRecurrenceCurve, say);
         self.laboratory.finish_lanes();
-        if let Some(curve) = &self.snapshot().luck_curve {
+        if let Some(curve) = &self.snapshot().recurrence_curve {
             say(&curve.sentences().join("\n"));
         }
     }

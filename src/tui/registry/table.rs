@@ -225,7 +225,7 @@ actions! {
         "Go to the next thing that goes wrong: a stale read, a broken guarantee, a lost write.",
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
-    LuckCurve "luck-curve" Time Hidden "when decided?" also "chance probability" =>
+    RecurrenceCurve "luck-curve" Time Hidden "when decided?" also "chance probability" =>
         "When was it decided? Draw how often the explained or last anomaly returns with other seeds from each moment; run it again to hide the curve.",
     TurningPoint "turning-point" Time Hidden "turning point" =>
         "Go to the turning point of that curve: the step at which it rises most.",

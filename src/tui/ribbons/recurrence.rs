@@ -1,7 +1,7 @@
 //! Draws a curve under the time axis that shows how often an anomaly recurs when the run continues
 //! from each moment with other seeds.
 
-use laggard_lab::diagnosis::LuckCurve;
+use laggard_lab::diagnosis::RecurrenceCurve;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -21,11 +21,11 @@ use crate::terminal::{
 const CURVE_HEIGHT: u16 = 2;
 
 /// Returns the rows of the curve and its sentences.
-pub(super) fn height(curve: &LuckCurve, styles: Styles<'_>, width: u16) -> u16 {
+pub(super) fn height(curve: &RecurrenceCurve, styles: Styles<'_>, width: u16) -> u16 {
     CURVE_HEIGHT + cells(sentences(curve, styles, width).len())
 }
 
-fn sentences(curve: &LuckCurve, styles: Styles<'_>, width: u16) -> Vec<Line<'static>> {
+fn sentences(curve: &RecurrenceCurve, styles: Styles<'_>, width: u16) -> Vec<Line<'static>> {
     let [heading, finding] = curve.sentences();
     let mut lines = Vec::new();
     for (text, role) in [(heading, ColourRole::Dim), (finding, ColourRole::Text)] {
@@ -35,7 +35,7 @@ fn sentences(curve: &LuckCurve, styles: Styles<'_>, width: u16) -> Vec<Line<'sta
     lines
 }
 
-pub(super) fn draw(scene: Scene<'_>, curve: &LuckCurve, area: Rect, buffer: &mut Buffer) {
+pub(super) fn draw(scene: Scene<'_>, curve: &RecurrenceCurve, area: Rect, buffer: &mut Buffer) {
     let [plot, text] = Layout::vertical([Length(CURVE_HEIGHT), Fill(1)]).areas(area);
     Paragraph::new(sentences(curve, scene.styles, area.width)).render(text, buffer);
     let [scale, plot] =
@@ -67,7 +67,7 @@ pub(super) fn draw(scene: Scene<'_>, curve: &LuckCurve, area: Rect, buffer: &mut
 
 /// Returns the number of recurrences for each column. A column takes the lowest count of its
 /// period, so that a rise at the very start is visible.
-fn returns_by_column(scene: Scene<'_>, curve: &LuckCurve) -> Vec<u32> {
+fn returns_by_column(scene: Scene<'_>, curve: &RecurrenceCurve) -> Vec<u32> {
     let times = curve
         .moments
         .iter()

@@ -1,6 +1,6 @@
 //! The keys for the curve that shows how often an anomaly recurs with other seeds.
 
-use laggard_lab::sentences::{LuckFinding, Refusal};
+use laggard_lab::sentences::{RecurrenceFinding, Refusal};
 
 use super::stage::Stage;
 use crate::terminal::theme::ASCII;
@@ -9,8 +9,8 @@ use crate::terminal::theme::ASCII;
 fn with_curve(mut stage: Stage) -> Stage {
     loop {
         let snapshot = stage.snapshot();
-        let curve = snapshot.luck_curve.as_ref().expect("a curve");
-        if !matches!(curve.finding(), LuckFinding::Trying { .. }) {
+        let curve = snapshot.recurrence_curve.as_ref().expect("a curve");
+        if !matches!(curve.finding(), RecurrenceFinding::Trying { .. }) {
             return stage;
         }
         stage.frame();
@@ -21,15 +21,15 @@ fn with_curve(mut stage: Stage) -> Stage {
 fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_its_branch() {
     let mut stage = Stage::built_in("lossy-network");
     stage.keys(":turning-point⏎");
-    assert_eq!(stage.refusal(), Some(&Refusal::NoLuckCurve));
+    assert_eq!(stage.refusal(), Some(&Refusal::NoRecurrenceCurve));
     stage.keys(":next-anomaly⏎|:next-anomaly⏎|:luck-curve⏎");
     let mut stage = with_curve(stage);
-    let curve = stage.snapshot().luck_curve.clone().expect("a curve");
+    let curve = stage.snapshot().recurrence_curve.clone().expect("a curve");
     stage.keys(":turning-point⏎");
     assert_eq!(Some(stage.snapshot().view.position), curve.turning_point());
-    assert_eq!(stage.snapshot().luck_curve, Some(curve));
+    assert_eq!(stage.snapshot().recurrence_curve, Some(curve));
     stage.keys("p");
-    assert_eq!(stage.snapshot().luck_curve, None);
+    assert_eq!(stage.snapshot().recurrence_curve, None);
 }
 
 #[test]

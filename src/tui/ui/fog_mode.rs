@@ -59,7 +59,7 @@ impl FogMode {
             Action::Verdicts => "verdicts",
             Action::NextAnomaly
             | Action::PreviousAnomaly
-            | Action::LuckCurve
+            | Action::RecurrenceCurve
             | Action::TurningPoint => "what went wrong",
             Action::Filter => "the operations of others",
             _ => return None,

@@ -1,7 +1,7 @@
 //! The luck curve of an anomaly, which advances in slices.
 
 use super::state::Laboratory;
-use crate::{StatusMessage, diagnosis::LuckSurvey};
+use crate::{StatusMessage, diagnosis::RecurrenceSurvey};
 
 const SURVEY_SLICE: usize = 10_000;
 
@@ -15,7 +15,7 @@ impl Laboratory {
     }
 
     /// Starts the curve of the explained anomaly, else of the last one. Ends a curve, unless another anomaly is explained.
-    pub(super) fn toggle_luck_survey(&mut self) {
+    pub(super) fn toggle_recurrence_survey(&mut self) {
         let explained = self.diagnoses.explained_anomaly(&self.timeline);
         if self
             .survey
@@ -35,7 +35,7 @@ impl Laboratory {
         let Some(anomaly) = explained.or_else(last) else {
             return self.notify(StatusMessage::NoEarlierAnomaly);
         };
-        match LuckSurvey::new(&self.timeline, &anomaly) {
+        match RecurrenceSurvey::new(&self.timeline, &anomaly) {
             Ok(survey) => self.survey = Some(survey),
             Err(why) => self.notify(why),
         }

@@ -64,7 +64,7 @@ pub enum LaboratoryRequest {
     /// Plays the changes of the present explanation under many seeds.
     TryCures,
     /// Finds out when the explained anomaly was decided, or else the last one; or ends that.
-    ToggleLuckCurve,
+    ToggleRecurrenceCurve,
     /// Shows another run beside the line, or none.
     Comparison(Option<CompareWith>),
     /// Publishes a snapshot, for an animation between two events.
@@ -79,11 +79,16 @@ impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(crate) fn changes_the_run(&self) -> bool {
         use LaboratoryRequest::{
-            CancelReplay, Explain, ExplainLatest, Frame, ToggleLuckCurve, TryCures,
+            CancelReplay, Explain, ExplainLatest, Frame, ToggleRecurrenceCurve, TryCures,
         };
         !matches!(
             self,
-            CancelReplay | Frame | Explain(_) | ExplainLatest(..) | TryCures | ToggleLuckCurve
+            CancelReplay
+                | Frame
+                | Explain(_)
+                | ExplainLatest(..)
+                | TryCures
+                | ToggleRecurrenceCurve
         )
     }
 }

@@ -16,8 +16,9 @@ use serde::{Deserialize, Serialize};
 use super::diagnoses::ActiveDiagnoses;
 use crate::{
     ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport, SavedRun, ScriptView,
-    Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun, diagnosis::LuckSurvey,
-    laboratory::reload_plan::ReloadPlan, snapshot::cache::SnapshotCache,
+    Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun,
+    diagnosis::RecurrenceSurvey, laboratory::reload_plan::ReloadPlan,
+    snapshot::cache::SnapshotCache,
 };
 
 /// What the first stale read does to the clock. Unless it is ignored, a lost write stops the clock too.
@@ -141,7 +142,7 @@ pub struct Laboratory {
     pub(super) goal_attempt: Option<GoalAttempt>,
     pub(super) class_copy: ClassCopy,
     pub(super) diagnoses: ActiveDiagnoses,
-    pub(super) survey: Option<LuckSurvey>,
+    pub(super) survey: Option<RecurrenceSurvey>,
     pub(super) notification: Notification,
     pub(super) judge: ConsistencyChecker,
     /// The number of operations that the run had when the judge last saw it.

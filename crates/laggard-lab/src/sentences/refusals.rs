@@ -83,7 +83,7 @@ pub enum Refusal {
     #[error("this line ends at {end}, before mark {number}")]
     MarkBeyondEnd { number: u8, end: String },
     #[error("there is no curve yet: :luck-curve draws it, after an anomaly")]
-    NoLuckCurve,
+    NoRecurrenceCurve,
     #[error("the curve is not complete yet")]
     IncompleteCurve,
     #[error("the curve shows no turning point")]

@@ -35,7 +35,9 @@ use laggard_sim::{
 
 use self::{
     events::{config_commands, fault_events, replication_events, write_events},
-    explanations::{deliveries, findings, luck_findings, missing_writes, repairs, write_findings},
+    explanations::{
+        deliveries, findings, missing_writes, recurrence_findings, repairs, write_findings,
+    },
 };
 use super::*;
 
@@ -475,7 +477,7 @@ fn every_sentence() {
         WriteOutcome::RolledBack,
         WriteOutcome::Lost,
     ];
-    part("When an anomaly was decided", luck_findings());
+    part("When an anomaly was decided", recurrence_findings());
     part(
         "What became of a write",
         fates.map(|fate| write_outcome_text(fate).to_owned()).into(),

@@ -5,8 +5,8 @@ use serde_json::{Map, Value, json};
 
 use crate::{
     file::Preset,
-    validate::rules::{KeyConstraint, constraints},
     systems::SYSTEM_ALIASES,
+    validate::rules::{KeyConstraint, constraints},
 };
 
 /// Derives the schema from the Rust types. `cargo xtask schema` saves the result in

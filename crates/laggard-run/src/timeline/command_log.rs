@@ -156,9 +156,9 @@ impl Timeline {
 
     /// As [`Self::fork`], but all later draws follow from `luck`: delays, losses, timers. The workload stays the same.
     #[must_use]
-    pub fn fork_with_luck(&self, luck: Seed) -> Self {
+    pub fn fork_with_new_seed(&self, luck: Seed) -> Self {
         let mut state = RunState::clone(&self.live);
-        state.simulation.change_luck(luck);
+        state.simulation.reseed(luck);
         self.fork_from(state)
     }
 
@@ -169,7 +169,7 @@ impl Timeline {
 
     /// A new run with the same workload. Also the draws before the first step follow from `luck`: the phases of timers.
     #[must_use]
-    pub fn restarted_with_luck(&self, luck: Seed) -> Self {
+    pub fn restarted_with_new_seed(&self, luck: Seed) -> Self {
         Self::from_keyframe(
             self.seed,
             Keyframe::start(Arc::clone(self.simulation().scenario()), self.seed, luck),

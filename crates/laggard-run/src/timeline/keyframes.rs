@@ -71,9 +71,11 @@ impl Keyframe {
 
     pub(super) fn restore(&self) -> RunState {
         match &self.state {
-            KeptState::Start(scenario, seed, luck) => {
-                RunState::new(Simulation::with_luck(Arc::clone(scenario), *seed, *luck))
-            }
+            KeptState::Start(scenario, seed, luck) => RunState::new(Simulation::with_new_seed(
+                Arc::clone(scenario),
+                *seed,
+                *luck,
+            )),
             KeptState::Copy(copy) => copy.0.clone(),
         }
     }

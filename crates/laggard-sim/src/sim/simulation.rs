@@ -108,11 +108,11 @@ pub(super) enum ScheduledEvent {
 
 impl Simulation {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        Self::with_luck(scenario, seed, seed)
+        Self::with_new_seed(scenario, seed, seed)
     }
 
     /// The workload follows from `workload_seed`, and every other draw from `seed`.
-    pub fn with_luck(scenario: Arc<Scenario>, workload_seed: Seed, seed: Seed) -> Self {
+    pub fn with_new_seed(scenario: Arc<Scenario>, workload_seed: Seed, seed: Seed) -> Self {
         let count = scenario.replicas.len();
         let mut simulation = Self {
             nodes: (0..count)
@@ -221,7 +221,7 @@ impl Simulation {
     }
 
     /// All later draws follow from `seed`, except those of the workload. Scheduled events keep their times.
-    pub fn change_luck(&mut self, seed: Seed) {
+    pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
         self.forecasts.clear();
     }

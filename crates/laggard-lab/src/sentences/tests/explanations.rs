@@ -237,7 +237,7 @@ pub(super) fn deliveries() -> Vec<String> {
     lines
 }
 
-pub(super) fn luck_findings() -> Vec<String> {
+pub(super) fn recurrence_findings() -> Vec<String> {
     let at = RunPosition {
         step: 7,
         at: SimTime(SECOND.0 * 2),
@@ -247,19 +247,19 @@ pub(super) fn luck_findings() -> Vec<String> {
     let found = [None, Some(SimTime(SECOND.0))]
         .into_iter()
         .flat_map(|since| {
-            let turning_point = LuckFinding::TurningPoint {
+            let turning_point = RecurrenceFinding::TurningPoint {
                 at,
                 returns: (38, 100),
                 runs,
                 since,
             };
             [
-                LuckFinding::Always { runs, since },
+                RecurrenceFinding::Always { runs, since },
                 turning_point,
-                LuckFinding::NoSingleStep { runs, since },
+                RecurrenceFinding::NoSingleStep { runs, since },
             ]
         });
-    let at_start = LuckFinding::TurningPoint {
+    let at_start = RecurrenceFinding::TurningPoint {
         at: RunPosition::default(),
         returns: (38, 100),
         runs,
@@ -267,14 +267,14 @@ pub(super) fn luck_findings() -> Vec<String> {
     };
     let all = found.chain([
         at_start,
-        LuckFinding::Trying { total },
-        LuckFinding::Unrepeatable,
+        RecurrenceFinding::Trying { total },
+        RecurrenceFinding::Unrepeatable,
     ]);
     [
-        LUCK_OFFER.into(),
-        luck_heading(AnomalyKind::StaleRead, at.at),
+        RECURRENCE_OFFER.into(),
+        recurrence_heading(AnomalyKind::StaleRead, at.at),
     ]
     .into_iter()
-    .chain(all.map(luck_text))
+    .chain(all.map(recurrence_text))
     .collect()
 }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{diagnosis::LuckSurvey, sentences::LuckFinding};
+use laggard_lab::{diagnosis::RecurrenceSurvey, sentences::RecurrenceFinding};
 use laggard_run::Timeline;
 use proptest::prelude::*;
 
@@ -19,10 +19,11 @@ fn an_anomaly_recurs_with_its_own_seed_from_every_moment_and_with_any_seed_from_
         let Some(anomaly) = anomalies.take_while(|anomaly| anomaly.at.step < 100).last() else {
             return Ok(());
         };
-        let mut survey = LuckSurvey::new(&timeline, anomaly).expect("the timeline is complete");
+        let mut survey =
+            RecurrenceSurvey::new(&timeline, anomaly).expect("the timeline is complete");
         survey.advance(usize::MAX);
         let curve = survey.curve();
-        prop_assert_ne!(curve.finding(), LuckFinding::Unrepeatable);
+        prop_assert_ne!(curve.finding(), RecurrenceFinding::Unrepeatable);
         prop_assert_eq!(
             curve
                 .moments

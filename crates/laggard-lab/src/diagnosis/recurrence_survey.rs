@@ -14,8 +14,8 @@ use laggard_run::{CannotTravel, Timeline, check::Anomaly};
 use laggard_sim::{RandomPurpose, RunPosition, Seed, SimTime, action::Command};
 
 use super::{
-    luck_curve::{LuckCurve, LuckMoment, SurveyState},
-    luck_trial::{AnomalyPattern, LuckTrial},
+    recurrence_curve::{RecurrenceCurve, RecurrenceMoment, SurveyState},
+    recurrence_trial::{AnomalyPattern, RecurrenceTrial},
 };
 use crate::comparison::{command_replay::CommandReplay, command_timing::TimedCommand};
 
@@ -32,8 +32,8 @@ const MAX_TOTAL_STEPS: usize = 12_000_000;
 const SETUP_COST: (u64, u64) = (50, 8);
 
 #[derive(Debug)]
-pub struct LuckSurvey {
-    curve: LuckCurve,
+pub struct RecurrenceSurvey {
+    curve: RecurrenceCurve,
     pattern: AnomalyPattern,
     /// A copy of the line. Its playhead goes to each moment.
     line: CommandReplay,
@@ -59,10 +59,10 @@ struct MomentInProgress {
     /// The runs that have ended, the control included.
     finished: u32,
     outcomes: u128,
-    trial: Option<LuckTrial>,
+    trial: Option<RecurrenceTrial>,
 }
 
-impl LuckSurvey {
+impl RecurrenceSurvey {
     /// The anomaly lies before the playhead of `line`. Fails if the line has forgotten that time.
     pub fn new(line: &Timeline, anomaly: &Anomaly) -> Result<Self, CannotTravel> {
         let pattern = AnomalyPattern::new(line, anomaly);
@@ -82,7 +82,7 @@ impl LuckSurvey {
         let kind = anomaly.kind;
         let state = SurveyState::Running;
         Ok(Self {
-            curve: LuckCurve {
+            curve: RecurrenceCurve {
                 kind,
                 anomaly_at: anomaly.at,
                 runs,
@@ -107,7 +107,7 @@ impl LuckSurvey {
         })
     }
 
-    pub fn curve(&self) -> &LuckCurve {
+    pub fn curve(&self) -> &RecurrenceCurve {
         &self.curve
     }
 
@@ -165,7 +165,7 @@ impl LuckSurvey {
         self.advance_moment(&mut moment, left);
         if moment.finished > self.curve.runs {
             let at = moment.step.map(|_| self.line.run.position());
-            self.curve.insert(LuckMoment {
+            self.curve.insert(RecurrenceMoment {
                 at,
                 outcomes: moment.outcomes,
             });
@@ -228,7 +228,7 @@ impl LuckSurvey {
     }
 
     /// A run from the playhead of the line, or from before its beginning. Number 0 is the control.
-    fn start_trial(&self, step: Option<u64>, number: u32, left: &mut usize) -> LuckTrial {
+    fn start_trial(&self, step: Option<u64>, number: u32, left: &mut usize) -> RecurrenceTrial {
         let line = &self.line.run;
         let other = Seed(
             line.seed()
@@ -237,9 +237,9 @@ impl LuckSurvey {
         );
         let luck = if number == 0 { line.seed() } else { other };
         let run = if step.is_some() {
-            line.fork_with_luck(luck)
+            line.fork_with_new_seed(luck)
         } else {
-            line.restarted_with_luck(luck)
+            line.restarted_with_new_seed(luck)
         };
         let cost = SETUP_COST.0 + run.weight() / SETUP_COST.1;
         *left = left.saturating_sub(usize::try_from(cost).unwrap_or(usize::MAX));
@@ -255,7 +255,7 @@ impl LuckSurvey {
             self.commands.get(next),
             ends,
         );
-        LuckTrial::new(replay, self.earlier_anomalies)
+        RecurrenceTrial::new(replay, self.earlier_anomalies)
     }
 
     /// The position after the command before `commands[index]`.

@@ -3,11 +3,11 @@
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{RunPosition, SimTime};
 
-pub const LUCK_OFFER: &str = ":luck-curve tries other seeds: when was it decided?";
+pub const RECURRENCE_OFFER: &str = ":luck-curve tries other seeds: when was it decided?";
 
 /// `total` counts all runs, `runs` those from one moment. `since` is the first moment, unless that is the beginning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum LuckFinding {
+pub enum RecurrenceFinding {
     /// The survey is not complete yet.
     Trying { total: u32 },
     /// The anomaly returned in every run.
@@ -25,30 +25,30 @@ pub enum LuckFinding {
     Unrepeatable,
 }
 
-pub fn luck_heading(kind: AnomalyKind, at: SimTime) -> String {
+pub fn recurrence_heading(kind: AnomalyKind, at: SimTime) -> String {
     format!(
         "{} at {at}: how often it returns with other luck",
         kind.name()
     )
 }
 
-pub fn luck_text(finding: LuckFinding) -> String {
+pub fn recurrence_text(finding: RecurrenceFinding) -> String {
     let after =
         |since: Option<SimTime>| since.map_or_else(String::new, |since| format!(" after {since}"));
     match finding {
-        LuckFinding::Trying { total } => format!("Trying: {total} runs so far …"),
-        LuckFinding::Always { runs, since: None } => {
+        RecurrenceFinding::Trying { total } => format!("Trying: {total} runs so far …"),
+        RecurrenceFinding::Always { runs, since: None } => {
             format!(
                 "In {runs} of {runs} runs from each moment: the commands alone seem to decide it."
             )
         }
-        LuckFinding::Always {
+        RecurrenceFinding::Always {
             runs,
             since: Some(since),
         } => {
             format!("In {runs} of {runs} runs from each moment. I tried no moment before {since}.")
         }
-        LuckFinding::TurningPoint {
+        RecurrenceFinding::TurningPoint {
             at,
             returns: (from, to),
             runs,
@@ -64,13 +64,13 @@ pub fn luck_text(finding: LuckFinding) -> String {
                 after(since)
             )
         }
-        LuckFinding::NoSingleStep { runs, since } => {
+        RecurrenceFinding::NoSingleStep { runs, since } => {
             format!(
                 "Luck matters, but I found no turning point{} in {runs} runs a moment.",
                 after(since)
             )
         }
-        LuckFinding::Unrepeatable => {
+        RecurrenceFinding::Unrepeatable => {
             "I cannot tell: my replay of these commands differs from this run.".into()
         }
     }

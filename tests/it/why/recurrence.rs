@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use laggard::presets::builtin_presets;
 use laggard_lab::{
-    diagnosis::{LuckCurve, LuckSurvey},
-    sentences::LuckFinding,
+    diagnosis::{RecurrenceCurve, RecurrenceSurvey},
+    sentences::RecurrenceFinding,
 };
 use laggard_run::{
     CommandSource, Timeline,
@@ -18,8 +18,8 @@ use laggard_sim::{
 
 use crate::why::support::{runs, scenario};
 
-fn survey(line: &Timeline, anomaly: &Anomaly, slice: usize) -> LuckCurve {
-    let mut survey = LuckSurvey::new(line, anomaly).expect("the line is complete");
+fn survey(line: &Timeline, anomaly: &Anomaly, slice: usize) -> RecurrenceCurve {
+    let mut survey = RecurrenceSurvey::new(line, anomaly).expect("the line is complete");
     while !survey.is_over() {
         survey.advance(slice);
     }
@@ -27,7 +27,7 @@ fn survey(line: &Timeline, anomaly: &Anomaly, slice: usize) -> LuckCurve {
 }
 
 /// The first runs that have an anomaly, each with the curve of its last one.
-fn curves(preset: &str) -> Vec<(Timeline, LuckCurve)> {
+fn curves(preset: &str) -> Vec<(Timeline, RecurrenceCurve)> {
     let with_curve = |line: Timeline| {
         let curve = survey(&line, line.ledger().anomalies().iter().next_back()?, 10_000);
         Some((line, curve))
@@ -108,7 +108,10 @@ fn luck_that_cannot_change_the_anomaly_makes_no_turning_point() {
         "{latency: {uniform: {min: 3s, max: 9s}}, loss: 30%}",
     )) {
         assert!(
-            matches!(curve.finding(), LuckFinding::Always { since: None, .. }),
+            matches!(
+                curve.finding(),
+                RecurrenceFinding::Always { since: None, .. }
+            ),
             "{curve:?}"
         );
         assert_eq!(curve.turning_point(), None);
@@ -196,7 +199,7 @@ script:
         10_000,
     );
     assert!(
-        matches!(curve.finding(), LuckFinding::Always { .. }),
+        matches!(curve.finding(), RecurrenceFinding::Always { .. }),
         "{curve:?}"
     );
 }
@@ -235,7 +238,7 @@ fn an_anomaly_of_each_preset_returns_with_its_own_luck_and_always_from_its_own_m
             continue;
         };
         let curve = survey(&line, anomaly, 10_000);
-        assert_ne!(curve.finding(), LuckFinding::Unrepeatable, "{name}");
+        assert_ne!(curve.finding(), RecurrenceFinding::Unrepeatable, "{name}");
         let own = curve
             .moments
             .last()

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use laggard_run::check::AnomalyKind;
 use laggard_sim::RunPosition;
 
-use crate::sentences::{LuckFinding, luck_heading, luck_text};
+use crate::sentences::{RecurrenceFinding, recurrence_heading, recurrence_text};
 
 /// The number of moments that are spread evenly over the steps.
 const EVEN_MOMENTS: usize = 24;
@@ -15,7 +15,7 @@ const EVEN_MOMENTS: usize = 24;
 const MAX_MOMENTS: usize = 64;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LuckMoment {
+pub struct RecurrenceMoment {
     /// `None`: before the run began, when not even the phases of its timers were drawn.
     pub at: Option<RunPosition>,
     /// One bit for each run: set if the anomaly returned.
@@ -31,17 +31,17 @@ pub(super) enum SurveyState {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LuckCurve {
+pub struct RecurrenceCurve {
     pub kind: AnomalyKind,
     pub anomaly_at: RunPosition,
     /// The number of runs from each moment; at most 128.
     pub runs: u32,
     /// In the order of the line.
-    pub moments: Vec<LuckMoment>,
+    pub moments: Vec<RecurrenceMoment>,
     pub(super) state: SurveyState,
 }
 
-impl LuckMoment {
+impl RecurrenceMoment {
     /// The number of runs in which the anomaly returned.
     pub fn returns(self) -> u32 {
         self.outcomes.count_ones()
@@ -54,7 +54,7 @@ impl LuckMoment {
 
 /// Two neighbouring moments.
 #[derive(Debug, Clone, Copy)]
-struct MomentPair(LuckMoment, LuckMoment);
+struct MomentPair(RecurrenceMoment, RecurrenceMoment);
 
 impl MomentPair {
     fn rise(self) -> i64 {
@@ -75,8 +75,8 @@ impl MomentPair {
     }
 }
 
-impl LuckCurve {
-    pub fn finding(&self) -> LuckFinding {
+impl RecurrenceCurve {
+    pub fn finding(&self) -> RecurrenceFinding {
         let since = self
             .moments
             .first()
@@ -85,29 +85,29 @@ impl LuckCurve {
         let runs = self.runs;
         let total = self.moments.iter().map(|_| self.runs).sum();
         match self.state {
-            SurveyState::Running => return LuckFinding::Trying { total },
-            SurveyState::Unrepeatable => return LuckFinding::Unrepeatable,
+            SurveyState::Running => return RecurrenceFinding::Trying { total },
+            SurveyState::Unrepeatable => return RecurrenceFinding::Unrepeatable,
             SurveyState::Complete => {}
         }
         if self.moments.iter().all(|moment| moment.returns() == runs) {
-            return LuckFinding::Always { runs, since };
+            return RecurrenceFinding::Always { runs, since };
         }
         match self.greatest_rise().filter(|pair| pair.gap().is_none()) {
-            Some(MomentPair(before, after @ LuckMoment { at: Some(at), .. })) => {
-                LuckFinding::TurningPoint {
+            Some(MomentPair(before, after @ RecurrenceMoment { at: Some(at), .. })) => {
+                RecurrenceFinding::TurningPoint {
                     at,
                     returns: (before.returns(), after.returns()),
                     runs,
                     since,
                 }
             }
-            _ => LuckFinding::NoSingleStep { runs, since },
+            _ => RecurrenceFinding::NoSingleStep { runs, since },
         }
     }
 
     /// The position right after the step that raised the share most.
     pub fn turning_point(&self) -> Option<RunPosition> {
-        if let LuckFinding::TurningPoint { at, .. } = self.finding() {
+        if let RecurrenceFinding::TurningPoint { at, .. } = self.finding() {
             Some(at)
         } else {
             None
@@ -117,8 +117,8 @@ impl LuckCurve {
     /// What the curve shows, and what follows from it.
     pub fn sentences(&self) -> [String; 2] {
         [
-            luck_heading(self.kind, self.anomaly_at.at),
-            luck_text(self.finding()),
+            recurrence_heading(self.kind, self.anomaly_at.at),
+            recurrence_text(self.finding()),
         ]
     }
 
@@ -164,7 +164,7 @@ impl LuckCurve {
                 .unwrap_or(0)
     }
 
-    pub(super) fn insert(&mut self, moment: LuckMoment) {
+    pub(super) fn insert(&mut self, moment: RecurrenceMoment) {
         self.moments.insert(
             self.moments.partition_point(|other| other.at < moment.at),
             moment,
@@ -183,13 +183,13 @@ mod tests {
             step,
             at: SimTime(step),
         };
-        let moments = moments.iter().map(|&(step, outcomes)| LuckMoment {
+        let moments = moments.iter().map(|&(step, outcomes)| RecurrenceMoment {
             at: Some(at(step)),
             outcomes,
         });
         let kind = AnomalyKind::StaleRead;
         let state = SurveyState::Complete;
-        let curve = LuckCurve {
+        let curve = RecurrenceCurve {
             kind,
             anomaly_at: at(9),
             runs: 100,

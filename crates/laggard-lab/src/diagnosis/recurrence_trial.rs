@@ -23,7 +23,7 @@ pub(super) struct AnomalyPattern {
 }
 
 #[derive(Debug)]
-pub(super) struct LuckTrial {
+pub(super) struct RecurrenceTrial {
     replay: CommandReplay,
     /// The number of anomalies of the run that are known to be other ones.
     checked: u64,
@@ -71,7 +71,7 @@ impl AnomalyPattern {
     }
 }
 
-impl LuckTrial {
+impl RecurrenceTrial {
     /// The first `checked` anomalies of the run do not count.
     pub(super) fn new(replay: CommandReplay, checked: u64) -> Self {
         Self {
