@@ -5,16 +5,15 @@ mod admin_code;
 mod appearance_args;
 mod args;
 mod config;
-mod cures;
 mod export;
+#[cfg_attr(
+    not(feature = "native"),
+    expect(dead_code, reason = "most tables show many runs")
+)]
 mod figure_tables;
-mod find;
 mod find_args;
 mod given;
-mod grade;
 mod grade_args;
-mod grade_files;
-mod grade_table;
 mod handout;
 mod headless;
 mod help;
@@ -23,30 +22,54 @@ mod judge;
 mod judge_args;
 mod linear;
 mod link;
-#[cfg(not(target_family = "wasm"))]
-mod log_file;
 mod long_run;
-mod measured;
 mod new;
-mod notes;
 mod output;
 mod play;
 mod play_args;
-mod progress;
 mod repeated_lines;
 mod screen;
-mod serve;
 mod settings;
-mod staleness;
 mod staleness_args;
-mod staleness_report;
-mod staleness_trials;
-mod sweep;
 mod sweep_args;
 mod systems;
 mod threads;
-mod watch;
 mod why;
+
+#[cfg(feature = "native")]
+mod cures;
+#[cfg(feature = "native")]
+mod find;
+#[cfg(feature = "native")]
+mod grade;
+#[cfg(feature = "native")]
+mod grade_files;
+#[cfg(feature = "native")]
+mod grade_table;
+#[cfg(feature = "native")]
+mod log_file;
+#[cfg(feature = "native")]
+mod measured;
+#[cfg(feature = "native")]
+mod native;
+#[cfg(feature = "native")]
+mod notes;
+#[cfg(feature = "native")]
+mod progress;
+#[cfg(feature = "native")]
+mod serve;
+#[cfg(feature = "native")]
+mod staleness;
+#[cfg(feature = "native")]
+mod staleness_report;
+#[cfg(feature = "native")]
+mod staleness_trials;
+#[cfg(feature = "native")]
+mod sweep;
+#[cfg(feature = "native")]
+mod watch;
+#[cfg(not(feature = "native"))]
+mod web;
 
 use std::ffi::OsString;
 
@@ -56,18 +79,20 @@ use clap::{
     error::{ContextKind, ErrorKind},
 };
 use given::{apply_changes, hint, is_name, load};
-use laggard_lab::sentences::Refusal;
 use laggard_preset::{
     problem::{nearest, quoted},
     schema::schema,
 };
 use laggard_sim::Seed;
+#[cfg(feature = "native")]
+use native as edition;
 use output::{CliResult, EXIT_REFUSED, OutputGuard, print, print_error, write_output};
 pub use settings::settings_table;
+#[cfg(not(feature = "native"))]
+use web as edition;
 
 use crate::{
     link::RunLink,
-    system::IS_WEB_PAGE,
     tui::find::{PRESETS, SearchablePreset, ranked_matches},
 };
 
@@ -99,20 +124,13 @@ fn run_command_line() -> CliResult {
         Ok(args) => args,
         Err(error) => return Ok(report_usage(&error, words.get(1))),
     };
-    let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
-    match args.presentation() {
-        Some(presentation) if is_link && presentation.watch => return Err(watch::link_error()),
-        Some(presentation) if presentation.serve.is_none() => {
-            presentation.link_version = link_version;
-        }
-        None if is_game => {}
-        // Links come from other people. Only in a page can they neither write files nor open ports.
-        _ if is_link && !IS_WEB_PAGE => {
-            return Err("error: a link may only open a preset, a lesson or the game".into());
-        }
-        _ => {}
+    if is_link {
+        edition::check_link(&mut args)?;
     }
-    #[cfg(not(target_family = "wasm"))]
+    if let Some(presentation) = args.presentation() {
+        presentation.link_version = link_version;
+    }
+    #[cfg(feature = "native")]
     log_file::start().map_err(|error| format!("error: {error}"))?;
     dispatch(&args)
 }
@@ -136,25 +154,8 @@ fn report_usage(error: &clap::Error, first: Option<&OsString>) -> u8 {
     }
 }
 
-const NO_MANY_RUNS: &str = "error: a web page cannot play many runs; the program in a terminal can";
-
-/// The refusals come first, so the build for the web page leaves these commands out.
 fn dispatch(args: &Args) -> CliResult {
     match &args.command {
-        Some(CliCommand::Cures(_) | CliCommand::Sweep(_) | CliCommand::Merge(_)) if IS_WEB_PAGE => {
-            Err(NO_MANY_RUNS.into())
-        }
-        Some(CliCommand::Find(_)) if IS_WEB_PAGE => {
-            Err("error: `find` works only in a terminal".into())
-        }
-        Some(CliCommand::Grade(_)) if IS_WEB_PAGE => Err("error: the web page cannot grade".into()),
-        Some(CliCommand::Staleness(_)) if IS_WEB_PAGE => {
-            Err("error: `laggard staleness` needs the installed program".into())
-        }
-        Some(CliCommand::Notes { .. }) if IS_WEB_PAGE => Err(format!(
-            "error: {}",
-            Refusal::NeedsNativeProgram("the speaker's notes")
-        )),
         None if args.screen.linear => linear::run(&args.screen),
         None => screen::run(&args.screen),
         Some(CliCommand::Lesson {
@@ -162,21 +163,21 @@ fn dispatch(args: &Args) -> CliResult {
             presentation,
         }) => screen::run_lessons(lessons, presentation),
         Some(CliCommand::Play(args)) => play::play(args),
-        Some(CliCommand::Notes { appearance }) => notes::notes(appearance),
+        Some(CliCommand::Notes { appearance }) => edition::notes(appearance),
         Some(CliCommand::New { name }) => new::new(name.as_deref()),
         Some(CliCommand::Run(args)) => run_preset(args),
-        Some(CliCommand::Cures(args)) => cures::cures(args),
-        Some(CliCommand::Sweep(args)) => sweep::sweep(args),
-        Some(CliCommand::Merge(args)) => sweep::merge(args),
+        Some(CliCommand::Cures(args)) => edition::cures(args),
+        Some(CliCommand::Sweep(args)) => edition::sweep(args),
+        Some(CliCommand::Merge(args)) => edition::merge(args),
         Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, *seed)),
-        Some(CliCommand::Find(args)) => find::find(args),
-        Some(CliCommand::Serve(args)) => serve::serve(args),
+        Some(CliCommand::Find(args)) => edition::find(args),
+        Some(CliCommand::Serve(args)) => edition::serve(args),
         Some(CliCommand::Export(args)) => export::export(args),
         Some(CliCommand::Handout(args)) => handout::handout(args),
-        Some(CliCommand::Grade(args)) => grade::grade(args),
+        Some(CliCommand::Grade(args)) => edition::grade(args),
         Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, *seed, page),
         Some(CliCommand::Judge(args)) => judge::judge(args),
-        Some(CliCommand::Staleness(args)) => staleness::staleness(args),
+        Some(CliCommand::Staleness(args)) => edition::staleness(args),
         Some(CliCommand::List { words }) => list(words),
         Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json),
         Some(CliCommand::Schema) => write_output(&format!("{:#}\n", schema()), None),
@@ -195,8 +196,7 @@ fn run_preset(args: &RunArgs) -> CliResult {
     let seed = args.seed.map_or(scenario.seed, Seed);
     match (&args.why, args.seeds) {
         (Some(what), _) => why::why(&scenario, seed, what, args),
-        (None, Some(_)) if IS_WEB_PAGE => Err(NO_MANY_RUNS.into()),
-        (None, Some(seeds)) => Ok(sweep::run_seeds(&scenario, seeds, args)),
+        (None, Some(seeds)) => edition::run_seeds(&scenario, seeds, args),
         (None, None) if args.json => Ok(json::run(&scenario, seed)),
         (None, None) => Ok(headless::run(&scenario, seed)),
     }

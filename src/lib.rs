@@ -1,17 +1,19 @@
-//! `laggard`: a laboratory for eventual consistency. *A laggard is the replica that has not caught up yet.*
+//! The `laggard` program: a laboratory for eventual consistency. A laggard is a replica that has
+//! not caught up yet.
 //!
-//! The map of the house, a write from the key to the card, and how to add a command, a setting, a view or a protocol:
-//! `docs/architecture.md`.
+//! This crate has the command line, the screen and the built-in presets. It is a library only so
+//! that the web page, the tests and the benchmarks can call it. To simulate a cluster in a program
+//! of your own, use `laggard-sim`, `laggard-preset` and `laggard-run`. `docs/architecture.md`
+//! describes how the crates fit together.
 //!
-//! One deterministic simulation lies under everything: the same preset, seed and commands give the same
-//! facts, bit for bit. Only the network actor in `lab`, `terminal`, `serve` and `cli` touch the world;
-//! `sweep` and `latencies` open files.
+//! # Features
+//!
+//! `native` is on by default. It adds what the web page leaves out: the HTTP server, the commands
+//! that play many runs, and the features that need the user's files, such as `--watch`.
 
 pub mod classroom;
 pub mod cli;
 pub mod link;
-#[cfg(target_family = "wasm")]
-mod no_server;
 pub mod presets;
 mod system;
 pub mod terminal;

@@ -1,6 +1,7 @@
 //! The built-in presets, and the search for the preset that an argument names.
 
 mod levels;
+#[cfg(feature = "native")]
 mod measured;
 
 use std::{
@@ -14,7 +15,11 @@ use laggard_preset::{
 };
 use laggard_sim::scenario::Scenario;
 pub use levels::{builtin_level, builtin_level_names};
+#[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
+
+#[cfg(not(feature = "native"))]
+pub use self::find as find_preset;
 
 macro_rules! presets {
     ($($name:literal)*) => {

@@ -17,13 +17,14 @@ mod windows;
 #[cfg(any(windows, test))]
 pub(crate) mod xterm_events;
 
+#[cfg(feature = "native")]
+pub(crate) use family::exit_on_termination;
 pub(crate) use family::{
-    can_suspend, exit_on_termination, is_writable, survive_file_size_limit, suspend, watch_signals,
-    write_to_terminal,
+    can_suspend, is_writable, survive_file_size_limit, suspend, watch_signals, write_to_terminal,
 };
 pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse};
 pub(crate) use host::{
-    IS_WEB_PAGE, disable_raw_mode, enable_raw_mode, events, for_each_line, forward_input,
+    CLIPBOARD_OWNER, disable_raw_mode, enable_raw_mode, events, for_each_line, forward_input,
     process_id, run_to_end, terminal_size,
 };
 #[cfg(not(target_family = "wasm"))]

@@ -12,6 +12,7 @@ pub(super) use super::{
     judge_args::JudgeArgs,
 };
 use super::{
+    edition,
     help::CommandGroup,
     judge_args::JUDGE_HELP,
     sweep_args::{CURES_HELP, CuresArgs, MergeArgs, SWEEP_HELP, SweepArgs},
@@ -50,13 +51,13 @@ pub(super) struct ServeArgs {
     #[arg(required_unless_present = "resume")]
     pub(super) preset: Option<String>,
     /// A port of this machine, or an address and a port; lan: others on the network, too, by a code
-    #[arg(value_name = "ADDR", value_parser = laggard_http::parse_address)]
+    #[arg(value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) address: Option<SocketAddr>,
     /// The code that lets a class take part, where it is open to a network [default: another one each time]
-    #[arg(long, value_name = "WORD", value_parser = laggard_http::parse_join_code)]
+    #[arg(long, value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
     /// A name under which others reach the server, as in a container; may be given several times
-    #[arg(long, value_name = "NAME", value_parser = laggard_http::parse_host_name)]
+    #[arg(long, value_name = "NAME", value_parser = edition::parse_host_name)]
     pub(super) host: Vec<String>,
     /// Let time pass only while a request waits for its answer, and then at once: the same requests have
     /// the same answers
@@ -116,15 +117,15 @@ pub(super) struct PresentationArgs {
     pub(super) watch: bool,
 
     /// Let programs take part over HTTP; lan: phones and other machines, too, by a code [default: this machine, any free port]
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "", value_name = "ADDR", value_parser = laggard_http::parse_address)]
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) serve: Option<SocketAddr>,
 
     /// The code that lets a class take part, with --serve=lan [default: another one each time]
-    #[arg(long, requires = "serve", value_name = "WORD", value_parser = laggard_http::parse_join_code)]
+    #[arg(long, requires = "serve", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
 
     /// A name under which others reach the server, as in a container; may be given several times
-    #[arg(long, requires = "serve", value_name = "NAME", value_parser = laggard_http::parse_host_name)]
+    #[arg(long, requires = "serve", value_name = "NAME", value_parser = edition::parse_host_name)]
     pub(super) host: Vec<String>,
 
     #[command(flatten)]

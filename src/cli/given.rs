@@ -10,13 +10,13 @@ use laggard_sim::{Seed, SimTime, scenario::Scenario, units};
 
 use super::{
     args::Args,
-    measured,
+    edition,
     output::{CliResult, document_error, print_error},
 };
 use crate::{
     classroom::course::lesson_name,
     link::RunLink,
-    presets::{LESSON_PREFIX, builtin_text, find_preset_with_notes, lesson_names},
+    presets::{LESSON_PREFIX, builtin_text, lesson_names},
 };
 
 /// Loads a preset by name, path or link.
@@ -26,7 +26,7 @@ pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
     } else if RunLink::is_link(argument) {
         return linked_preset(argument).map(Arc::new);
     }
-    let found = find_preset_with_notes(argument, measured::report_once);
+    let found = edition::find_preset(argument);
     found.map(Arc::new).map_err(|problems| {
         let text = document_error(&problems);
         if is_name(argument) {
@@ -139,7 +139,7 @@ pub(super) fn apply_changes(scenario: Arc<Scenario>, set: &[String]) -> CliResul
     if set.is_empty() {
         return Ok(scenario);
     }
-    let mut changed = measured::change_with_files(&scenario, set).map_err(|problem| {
+    let mut changed = edition::change_preset(&scenario, set).map_err(|problem| {
         if problem.starts_with("error") {
             problem
         } else {

@@ -9,21 +9,19 @@ use std::{
 use laggard_preset::{
     WithChanges as _,
     latencies::{ExpandedText, expand_change},
+    problem::DocumentErrors,
 };
 use laggard_sim::scenario::Scenario;
 
-use crate::system::IS_WEB_PAGE;
+use crate::presets::find_preset_with_notes;
+
+/// Finds a preset, and prints the notes about the files of latencies that it names.
+pub(super) fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
+    find_preset_with_notes(argument, report_once)
+}
 
 /// [`Scenario::with_changes`], for values that may name files.
-pub(super) fn change_with_files(
-    scenario: &Scenario,
-    changes: &[String],
-) -> Result<Scenario, String> {
-    if IS_WEB_PAGE {
-        return scenario
-            .with_changes(changes)
-            .map_err(|error| error.to_string());
-    }
+pub(super) fn change_preset(scenario: &Scenario, changes: &[String]) -> Result<Scenario, String> {
     let expand = |change: &String| {
         expand_change(change)
             .inspect(report_once)
@@ -40,7 +38,7 @@ pub(super) fn change_with_files(
 }
 
 /// A command may apply the same change many times.
-pub(super) fn report_once(expanded: &ExpandedText) {
+fn report_once(expanded: &ExpandedText) {
     static REPORTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     for note in &expanded.notes {
         if REPORTED

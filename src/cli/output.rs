@@ -37,6 +37,7 @@ impl Drop for OutputGuard {
 }
 
 /// Chooses the exit status for the case that standard output cannot be written.
+#[cfg(feature = "native")]
 pub(super) fn set_failed_write_status(status: u8) {
     FAILED_WRITE_STATUS.store(status, Ordering::Relaxed);
 }
@@ -115,4 +116,12 @@ pub(super) fn document_error(problems: &DocumentErrors) -> String {
     } else {
         RenderStyle::Plain
     })
+}
+
+/// Says why `--watch` has no file to watch.
+pub(super) fn watch_error(reason: &str) -> String {
+    format!(
+        "error: --watch needs the file of a preset, and {reason}\n\
+         help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`"
+    )
 }

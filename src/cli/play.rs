@@ -3,19 +3,20 @@
 use std::{net::SocketAddr, sync::Arc};
 
 use laggard_lab::{
+    ClockState, LaboratoryOptions, StaleReadAction,
     class::participants::Classroom,
     game::{GameChoice, GameSession, NamedLevel, solution_text},
 };
 use laggard_preset::problem::{nearest, quoted};
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{Seed, scenario::Scenario};
 
 use super::{
+    edition::Server,
     given::{is_name, load, unknown_name_error},
     linear::answer_lines,
     output::{CliResult, flush, print, write_output},
     play_args::PlayArgs,
     screen::{resolve_appearance, run_screen},
-    serve::{PLACEHOLDER_OPTIONS, spawn_server},
 };
 use crate::{
     presets::{builtin_level, builtin_level_names, builtin_text},
@@ -123,24 +124,25 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
 
 /// Phones only vote. The server needs a cluster, so it gets an empty one that has nothing to do with the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
-    let (listener, server) = laggard_http::listen(address, code, &[])?;
+    let server = Server::open(address, code, &[])?;
+    let info = server.info();
     let room = Arc::<Classroom>::default();
-    let server = Arc::new(server);
+
     let empty = Arc::new(Scenario {
         title: "You are the network".into(),
         ..Scenario::with_replicas(1)
     });
-    spawn_server(
-        empty,
-        PLACEHOLDER_OPTIONS,
-        None,
-        (listener, Arc::clone(&server)),
-        Arc::clone(&room),
-    )
-    .map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
+    let options = LaboratoryOptions {
+        seed: Seed(0),
+        first_stale_read: StaleReadAction::Ignore,
+        clock: ClockState::Running,
+    };
+    server
+        .spawn(empty, options, None, Arc::clone(&room))
+        .map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
     Ok(GameClass {
         room,
-        server,
+        server: info,
         shown_address: Some(0),
     })
 }

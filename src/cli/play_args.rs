@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use super::appearance_args::AppearanceArgs;
+use super::{appearance_args::AppearanceArgs, edition};
 use crate::tui::ui::Motion;
 
 #[derive(Debug, clap::Args)]
@@ -12,11 +12,11 @@ pub(super) struct PlayArgs {
     pub(super) levels: Vec<String>,
 
     /// Let phones vote on each move; an address as for `laggard serve` [default: lan]
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "lan", value_name = "ADDR", value_parser = laggard_http::parse_address)]
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "lan", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) class: Option<SocketAddr>,
 
     /// The code that lets a class take part [default: another one each time]
-    #[arg(long, requires = "class", value_name = "WORD", value_parser = laggard_http::parse_join_code)]
+    #[arg(long, requires = "class", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
 
     /// Print every way to win these levels, and what each cure does

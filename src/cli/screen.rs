@@ -11,10 +11,9 @@ use laggard_sim::Seed;
 use super::{
     args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
+    edition::{self, Server},
     given::{expand_lesson_lists, find_lesson, load},
     output::{CliResult, failure, flush, print},
-    serve::spawn_server,
-    watch,
 };
 use crate::{
     classroom::bookmark::Bookmark,
@@ -111,17 +110,18 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let scenario = load(preset)?;
     let watcher = args
         .watch
-        .then(|| watch::watcher(preset, &course, seed))
+        .then(|| edition::watcher(preset, &course, seed))
         .transpose()?;
     let seed = seed.unwrap_or(scenario.seed);
-    let listen = |address| laggard_http::listen(address, args.code.as_deref(), &args.host);
-    let served = args
+    let server = args
         .serve
-        .map(listen)
-        .transpose()?
-        .map(|(listener, served)| (listener, Arc::new(served)));
-    if let Some((_, served)) = served.as_ref().filter(|(_, served)| served.codes.is_some()) {
-        print(&format!("{}\n", super::admin_code::startup_text(served)));
+        .map(|address| Server::open(address, args.code.as_deref(), &args.host))
+        .transpose()?;
+    let server_info = server.as_ref().map(Server::info);
+    if let Some(info) = &server_info
+        && info.codes.is_some()
+    {
+        print(&format!("{}\n", super::admin_code::startup_text(info)));
         flush();
     }
     let mut guard =
@@ -131,7 +131,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         remote: args.remote.unwrap_or(appearance.options.remote),
         motion: args.motion.unwrap_or(appearance.options.motion),
         cast: args.cast.unwrap_or(appearance.options.cast),
-        server: served.as_ref().map(|(_, served)| Arc::clone(served)),
+        server: server_info.clone(),
         course: course.into(),
         page: args.page.local_address(),
         ..appearance.options
@@ -143,14 +143,14 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     if watcher.is_some() {
         ui.status.show("each save of the file plays it again");
     }
-    if let Some((_, served)) = &served {
-        let who = if served.codes.is_some() {
+    if let Some(info) = &server_info {
+        let who = if info.codes.is_some() {
             "phones and programs"
         } else {
             "programs"
         };
         ui.status
-            .show(format!("{who} take part at {}", served.join_url(0)));
+            .show(format!("{who} take part at {}", info.join_url(0)));
     }
     args.version_warning()
         .into_iter()
@@ -158,7 +158,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
     let is_challenge = scenario.allowed_actions.is_some();
     // A pause at the first stale read is for people who begin a run; programs would only meet a stopped clock.
-    let first_stale_read = if served.is_some() || opens_at_end {
+    let first_stale_read = if server.is_some() || opens_at_end {
         StaleReadAction::Ignore
     } else {
         StaleReadAction::Invite
@@ -171,8 +171,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let screen = async move {
         let folder = JournalFolder::of_user();
         let class = Arc::clone(&ui.class);
-        let handle = match served {
-            Some(port) => spawn_server(scenario, start, folder, port, class)?,
+        let handle = match server {
+            Some(server) => server.spawn(scenario, start, folder, class)?,
             None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,
         };
         if opens_at_end {

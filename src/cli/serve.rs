@@ -28,15 +28,8 @@ struct ServerState {
     codes: Option<AccessCodes>,
 }
 
-/// For an empty cluster behind a screen or a server that shows something else.
-pub(super) const PLACEHOLDER_OPTIONS: LaboratoryOptions = LaboratoryOptions {
-    seed: Seed(0),
-    first_stale_read: StaleReadAction::Ignore,
-    clock: ClockState::Running,
-};
-
 /// An open port, and how others reach it.
-pub(super) type OpenPort = (TcpListener, Arc<ServerInfo>);
+type OpenPort = (TcpListener, Arc<ServerInfo>);
 
 /// A session to continue, and its journal.
 type ResumedSession = (Arc<SavedRun>, JournalFile);
@@ -166,26 +159,51 @@ async fn print_journal_failures(mut handle: ActorHandle) {
     }
 }
 
-/// Starts the cluster and the network on threads of their own, so a terminal that takes no output stops neither.
-pub(super) fn spawn_server(
-    scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
-    folder: Option<JournalFolder>,
-    port: OpenPort,
-    class: Arc<Classroom>,
-) -> io::Result<ActorHandle> {
-    let handle = spawn_cluster(
-        scenario,
-        start,
-        JournalWriter::new(folder, Arc::clone(&class)),
-        &port,
-    )?;
-    let answers = laggard_http::run(port, handle.clone(), class);
-    let network = runtime()?;
-    thread::Builder::new()
-        .name("network".into())
-        .spawn(move || network.block_on(answers))?;
-    Ok(handle)
+/// An open port for a server that runs behind a screen.
+pub(super) struct Server {
+    listener: TcpListener,
+    info: Arc<ServerInfo>,
+}
+
+impl Server {
+    /// Opens the port. Requests wait there until [`Self::spawn`] is called.
+    pub(super) fn open(
+        address: SocketAddr,
+        join_code: Option<&str>,
+        hosts: &[String],
+    ) -> CliResult<Self> {
+        let (listener, info) = laggard_http::listen(address, join_code, hosts)?;
+        Ok(Self {
+            listener,
+            info: Arc::new(info),
+        })
+    }
+
+    /// Returns the addresses and codes by which others reach the server.
+    pub(super) fn info(&self) -> Arc<ServerInfo> {
+        Arc::clone(&self.info)
+    }
+
+    /// Starts the cluster and the network on threads of their own, so that a terminal that accepts
+    /// no output stops neither.
+    pub(super) fn spawn(
+        self,
+        scenario: Arc<Scenario>,
+        start: LaboratoryOptions,
+        folder: Option<JournalFolder>,
+        class: Arc<Classroom>,
+    ) -> io::Result<ActorHandle> {
+        let port = (self.listener, self.info);
+        let journal = JournalWriter::new(folder, Arc::clone(&class));
+        let handle = spawn_cluster(scenario, start, journal, &port)?;
+
+        let answers = laggard_http::run(port, handle.clone(), class);
+        let network = runtime()?;
+        thread::Builder::new()
+            .name("network".into())
+            .spawn(move || network.block_on(answers))?;
+        Ok(handle)
+    }
 }
 
 /// Starts the actor on a thread of its own: the cluster waits neither for the network nor for a screen.
@@ -218,7 +236,7 @@ fn spawn_cluster(
     })
 }
 
-pub(super) fn runtime() -> io::Result<tokio::runtime::Runtime> {
+fn runtime() -> io::Result<tokio::runtime::Runtime> {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()

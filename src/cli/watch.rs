@@ -5,11 +5,11 @@ use std::path::Path;
 use laggard_preset::problem::quoted;
 use laggard_sim::Seed;
 
-use super::{given::is_journal, output::CliResult};
-use crate::{system::IS_WEB_PAGE, tui::watch::PresetWatcher};
-
-const HELP: &str =
-    "help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`";
+use super::{
+    given::is_journal,
+    output::{CliResult, watch_error},
+};
+use crate::tui::watch::PresetWatcher;
 
 /// The watcher of the files among the first preset and its course. `seed` overrides theirs.
 pub(super) fn watcher(
@@ -17,9 +17,6 @@ pub(super) fn watcher(
     course: &[String],
     seed: Option<Seed>,
 ) -> CliResult<PresetWatcher> {
-    if IS_WEB_PAGE {
-        return Err(link_error());
-    }
     let is_preset_file =
         |name: &&str| *name != "-" && Path::new(name).is_file() && !is_journal(name);
     let names = course.iter().map(String::as_str).chain([preset]);
@@ -33,16 +30,5 @@ pub(super) fn watcher(
         _ if Path::new(preset).exists() => format!("{} is no regular file", quoted(preset)),
         _ => format!("{} is built in", quoted(preset)),
     };
-    Err(format!(
-        "error: --watch needs the file of a preset, and {what}\n{HELP}"
-    ))
-}
-
-pub(super) fn link_error() -> String {
-    let what = if IS_WEB_PAGE {
-        "the web page has no files"
-    } else {
-        "a link is none"
-    };
-    format!("error: --watch needs the file of a preset, and {what}\n{HELP}")
+    Err(watch_error(&what))
 }

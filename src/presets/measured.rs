@@ -9,8 +9,6 @@ use laggard_preset::{
 };
 use laggard_sim::scenario::Scenario;
 
-use crate::system::IS_WEB_PAGE;
-
 /// [`crate::presets::find`], for a preset that may have `measured` latencies.
 pub fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
     find_preset_with_notes(argument, |_| {})
@@ -27,7 +25,7 @@ pub fn find_preset_with_notes(
             .list()
             .iter()
             .any(|problem| problem.path.keys().last() == Some("measured"));
-        if IS_WEB_PAGE || !is_measured {
+        if !is_measured {
             return Err(problems);
         }
         let source = problems.source();

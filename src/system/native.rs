@@ -1,6 +1,7 @@
 //! What Unix and Windows share and a web page lacks: threads that may wait, and crossterm.
 
 use std::{
+    fs::File,
     io::{self, BufRead as _},
     ops::ControlFlow,
     thread,
@@ -11,7 +12,13 @@ pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode, size as 
 pub(crate) use std::process::id as process_id;
 use tokio::sync::mpsc::Sender;
 
-pub(crate) const IS_WEB_PAGE: bool = false;
+/// The program that decides whether we may write to the clipboard.
+pub(crate) const CLIPBOARD_OWNER: &str = "terminal";
+
+/// Waits until the file is on the disk.
+pub(super) fn sync_file(file: &File) -> io::Result<()> {
+    file.sync_all()
+}
 
 /// Sends the results of `read` to `sender` from now on, until the terminal or the program ends.
 pub(crate) fn forward_input(

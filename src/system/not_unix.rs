@@ -10,6 +10,7 @@ use super::notice::{SignalEvent, TerminalHooks};
 pub(crate) fn survive_file_size_limit() {}
 
 /// On Windows Ctrl-C ends the program by itself.
+#[cfg(feature = "native")]
 pub(crate) fn exit_on_termination() {}
 
 /// No shell can stop and continue the program.

@@ -2,7 +2,7 @@
 
 /// Functions by which the signal watcher gives back and retakes the terminal.
 #[derive(Clone, Copy, Debug)]
-#[cfg_attr(windows, expect(dead_code, reason = "nothing is suspended there"))]
+#[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has signals"))]
 pub(crate) struct TerminalHooks {
     /// Gives it back for good.
     pub(crate) restore: fn(),
@@ -14,7 +14,7 @@ pub(crate) struct TerminalHooks {
 
 /// A message from the signal watcher to the event loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(windows, expect(dead_code, reason = "nobody gives notice there"))]
+#[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has signals"))]
 pub(crate) enum SignalEvent {
     /// Finish now. After a second without an answer the watcher ends the program itself.
     Terminate(TerminationSignal),

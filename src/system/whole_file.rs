@@ -8,10 +8,7 @@ use std::{
 
 use laggard_lab::files::create_private;
 
-#[cfg(not(target_family = "wasm"))]
-use super::native::{IS_WEB_PAGE, process_id};
-#[cfg(target_family = "wasm")]
-use super::web::{IS_WEB_PAGE, process_id};
+use super::host::{process_id, sync_file};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WriteMode {
@@ -38,10 +35,10 @@ pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::
 }
 
 fn write_new(path: &Path, text: &str) -> io::Result<()> {
-    // Some file systems report a full disk only when they sync. A web page has no disk.
+    // Some file systems report a full disk only when they sync.
     let fill = |mut file: File| {
         file.write_all(text.as_bytes())?;
-        if IS_WEB_PAGE { Ok(()) } else { file.sync_all() }
+        sync_file(&file)
     };
     fill(File::create_new(path)?).inspect_err(|_| drop(fs::remove_file(path)))
 }

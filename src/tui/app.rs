@@ -22,7 +22,7 @@ use crate::{
     classroom::bookmark::BookmarkWriter,
     presets::find_preset,
     system::{
-        IS_WEB_PAGE,
+        CLIPBOARD_OWNER,
         events::{KeyCode, KeyEvent},
     },
     terminal::{
@@ -214,7 +214,7 @@ impl App {
     /// Passes the actor's latest snapshot to the watcher and the UI. Returns the snapshot to draw.
     fn follow_actor(&mut self) -> Snapshot {
         let published = Arc::clone(&self.actor.snapshots.borrow_and_update());
-        if let Some((watcher, _)) = self.watcher.as_mut().filter(|_| !IS_WEB_PAGE) {
+        if let Some((watcher, _)) = &mut self.watcher {
             watcher.on_snapshot(&mut self.ui, &published);
         }
         let snapshot = self.ui.shown(&published);
@@ -255,10 +255,9 @@ impl App {
             Effect::Copy { what, text } => {
                 guard::write(&clipboard::copy_sequence(&text)?)
                     .map_err(|error| error.to_string())?;
-                let owner = if IS_WEB_PAGE { "browser" } else { "terminal" };
                 self.ui
                     .status
-                    .show(format!("copied {what}, if the {owner} allows it"));
+                    .show(format!("copied {what}, if the {CLIPBOARD_OWNER} allows it"));
             }
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
             Effect::Suspend => guard::suspend()?,
@@ -301,7 +300,7 @@ async fn poll_file(
     ui: &mut Ui,
     actor: &ActorHandle,
 ) -> bool {
-    let Some((watcher, next_poll)) = watcher.as_mut().filter(|_| !IS_WEB_PAGE) else {
+    let Some((watcher, next_poll)) = watcher else {
         return false;
     };
     let snapshot = Arc::clone(&actor.snapshots.borrow());

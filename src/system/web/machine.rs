@@ -1,6 +1,15 @@
 //! A page is the only process of its machine.
 
-pub(crate) const IS_WEB_PAGE: bool = true;
+use std::{fs::File, io};
+
+/// The program that decides whether we may write to the clipboard.
+pub(crate) const CLIPBOARD_OWNER: &str = "browser";
+
+/// Does nothing, because the files of a page are in memory.
+#[expect(clippy::unnecessary_wraps, reason = "it can fail on other systems")]
+pub(crate) fn sync_file(_: &File) -> io::Result<()> {
+    Ok(())
+}
 
 /// The standard library's function panics under WASI.
 pub(crate) fn process_id() -> u32 {

@@ -5,7 +5,6 @@ use laggard_run::CommandSource;
 
 use crate::{
     link::RunLink,
-    system::IS_WEB_PAGE,
     terminal::shell::shell_quote,
     tui::{
         ui::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
@@ -42,7 +41,7 @@ impl Ui {
     pub(super) fn copy_run(&mut self, snapshot: &Snapshot) -> ActionResult {
         let link = RunLink::to_moment(snapshot).map_err(Refusal::NotRepeatable)?;
         let address = format!("{}{link}", self.options.page);
-        if IS_WEB_PAGE {
+        if cfg!(not(feature = "native")) {
             return Ok(vec![Effect::Copy {
                 what: LINK.into(),
                 text: address,

@@ -10,7 +10,7 @@ use laggard_lab::{
 use laggard_run::Timeline;
 use laggard_sim::ReplicaView;
 
-use super::progress_file::ProgressFile;
+use super::ProgressFile;
 use crate::tui::role_label::RoleLabel;
 
 /// Returns the key and the word for a choice that has no number.

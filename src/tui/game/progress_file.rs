@@ -3,16 +3,14 @@
 //! ```text
 //! $XDG_STATE_HOME/laggard/play.json      else ~/.local/state
 //! ```
-//!
-//! A web page has no files. It passes the same text in `LAGGARD_PROGRESS`, and stores what an escape sequence brings.
 
-use std::{env, fs, io, path::PathBuf};
+use std::{fs, io, path::PathBuf};
 
 use laggard_lab::{files::state_folder, game::GameProgress};
 use laggard_preset::io::describe_io_error;
 use thiserror::Error;
 
-use crate::system::{IS_WEB_PAGE, WriteMode, write_whole_file};
+use crate::system::{WriteMode, write_whole_file};
 
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]
@@ -46,7 +44,6 @@ impl ProgressFile {
 
     fn read(&self) -> io::Result<GameProgress> {
         let text = match &self.path {
-            _ if IS_WEB_PAGE => env::var("LAGGARD_PROGRESS").unwrap_or_default(),
             Some(path) if path.exists() => fs::read_to_string(path)?,
             _ => String::new(),
         };
@@ -57,7 +54,8 @@ impl ProgressFile {
             .map_err(|_| io::Error::other("the file is damaged; mend or remove it"))
     }
 
-    /// Adds new results to the file; another game may have added its own. Returns the sequence that a web page needs.
+    /// Adds new results to the file; another game may have added its own. Returns `None`, because
+    /// only the web page saves by sending an escape sequence to the terminal.
     ///
     /// # Errors
     ///
@@ -67,11 +65,6 @@ impl ProgressFile {
             return Ok(None);
         }
         self.kept = progress.clone();
-        if IS_WEB_PAGE {
-            return Ok(serde_json::to_string(progress)
-                .ok()
-                .map(|text| format!("\x1b]7000;{text}\x07")));
-        }
         let path = self.path.as_ref().ok_or(SaveError::NoStateFolder)?;
         let written = self.read().and_then(|mut all| {
             all.merge(progress);

@@ -11,7 +11,7 @@ use laggard_lab::{
 use laggard_sim::{KeyId, scenario::PredictionChoice};
 use ratatui::layout::{Position, Rect};
 
-use super::{animation::StoryAnimation, progress_file::ProgressFile};
+use super::{ProgressFile, animation::StoryAnimation};
 use crate::{
     system::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
     terminal::theme::{Glyphs, Styles, Theme, UNICODE},

@@ -25,7 +25,6 @@ pub(crate) use state::JoinViewState;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    system::IS_WEB_PAGE,
     terminal::{
         paint::{cells, wrap},
         theme::ColourRole,
@@ -139,7 +138,7 @@ impl JoinPage<'_> {
     }
 
     fn no_server_text(&self) -> String {
-        if IS_WEB_PAGE {
+        if cfg!(not(feature = "native")) {
             return format!(
                 "Nobody can join: {}.",
                 Refusal::NeedsNativeProgram("a class by phone")

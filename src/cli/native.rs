@@ -1,0 +1,45 @@
+//! The parts of the command line that need the feature `native`.
+//!
+//! The rest of the command line reaches them only through this module, under the name `edition`.
+//! Without the feature, the module `web` takes that name.
+
+use std::sync::Arc;
+
+pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
+use laggard_lab::sweep::SeedRange;
+use laggard_sim::scenario::Scenario;
+
+use super::{
+    args::{Args, CliCommand, RunArgs},
+    output::CliResult,
+};
+pub(super) use super::{
+    cures::cures,
+    find::find,
+    grade::grade,
+    measured::{change_preset, find_preset},
+    notes::notes,
+    serve::{Server, serve},
+    staleness::staleness,
+    sweep::{merge, sweep},
+    watch::watcher,
+};
+
+#[expect(clippy::unnecessary_wraps, reason = "the web page refuses it")]
+pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> CliResult {
+    Ok(super::sweep::run_seeds(scenario, seeds, args))
+}
+
+/// Checks the arguments that came from a link. Links come from other people, so they must not write
+/// files or open ports.
+pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
+    let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
+    match args.presentation() {
+        Some(presentation) if presentation.watch => {
+            Err(super::output::watch_error("a link is none"))
+        }
+        Some(presentation) if presentation.serve.is_none() => Ok(()),
+        None if is_game => Ok(()),
+        _ => Err("error: a link may only open a preset, a lesson or the game".into()),
+    }
+}

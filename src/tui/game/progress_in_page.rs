@@ -1,0 +1,34 @@
+//! Keeps the solved levels in the web page, which has no files.
+//!
+//! The page passes them in `LAGGARD_PROGRESS`, and stores what an escape sequence sends back.
+
+use std::env;
+
+use laggard_lab::game::GameProgress;
+
+/// The page's record of which levels the player has solved.
+#[derive(Debug, Default)]
+pub struct ProgressFile {
+    /// The progress at the last reading or writing.
+    kept: GameProgress,
+}
+
+impl ProgressFile {
+    /// Returns the record and the progress in it. A damaged record counts as empty.
+    pub fn of_user() -> (Self, GameProgress) {
+        let text = env::var("LAGGARD_PROGRESS").unwrap_or_default();
+        let kept: GameProgress = serde_json::from_str(&text).unwrap_or_default();
+        let progress = kept.clone();
+        (Self { kept }, progress)
+    }
+
+    /// Returns the escape sequence that makes the page store `progress`, if that has changed.
+    pub(super) fn save(&mut self, progress: &GameProgress) -> serde_json::Result<Option<String>> {
+        if self.kept == *progress {
+            return Ok(None);
+        }
+        self.kept = progress.clone();
+        let text = serde_json::to_string(progress)?;
+        Ok(Some(format!("\x1b]7000;{text}\x07")))
+    }
+}
