@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The template. `{{name}}` marks the place of a part.
-const PAGE: &str = include_str!("../../../assets/run.html");
+const PAGE: &str = include_str!("page.html");
 /// Pictures and bytes of a page. A run that needs more gets fewer pictures between its events.
 const SIZE_LIMITS: (usize, usize) = (1_000, 1_000_000);
 /// The shortest time between two pictures, and how often it may double.
