@@ -1,5 +1,5 @@
 // `node build.js PROGRAM.wasm FOLDER` writes the page twice: index.html beside the program, for any static host, and
-// laggard.html with the program inside, for a double click. `crates/xtask/packages/make web` calls it.
+// laggard.html with the program inside, for a double click. `cargo xtask package web` calls it.
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";

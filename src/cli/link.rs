@@ -16,7 +16,7 @@ use crate::{
     presets::builtin_text,
 };
 
-/// The page in one file, as `crates/xtask/packages/make web` names it.
+/// The page in one file, as `cargo xtask package web` names it.
 const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
@@ -30,7 +30,7 @@ pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> Cl
     let link = RunLink::to_preset(&scenario, seed);
     print(&format!("{address}{link}\n"));
     if address == PAGE_FILE {
-        let note = format!("`crates/xtask/packages/make web` builds {PAGE_FILE}");
+        let note = format!("`cargo xtask package web` builds {PAGE_FILE}");
         print_error(&format!("note: {note}; --page URL names a page on the web"));
     }
     Ok(0)
