@@ -1,5 +1,6 @@
-//! Floor 2: the replica, without input or output of its own. The caller passes time, random seed and beliefs
-//! in, and carries out the [`ReplicaOutput`]s that come back.
+//! The replication protocols. A [`Replica`] does no input or output of its own. The caller passes
+//! in an event, the time, the seed and the replica's view of the cluster, and carries out the
+//! [`ReplicaOutput`]s that come back.
 //!
 //! ```text
 //! Request   a client's request         ─┐
@@ -8,8 +9,19 @@
 //! Restart   the process is up again    ─┘
 //! ```
 //!
-//! A protocol is one folder here and one row of `table.rs`: [`leaderless`] (all replicas are equals),
-//! [`primary`] (replica sets, and regions of them), [`chain`], [`sql`] (PostgreSQL and MariaDB).
+//! Each protocol is a module here and a row in `table.rs`:
+//!
+//! - [`leaderless`]: all replicas are equals, as in Dynamo and Cassandra;
+//! - [`primary`]: replica sets as in Redis and MongoDB, and regions made of such sets;
+//! - [`chain`]: chain replication;
+//! - [`sql`]: PostgreSQL and MariaDB.
+//!
+//! # Seed keys
+//!
+//! The delay and the loss of a message are drawn from the run's seed and the message's *seed key*.
+//! The key names the cause of the message, such as a client's request or a round of gossip, and is
+//! stored in fields named `cause`. So a change to one part of a run leaves the random draws of
+//! unrelated messages as they were.
 
 mod answer;
 pub mod chain;
@@ -38,10 +50,12 @@ pub use inputs::{ClientRequest, Liveness, ReplicaInputs};
 pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};
 pub use log_view::{DiscardedBranch, LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView};
 pub use message::{Heartbeat, ProtocolMessage};
-pub use message_info::{CorrelationId, MessageContents, MessageHeader, MessageInfo, MessageKind};
+pub(crate) use message_info::{CorrelationId, MessageContents};
+pub use message_info::{MessageHeader, MessageInfo, MessageKind};
 pub use output::{ReplicaOutput, Timer};
 pub use placement::{Placement, Topology, owners};
 pub use replica::{Replica, ReplicaEvent};
 pub use replica_protocol::AdminCommand;
 pub use role::{ReplicaRole, RoleKind};
-pub use store::{Store, actor, replica_of};
+pub(crate) use store::Store;
+pub use store::{actor, replica_of};

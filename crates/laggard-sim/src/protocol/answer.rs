@@ -25,9 +25,10 @@ pub enum CoordinatorAction {
 /// How an operation ended for its client.
 #[derive(Debug, Clone, PartialEq)]
 pub enum OperationOutcome {
-    /// The write was done.
+    /// The write succeeded and is acknowledged.
     Written(WriteId),
-    /// WAIT: `replicas` of the `wanted` replicas have the write. Fewer than wanted do not undo it.
+    /// The write succeeded, and the client waited for replicas (Redis: `WAIT`). The write stays
+    /// even if too few replicas have it.
     Waited {
         write: WriteId,
         replicas: u16,
@@ -38,42 +39,44 @@ pub enum OperationOutcome {
     /// The coordinator knew before sending anything that too few replicas are alive. The operation did not
     /// happen.
     Unavailable { required: u16, alive: u16 },
-    /// The primary has heard from too few replicas lately, and refused the write (NOREPLICAS).
+    /// The primary refused the write because too few replicas have acknowledged lately (Redis:
+    /// `NOREPLICAS`).
     NoReplicas { good: u16, required: u16 },
-    /// The replica is not the primary and refused (READONLY).
+    /// The replica refused the request because it is not the primary (Redis: `READONLY`).
     NotPrimary { primary: Option<NodeId> },
     /// The primary is read-only and refused the write.
     ReadOnly { primary: NodeId },
-    /// The condition of a conditional write did not hold, and the write did not happen. `found` is the
-    /// current version.
+    /// The condition of a conditional write did not hold, so the write did not happen.
     ConditionFailed { found: Option<WriteId> },
     /// A delete found no revision to delete, and wrote nothing (`CouchDB`: 404).
     NotFound,
-    /// The write region refused the write, as `region` would fall behind further than the bound allows.
+    /// The write region refused the write because another region would exceed the staleness bound.
     Throttled { region: usize },
     /// The replica that the client asked is down. The operation did not happen.
     CoordinatorDown,
     /// No replica that the client asked meets its session guarantee: it would miss writes that the client
     /// depends on. The operation did not happen.
     NotFresh(SessionGuarantee),
-    /// No answer in time. The write may have happened, may still happen, or may never happen.
+    /// No answer came in time. A write may have happened, may still happen, or may never happen.
     TimedOut { received: u16, required: u16 },
-    /// The coordinator crashed during the operation. As uncertain as a timeout, but known at once.
+    /// The coordinator crashed during the operation. The client learns this at once, but not
+    /// whether the operation happened.
     CoordinatorCrashed,
-    /// The replica lost its role as primary and closed the connection (Redis, during WAIT). As uncertain as a
-    /// timeout, but known at once.
+    /// The replica lost its role as primary and closed the connection (Redis, during `WAIT`). The
+    /// client does not learn whether the write survives.
     Disconnected,
     /// The replica has lost its primary and refuses to answer from old data (MASTERDOWN).
     PrimaryUnreachable,
     /// A read with read concern `majority` found a member that has no data as of a known commit point.
     NoCommitPoint { member: NodeId },
-    /// The error of a SQL database, or of its balancer.
+    /// A SQL database or its load balancer returned an error.
     Sql(SqlError),
     /// The client left before the answer. A write may have happened.
     ClientLeft,
 }
 
 impl OperationOutcome {
+    /// Returns true if the operation succeeded.
     pub fn is_ok(&self) -> bool {
         matches!(
             self,

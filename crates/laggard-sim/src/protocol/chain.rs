@@ -12,15 +12,15 @@
 //! ```text
 //! master          decides which replicas are in the chain, and in which order
 //! replica         one replica: its writes and reads, and how it joins the chain
-//! handlers        the trait `ReplicaProtocol`
+//! handlers        the implementation of `ReplicaProtocol`
 //! message         the messages between replicas
-//! policy          the rules during a run; `preset_config`: in a preset
-//! quiescence      does a message bring new data?
+//! policy          the settings
+//! quiescence      whether a message in flight brings new data
 //! ```
 //!
-//! The master removes a replica that dies. Its predecessor then sends its new successor all writes that the
-//! tail has not acknowledged. If the head dies, the next replica continues from its own state; if the tail
-//! dies, its predecessor answers for all writes that it holds.
+//! The master removes a replica that fails. Its predecessor then sends its new successor all writes
+//! that the tail has not acknowledged. If the head fails, the next replica continues from its own
+//! state. If the tail fails, its predecessor acknowledges all writes that it holds.
 
 pub(super) mod handlers;
 mod master;
@@ -30,5 +30,4 @@ pub(crate) mod quiescence;
 pub(super) mod replica;
 
 pub use master::{ChainMaster, ChainPosition};
-pub use message::{ChainMessage, ChainMessageBody, ChainWrite};
-pub use replica::ChainReplica;
+use message::{ChainMessage, ChainMessageBody, ChainWrite};

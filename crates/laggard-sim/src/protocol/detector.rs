@@ -1,4 +1,4 @@
-//! Failure detection: which nodes a replica believes up. It can be wrong.
+//! The failure detector, which decides which nodes a replica believes up. It can be wrong.
 //!
 //! ```text
 //! every round   own heartbeat counter + 1;  table of all counters ──► one other node, at random
@@ -6,9 +6,10 @@
 //! in a round    a counter has not grown for `timeout` → believed down
 //! ```
 //!
-//! As Cassandra's gossip (manual, "Gossip"), simplified: a fixed timeout replaces phi accrual, and the table
-//! goes one way instead of three. A replica also gossips to nodes that it believes down, so that a wrong
-//! belief heals. After a local pause no node is marked down (Cassandra has the same guard).
+//! This is a simplified form of Cassandra's gossip (manual, "Gossip"). A fixed timeout replaces phi
+//! accrual, and one message replaces the three-way exchange. A replica also gossips to nodes that
+//! it believes down, so that a wrong belief is corrected. As in Cassandra, a replica that was
+//! paused itself marks no node as down.
 
 use std::sync::Arc;
 
@@ -20,15 +21,16 @@ use super::{
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct FailureDetector {
-    /// By node. The replica's own counter outlives a crash, as a restarted process begins a newer generation.
+    /// The newest heartbeat counter known of each node. The replica's own counter survives a crash,
+    /// which stands for Cassandra's generation number.
     counters: Vec<u32>,
-    /// By node: when its counter last grew here, by the monotonic clock.
+    /// The time at which each node's counter last grew here, by the monotonic clock.
     last_heard: Vec<SimTime>,
     last_round: SimTime,
 }
 
 impl FailureDetector {
-    /// Starts with every node counted as heard of now.
+    /// Starts the detector as if every node had just sent a heartbeat.
     pub(super) fn start(&mut self, ctx: &mut ReplicaContext) {
         let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else {
             return;
@@ -42,18 +44,20 @@ impl FailureDetector {
             last_round: now,
         };
         self.counters[ctx.me.index()] = own;
+
         let phase = ctx
             .draws(RandomPurpose::HeartbeatPhase, u64::from(own))
             .below(rules.gossip_every.0);
         ctx.set_timer(Timer::Heartbeat, SimDuration(1 + phase));
     }
 
-    /// One round: marks silent nodes as down, and sends the counters to one other node.
+    /// Runs one round: marks silent nodes as down, and sends the counters to one other node.
     pub(super) fn run_round(&mut self, ctx: &mut ReplicaContext) {
         let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else {
             return;
         };
         ctx.set_timer(Timer::Heartbeat, rules.gossip_every);
+
         let own = ctx.me.index();
         let now = ctx.now();
         let was_paused = now.since(self.last_round).0 > rules.gossip_every.0.saturating_mul(2);
@@ -61,12 +65,14 @@ impl FailureDetector {
         if was_paused {
             self.last_heard.fill(now);
         }
+
         self.counters[own] = self.counters[own].saturating_add(1);
         for node in (0..self.last_heard.len()).filter(|node| *node != own) {
             if now.since(self.last_heard[node]) >= rules.timeout {
                 set_belief(NodeId::at(node), Liveness::Down, ctx);
             }
         }
+
         let others = self.counters.len() - 1;
         if others == 0 {
             return;
@@ -88,8 +94,8 @@ impl FailureDetector {
         self.counters.get(me.index()).copied().unwrap_or(0)
     }
 
-    /// `from` shuts down after heartbeat `last`. A table that is still on its way has no larger counter, and
-    /// cannot revive it.
+    /// Marks `from` as down after its clean shutdown. `last` is its final heartbeat, so no table in
+    /// flight has a larger counter that could mark it as up again.
     pub(super) fn on_peer_shutdown(&mut self, from: NodeId, last: u32, ctx: &mut ReplicaContext) {
         if let Some(counter) = self.counters.get_mut(from.index()) {
             *counter = last;
@@ -97,6 +103,7 @@ impl FailureDetector {
         }
     }
 
+    /// Merges another node's counters, and marks each node whose counter has grown as up.
     pub(super) fn on_heartbeat(&mut self, counters: &[u32], ctx: &mut ReplicaContext) {
         for (node, (known, received)) in self.counters.iter_mut().zip(counters).enumerate() {
             if node != ctx.me.index() && *received > *known {

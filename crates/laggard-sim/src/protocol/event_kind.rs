@@ -1,5 +1,5 @@
-//! The events of a run, in the past tense. Replicas report some of them; the simulation adds the others, and records each
-//! as a fact.
+//! The events of a run. Replicas report some of them and the simulation adds the others. Each is
+//! recorded as a fact.
 
 use std::sync::Arc;
 
@@ -15,11 +15,13 @@ use crate::{
     data::{CausalOrder, Version},
 };
 
-// A plain tag is quicker to test. The fields keep their order then, and fit into 48 bytes.
+/// Something that happened during a run.
+// An explicit tag is faster to test than a niche. It fixes the order of the fields, which are
+// arranged to fit into 48 bytes.
 #[derive(Debug, Clone, PartialEq)]
 #[repr(u8)]
 pub enum EventKind {
-    /// A client submitted an operation; `required` replicas must answer.
+    /// A client submitted an operation.
     Asked {
         op: OperationId,
         client: ClientId,
@@ -35,7 +37,7 @@ pub enum EventKind {
         node: NodeId,
         version: Arc<Version>,
     },
-    /// A coordinator did more than ask and answer.
+    /// A coordinator did extra work, such as a read repair.
     CoordinatorActed {
         op: OperationId,
         node: NodeId,
@@ -60,7 +62,7 @@ pub enum EventKind {
         to: NodeId,
         kind: MessageKind,
         carries: Option<WriteId>,
-        /// As in [`Self::Sent`].
+        /// The client operation that caused it, if the message names one.
         op: Option<OperationId>,
     },
     /// A message reached a frozen replica and waits there.
@@ -74,8 +76,7 @@ pub enum EventKind {
         carries: Option<WriteId>,
         reason: DropReason,
     },
-    /// A replica's state of a key changed; `content` is its new digest, `over` is the version that was replaced, with the new one's
-    /// relation to it.
+    /// A replica's state of a key changed.
     Stored {
         node: NodeId,
         key: KeyId,
@@ -83,8 +84,7 @@ pub enum EventKind {
         content: u64,
         over: Option<(WriteId, CausalOrder)>,
     },
-    /// A replica received a version, but hides it until the replica reflects its dependencies; `waits_for` is
-    /// the first missing one.
+    /// A replica received a version, but hides it until the version's dependencies have arrived.
     HeldBack {
         node: NodeId,
         key: KeyId,
@@ -99,15 +99,15 @@ pub enum EventKind {
         winner: WriteId,
         relation: CausalOrder,
     },
-    /// A replica may not serve an operation by its client's `guarantee`, so the operation goes to another
-    /// one.
+    /// An operation went to another replica, because the first could not meet the client's session
+    /// guarantee.
     Redirected {
         op: OperationId,
         from: NodeId,
         to: NodeId,
         guarantee: SessionGuarantee,
     },
-    /// As [`Self::Redirected`], but the operation waits until the replica may serve it.
+    /// An operation waits until its replica can meet the client's session guarantee.
     Deferred {
         op: OperationId,
         node: NodeId,
@@ -119,8 +119,7 @@ pub enum EventKind {
         from: NodeId,
         to: NodeId,
     },
-    /// A replica gave up a write that it had. `content` is the digest of the key's state afterwards,
-    /// `instead` the write that it now holds.
+    /// A replica discarded a write that it had stored.
     Discarded {
         node: NodeId,
         key: KeyId,
@@ -139,7 +138,7 @@ pub enum EventKind {
         op: OperationId,
         outcome: OperationOutcome,
     },
-    /// A replica keeps a write for an unreachable one; `over` is the write that it replaced there.
+    /// A replica stored a hint: a write that it keeps for an unreachable replica.
     HintStored {
         holder: NodeId,
         target: NodeId,
@@ -147,7 +146,7 @@ pub enum EventKind {
         write: WriteId,
         over: Option<(WriteId, CausalOrder)>,
     },
-    /// The target of a hint has it.
+    /// The target of a hint acknowledged it.
     HintDelivered {
         holder: NodeId,
         target: NodeId,
@@ -175,9 +174,9 @@ pub enum EventKind {
     },
     /// A partition began.
     PartitionStarted { id: PartitionId },
-    /// A partition ended, after it had dropped `dropped` messages.
+    /// A partition ended.
     PartitionHealed { id: PartitionId, dropped: u64 },
-    /// `count`: see [`NodeFault::info`].
+    /// A node crashed, froze, recovered or changed its state in another way.
     NodeFault {
         node: NodeId,
         fault: NodeFault,
@@ -197,13 +196,15 @@ pub enum EventKind {
 /// The reason why a message did not arrive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DropReason {
+    /// The link lost the message at random.
     Lost,
+    /// This partition dropped the message.
     Partition(PartitionId),
     /// The receiver was down.
     Down,
     /// The receiver is frozen, and its queue of waiting messages is full.
     InboxFull,
-    /// It waited at the frozen receiver for longer than the timeout.
+    /// The message waited at the frozen receiver for longer than the timeout.
     Expired,
 }
 

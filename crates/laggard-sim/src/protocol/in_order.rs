@@ -1,5 +1,5 @@
-//! Storing writes where one log orders them. The later write replaces the earlier; nothing is merged, and
-//! stamps decide nothing.
+//! Helpers for protocols in which one log orders all writes. The later write replaces the earlier
+//! one. Nothing is merged, and timestamps decide nothing.
 
 use std::sync::Arc;
 
@@ -16,51 +16,42 @@ use super::{
 /// Replaces the contents of a key by `version`.
 pub(super) fn put(version: &Arc<Version>, ctx: &mut ReplicaContext) {
     let key = version.key;
-    let write = version.id;
-    let over = ctx
-        .store
-        .held(key)
-        .versions()
-        .first()
-        .map(|over| (over.id, version.relation(over)));
+    let replaced = ctx.store.held(key).versions().first();
+    let over = replaced.map(|old| (old.id, version.relation(old)));
     ctx.store.set(key, KeyState::One(Arc::clone(version)));
-    let content = ctx.store.held(key).digest();
     ctx.report(EventKind::Stored {
         node: ctx.me,
         key,
-        write,
-        content,
+        write: version.id,
+        content: ctx.store.held(key).digest(),
         over,
     });
 }
 
-/// Reports that the replica gave `version` up. The store must already hold the contents that replace it.
+/// Reports that the replica discarded `version`. The store must already hold what replaces it.
 pub(super) fn discard(version: &Version, why: DiscardReason, ctx: &mut ReplicaContext) {
     let held = ctx.store.held(version.key);
-    let content = held.digest();
-    let instead = held.newest();
-    let key = version.key;
-    let write = version.id;
-    ctx.report(EventKind::Discarded {
+    let event = EventKind::Discarded {
         node: ctx.me,
-        key,
-        write,
+        key: version.key,
+        write: version.id,
         why,
-        content,
-        instead,
-    });
+        content: held.digest(),
+        instead: held.newest(),
+    };
+    ctx.report(event);
 }
 
 /// Replaces the whole store by `contents`. Reports as discarded each old version that no new one follows.
 pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &mut ReplicaContext) {
     let before = ctx.store.versions();
-    for old in before
-        .iter()
-        .filter(|old| !contents.iter().any(|new| new.key == old.key))
-    {
-        ctx.store.set(old.key, KeyState::Empty);
-        discard(old, why, ctx);
+    for old in before.iter() {
+        if !contents.iter().any(|new| new.key == old.key) {
+            ctx.store.set(old.key, KeyState::Empty);
+            discard(old, why, ctx);
+        }
     }
+
     for new in contents {
         let old = ctx.store.held(new.key).versions().first().cloned();
         let relation = old.as_ref().map(|old| new.relation(old));
@@ -130,7 +121,10 @@ pub(super) fn failed_condition(
         WritePrecondition::LastRead => held.newest() == request.last_read,
         WritePrecondition::Version(write) => held.newest() == Some(*write),
     };
-    (!holds).then(|| OperationOutcome::ConditionFailed {
+    if holds {
+        return None;
+    }
+    Some(OperationOutcome::ConditionFailed {
         found: held.newest(),
     })
 }

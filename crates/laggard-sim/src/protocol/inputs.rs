@@ -12,61 +12,66 @@ use crate::{
 
 use super::{Placement, chain::ChainMaster, sql::LockStore};
 
-/// All that a replica may know of the world when it acts.
+/// Everything that a replica may know of the world when it acts.
 #[derive(Debug)]
 pub struct ReplicaInputs<'a> {
     /// The replica's own wall clock, skew included.
     pub clock: LocalTime,
+    /// The assignment of keys to replicas.
     pub placement: Placement<'a>,
+    /// The current settings of the cluster.
     pub settings: &'a ClusterSettings,
-    /// By node: true if this replica believes it up.
+    /// For each node, true if this replica believes it up.
     pub believed_up: &'a [bool],
-    /// By node: since when this replica believes it down, by its monotonic clock.
+    /// For each node, the time since which this replica believes it down, by the monotonic clock.
     pub down_since: &'a [SimDuration],
     /// Time since the machine started. Nobody can set this clock, and its drift is neglected.
     pub monotonic: SimDuration,
+    /// The seed of the run, from which all random draws come.
     pub seed: Seed,
     /// The id of the next write, from a counter that all replicas share.
     pub next_write: &'a mut WriteId,
-    /// Numbers each new version for people. No decision of a replica depends on it.
+    /// Gives each new version the number by which it is shown. No decision of a replica depends on
+    /// it.
     pub version_counts: &'a mut VersionCounts,
-    /// Decides on the order of a chain. Every replica reaches it at any time.
+    /// The master of a chain. Every replica reaches it at any time.
     pub master: &'a mut ChainMaster,
     /// Patroni's etcd.
     pub etcd: &'a mut LockStore,
-    /// Only for SQL servers: which of them reach etcd, and which have no route to their primary.
+    /// The active partitions. Only SQL servers read them, to see whether they reach etcd and have a
+    /// route to their primary.
     pub partitions: &'a ActivePartitions,
-    /// Only for TCP's estimate of a round trip.
+    /// The network. Only SQL servers read it, for TCP's estimate of a round trip.
     pub network: &'a Network,
 }
 
 impl ReplicaInputs<'_> {
     /// How long the replica has believed `node` down; `None` if it believes it up.
     pub fn down_for(&self, node: NodeId) -> Option<SimDuration> {
-        let down = !self.believed_up[node.index()];
-        down.then(|| {
-            SimDuration(
-                self.monotonic
-                    .0
-                    .saturating_sub(self.down_since[node.index()].0),
-            )
-        })
+        if self.believed_up[node.index()] {
+            return None;
+        }
+        let since = self.down_since[node.index()];
+        Some(SimDuration(self.monotonic.0.saturating_sub(since.0)))
     }
 }
 
 /// A client's request. Replicas forward it to one another as it is.
 #[derive(Debug, Clone)]
 pub struct ClientRequest {
+    /// The id of the operation.
     pub op: OperationId,
-    /// Seed key of the messages that this request causes.
+    /// The seed key of the messages that this request causes.
     pub cause: u64,
+    /// The key to read or write.
     pub key: KeyId,
+    /// The read, write or update to execute.
     pub action: SharedOperation,
     /// The level that the client asked for.
     pub level: ConsistencyLevel,
     /// How many replicas must answer, and which of them count.
     pub block_for: RequiredResponses,
-    /// WAIT: how many replicas the client waits for once a primary has the write.
+    /// The replicas that the client waits for once the primary has the write (Redis: `WAIT`).
     pub wait: Option<ReplicaWait>,
     /// The versions of the key that the client says it has seen.
     pub context: VersionVector,
@@ -74,13 +79,13 @@ pub struct ClientRequest {
     pub timeout: SimDuration,
     /// The replica that the client asked. Every answer goes through it.
     pub client: NodeId,
-    /// Only where regions hold one table: how fresh a read must be. `None`: the default of the table.
+    /// How fresh a read of a table with several regions must be. `None` means the table's default.
     pub freshness: Option<ReadConsistency>,
     /// The version that the client read or wrote last.
     pub last_read: Option<WriteId>,
-    /// The versions without which no replica may show this write.
+    /// The versions that a replica must have before it may show this write.
     pub dependencies: CausalDependencies,
-    /// A SQL server answers this read only once it has applied this number of entries of its log.
+    /// The number of log entries that a SQL server must have applied before it answers this read.
     pub min_position: u64,
 }
 
@@ -93,7 +98,9 @@ impl ClientRequest {
 /// A belief about another replica.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Liveness {
+    /// The replica is believed to run.
     #[default]
     Up,
+    /// The replica is believed to have failed.
     Down,
 }

@@ -1,4 +1,4 @@
-//! The end of a replica's log as plain data, for the screen. No protocol decides anything by it.
+//! The end of a replica's log as plain data, for display. No protocol reads it.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use crate::{
     data::Version,
 };
 
-/// The largest number of entries that a view or a discarded branch names.
+/// The largest number of entries that a [`LogView`] or a [`DiscardedBranch`] lists.
 pub const MAX_SHOWN_ENTRIES: usize = 16;
 
 /// One write in a log.
@@ -15,12 +15,14 @@ pub const MAX_SHOWN_ENTRIES: usize = 16;
 pub struct LogEntryView {
     /// The position of the write among the writes of the log, from 1.
     pub number: u64,
+    /// The version that the write created.
     pub version: Arc<Version>,
 }
 
 /// The entries that a replica last removed from the end of its log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DiscardedBranch {
+    /// When the replica removed the entries.
     pub at: SimTime,
     /// The number of the last entry that stayed; 0 if none did.
     pub after: u64,
@@ -68,17 +70,20 @@ pub struct LogView {
     pub entries: Vec<LogEntryView>,
     /// The number of writes that its readers see.
     pub applied: u64,
-    /// When it will apply the next write; `None` if there is none, or if more than time is in the way.
+    /// When the replica will apply its next write. It is `None` if there is no such write, or if a
+    /// pause or an error blocks it.
     pub applies_next_at: Option<SimTime>,
     /// A primary that was promoted later and lacks the end of this log, with the number of entries that both share.
     pub diverged_from: Option<(NodeId, u64)>,
+    /// The entries that the replica discarded last.
     pub discarded: Option<Arc<DiscardedBranch>>,
 }
 
 /// What a monitor (a Redis Sentinel) believes, rightly or wrongly.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MonitorView {
-    /// The member that it takes for the primary.
+    /// The member that the monitor believes to be the primary.
     pub primary: NodeId,
+    /// The members that the monitor believes down.
     pub believes_down: Vec<NodeId>,
 }

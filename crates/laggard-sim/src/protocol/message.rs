@@ -11,9 +11,14 @@ macro_rules! protocol_message {
     ($($protocol:ident $folder:ident {
         policy: $($_policy:ident)+, message: $($message:ident)+, $($_rest:tt)*
     })*) => {
+        /// A message between two replicas. It dereferences to [`MessageInfo`].
         #[derive(Debug, Clone)]
         pub enum ProtocolMessage {
-            $($protocol(type_in!(crate::protocol::$folder::message, $($message)+)),)*
+            $(
+                #[doc = concat!("A message of the `", stringify!($folder), "` protocol.")]
+                $protocol(type_in!(crate::protocol::$folder::message, $($message)+)),
+            )*
+            /// A message of the failure detector.
             Heartbeat(Heartbeat),
         }
 
@@ -54,7 +59,9 @@ impl ProtocolMessage {
 /// The heartbeat counters of all nodes, as far as the sender knows them.
 #[derive(Debug, Clone)]
 pub struct Heartbeat {
+    /// The id of the sender's round, which is the seed key of the message.
     pub round: u64,
+    /// The newest counter of each node.
     pub counters: Arc<[u32]>,
 }
 

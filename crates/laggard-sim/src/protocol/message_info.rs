@@ -1,12 +1,25 @@
-//! Kinds of messages by name, and the questions that each protocol answers about its messages.
+//! The kinds of messages, and what the simulation can learn about a message of any protocol.
+
+use strum::IntoStaticStr;
 
 use crate::{
     base::{KeyId, OperationId, WriteId},
     data::{KeyState, Version},
 };
 
-/// A message of any protocol.
+/// The connections between two machines. A lost message delays only later ones on its connection.
+pub(super) mod channel {
+    /// The connection for writes and their acknowledgements.
+    pub(in crate::protocol) const REPLICATION: u8 = 1;
+    /// The connection for clients' requests and their answers.
+    pub(in crate::protocol) const REQUESTS: u8 = 2;
+    /// The connection for monitoring and elections.
+    pub(in crate::protocol) const ELECTIONS: u8 = 3;
+}
+
+/// What the simulation can learn about a message of any protocol.
 pub trait MessageInfo {
+    /// Returns the message as a trait object.
     fn as_info(&self) -> &(dyn MessageInfo + 'static)
     where
         Self: Sized + 'static,
@@ -14,9 +27,11 @@ pub trait MessageInfo {
         self
     }
 
+    /// Returns the kind, connection and seed key of the message.
     fn header(&self) -> MessageHeader<'_>;
 
-    /// True if the message travels on an open connection. The sender repeats it if a partition swallows it.
+    /// Returns true if the message travels on an open connection, so that the sender repeats it if
+    /// a partition drops it.
     fn is_streamed(&self) -> bool {
         false
     }
@@ -26,53 +41,49 @@ pub trait MessageInfo {
         false
     }
 
-    /// True if the receiver is to store this write.
+    /// Returns true if the message contains `write` for the receiver to store.
     fn carries_write(&self, _write: &Version) -> bool {
         false
     }
 }
 
+/// The properties of a message that the network needs.
 #[derive(Debug, Clone, Copy)]
 pub struct MessageHeader<'a> {
+    /// The kind of the message.
     pub kind: MessageKind,
-    /// The connection between two machines on which the message travels: 1 for writes, 2 for clients'
-    /// requests and their answers, 3 for elections. A lost message delays only the later ones on its
-    /// connection. `None`: no connection, no order.
+    /// The connection on which the message travels: 1 for writes, 2 for clients' requests and their
+    /// answers, 3 for elections. A lost message delays only the later ones on its connection.
+    /// Messages with `None` may arrive in any order.
     pub channel: Option<u8>,
-    /// How often the same message was sent before. Part of its seed key.
+    /// How often the same message was sent before. This is part of its seed key.
     pub attempt: u32,
-    /// The seed key of the message, where it is not that of the request or timer that caused it.
+    /// The seed key, if it differs from that of the request or timer that caused the message.
     pub own_cause: Option<u64>,
-    /// The newest write on board, for the label of the message; `None` if it carries no data.
+    /// The newest write in the message, which labels it, or `None` if it carries no data.
     pub carries: Option<WriteId>,
     /// The client's operation for which the message was sent, if the message names it.
     pub op: Option<OperationId>,
-    /// If the answer will not repeat the key: the key, and the least that the receiver holds of it when it
-    /// answers.
+    /// For a request whose answer does not repeat the key: the id that the answer will refer to,
+    /// the key, and the state that the receiver holds at least when it answers.
     pub asks: Option<(CorrelationId, KeyId, &'a KeyState)>,
 }
 
 impl MessageHeader<'_> {
     /// True on the connection for writes, whose receiver relies on their order.
     pub(crate) fn is_on_replication_channel(&self) -> bool {
-        self.channel == Some(1)
+        self.channel == Some(channel::REPLICATION)
     }
 
     pub(super) fn of(kind: MessageKind) -> Self {
-        let channel = None;
-        let attempt = 0;
-        let own_cause = None;
-        let carries = None;
-        let op = None;
-        let asks = None;
         Self {
             kind,
-            channel,
-            attempt,
-            own_cause,
-            carries,
-            op,
-            asks,
+            channel: None,
+            attempt: 0,
+            own_cause: None,
+            carries: None,
+            op: None,
+            asks: None,
         }
     }
 
@@ -86,7 +97,7 @@ impl MessageHeader<'_> {
 
 /// What a message reveals about its sender's data.
 #[derive(Debug, Clone, Copy)]
-pub enum MessageContents<'a> {
+pub(crate) enum MessageContents<'a> {
     Nothing,
     /// The sender holds this state of the key.
     OneKey(KeyId, &'a KeyState),
@@ -103,75 +114,147 @@ pub enum MessageContents<'a> {
 /// Connects an answer with its request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CorrelationId {
-    /// The hint's seed key, and its key.
+    /// A hint, identified by its seed key and the key that it writes.
     Hint(u64, KeyId),
     Op(OperationId),
 }
 
-/// Each kind, its name on the screen, and its traffic. The order is part of every message's seed key: add new
-/// kinds at the end.
-macro_rules! message_kinds {
-    ($($kind:ident $name:literal $traffic:ident,)*) => {
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum MessageKind { $($kind,)* }
-
-        impl MessageKind {
-            pub fn name(self) -> &'static str {
-                match self { $(Self::$kind => $name,)* }
-            }
-
-            /// True for background traffic between replicas. The screen hides it as long as it brings no new data.
-            pub fn is_gossip(self) -> bool {
-                match self { $(Self::$kind => matches!(TrafficKind::$traffic, TrafficKind::Gossip),)* }
-            }
-        }
-    };
+/// The kind of a message.
+// The position of a variant is part of every message's seed key, so new kinds go at the end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub enum MessageKind {
+    /// A write for another replica to store.
+    Write,
+    /// The acknowledgement of a write.
+    #[strum(serialize = "ack")]
+    WriteAck,
+    /// A request for the state of a key.
+    Read,
+    /// The answer to a read.
+    #[strum(serialize = "reply")]
+    ReadReply,
+    /// The first message of a round of anti-entropy.
+    #[strum(serialize = "gossip")]
+    Sync,
+    /// The data that the receiver lacked in a round of anti-entropy.
+    #[strum(serialize = "gossip reply")]
+    SyncReply,
+    /// A write that was kept while its target was unreachable.
+    Hint,
+    /// The acknowledgement of a hint.
+    #[strum(serialize = "hint ack")]
+    HintAck,
+    /// The counters of the failure detector.
+    Heartbeat,
+    /// A replica's request for the writes that it lacks.
+    #[strum(serialize = "resync?")]
+    Psync,
+    /// The part of the log that a replica missed.
+    #[strum(serialize = "partial resync")]
+    PartialResync,
+    /// A copy of all data.
+    #[strum(serialize = "full resync")]
+    FullResync,
+    /// New writes of a primary's log.
+    Stream,
+    /// A replica's report of how much of the log it has.
+    #[strum(serialize = "offset")]
+    StreamAck,
+    /// A primary's request for an immediate [`Self::StreamAck`].
+    #[strum(serialize = "offset?")]
+    GetAck,
+    /// A primary's sign of life.
+    Ping,
+    /// The answer to a message on an unknown connection.
+    Reset,
+    /// The answer of a member that was wrongly taken for the primary.
+    #[strum(serialize = "not primary")]
+    NotPrimary,
+    /// A client's request, forwarded to another replica.
+    #[strum(serialize = "request")]
+    Forward,
+    /// The answer to a forwarded request.
+    #[strum(serialize = "answer")]
+    ForwardReply,
+    /// A monitor's or Patroni's question about a member's state.
+    Probe,
+    /// The answer to a probe.
+    Report,
+    /// A monitor's question whether another monitor believes the primary down.
+    #[strum(serialize = "down?")]
+    AskDown,
+    /// The answer to [`Self::AskDown`].
+    Opinion,
+    /// A candidate's request for a vote.
+    #[strum(serialize = "vote?")]
+    RequestVote,
+    /// A vote, granted or refused.
+    Vote,
+    /// An order to become primary, or to follow one.
+    #[strum(serialize = "order")]
+    FailoverCommand,
+    /// The answer to a read that asked only for a digest.
+    Digest,
+    /// A read repair.
+    Repair,
+    /// The acknowledgement of a read repair.
+    #[strum(serialize = "repair ack")]
+    RepairAck,
+    /// A region's request for the writes of another region.
+    #[strum(serialize = "since?")]
+    RegionResync,
+    /// Writes from one region to another.
+    #[strum(serialize = "replicate")]
+    RegionWrites,
+    /// A region's report of how many writes of another region it has.
+    #[strum(serialize = "taken")]
+    RegionAck,
+    /// A sign of life from the leader of a region.
+    #[strum(serialize = "alive")]
+    RegionPing,
+    /// The offset up to which every region has the log.
+    #[strum(serialize = "everywhere")]
+    GlobalOffset,
+    /// A leader's question whether a member still follows it.
+    #[strum(serialize = "leader?")]
+    ConfirmLeader,
+    /// The answer to [`Self::ConfirmLeader`].
+    #[strum(serialize = "leader")]
+    LeaderConfirmed,
+    /// One step in a comparison of digests.
+    Compare,
+    /// A step in opening a connection between SQL servers.
+    Connect,
+    /// The end of a connection between SQL servers.
+    Close,
 }
 
-enum TrafficKind {
-    Work,
-    Gossip,
-}
+impl MessageKind {
+    /// Returns a short name for display.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
 
-message_kinds! {
-    Write "write" Work,
-    WriteAck "ack" Work,
-    Read "read" Work,
-    ReadReply "reply" Work,
-    Sync "gossip" Gossip,
-    SyncReply "gossip reply" Gossip,
-    Hint "hint" Work,
-    HintAck "hint ack" Work,
-    Heartbeat "heartbeat" Gossip,
-    Psync "resync?" Work,
-    PartialResync "partial resync" Work,
-    FullResync "full resync" Work,
-    Stream "stream" Work,
-    StreamAck "offset" Gossip,
-    GetAck "offset?" Work,
-    Ping "ping" Gossip,
-    Reset "reset" Work,
-    NotPrimary "not primary" Work,
-    Forward "request" Work,
-    ForwardReply "answer" Work,
-    Probe "probe" Gossip,
-    Report "report" Gossip,
-    AskDown "down?" Gossip,
-    Opinion "opinion" Gossip,
-    RequestVote "vote?" Work,
-    Vote "vote" Work,
-    FailoverCommand "order" Work,
-    Digest "digest" Work,
-    Repair "repair" Work,
-    RepairAck "repair ack" Work,
-    RegionResync "since?" Work,
-    RegionWrites "replicate" Work,
-    RegionAck "taken" Gossip,
-    RegionPing "alive" Gossip,
-    GlobalOffset "everywhere" Gossip,
-    ConfirmLeader "leader?" Work,
-    LeaderConfirmed "leader" Work,
-    Compare "compare" Gossip,
-    Connect "connect" Gossip,
-    Close "close" Gossip,
+    /// Returns true for background traffic, which is of interest only if it brings new data.
+    pub fn is_gossip(self) -> bool {
+        matches!(
+            self,
+            Self::Sync
+                | Self::SyncReply
+                | Self::Heartbeat
+                | Self::StreamAck
+                | Self::Ping
+                | Self::Probe
+                | Self::Report
+                | Self::AskDown
+                | Self::Opinion
+                | Self::RegionAck
+                | Self::RegionPing
+                | Self::GlobalOffset
+                | Self::Compare
+                | Self::Connect
+                | Self::Close
+        )
+    }
 }

@@ -20,7 +20,7 @@ pub enum ReplicaOutput {
         op: OperationId,
         answer: OperationOutcome,
     },
-    /// Wake the replica once, `after` this much true time.
+    /// Wake the replica once.
     SetTimer { timer: Timer, after: SimDuration },
     /// The replica has made a version for a client's write.
     Accepted {
@@ -29,11 +29,11 @@ pub enum ReplicaOutput {
     },
     /// The replica has changed its belief about another one.
     LivenessChanged { about: NodeId, belief: Liveness },
-    /// Something else that the replica has done. The caller records it as it is.
+    /// Another event at the replica, which the caller records as it is.
     Report(EventKind),
 }
 
-/// A timer of a replica. One that was set before a crash never runs out.
+/// A timer of a replica. A crash cancels all its timers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Timer {
     /// Send this write again to the replicas that have not acknowledged it.
@@ -44,7 +44,7 @@ pub enum Timer {
     Sql(SqlTimer),
     /// The periodic work of a protocol that has only one kind of it.
     Periodic,
-    /// Treat replicas as down that have not acknowledged this write.
+    /// Store hints for the replicas that have not acknowledged this write.
     WriteTimeout { op: OperationId, cause: u64 },
     /// Ask one more replica for this read.
     Speculate { op: OperationId, cause: u64 },
@@ -77,7 +77,7 @@ impl Timer {
         }
     }
 
-    /// Seed key of the messages that the replica sends when the timer runs out.
+    /// Returns the seed key of the messages that the replica sends when the timer fires.
     pub fn cause(self) -> u64 {
         match self {
             Self::Retransmit { cause, .. }

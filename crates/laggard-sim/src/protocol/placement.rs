@@ -1,12 +1,12 @@
 //! Placement: which replicas hold which key.
 //!
 //! ```text
-//! one ring          the key's place, then clockwise:   [A] [B] [C]  D   E       N = 3
+//! one ring          clockwise from the key's position: [A] [B] [C]  D   E       N = 3
 //! a ring per zone   eu:  [A] [B]  C     us:  [D]  E                  N = {eu: 2, us: 1}
 //! ```
 //!
-//! Dynamo's preference list without virtual nodes. Per zone as Cassandra's `NetworkTopologyStrategy`, which
-//! walks the ring of each data centre separately.
+//! This is Dynamo's preference list without virtual nodes. Placement per zone follows Cassandra's
+//! `NetworkTopologyStrategy`, which walks the ring of each data centre separately.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -19,60 +19,69 @@ use crate::{
 #[derive(Debug, Clone, Default)]
 pub struct Topology {
     zone_names: Vec<Arc<str>>,
-    /// By node: its zone, and its index among the members of the zone.
-    positions: Vec<Option<(ZoneId, u16)>>,
-    /// By zone.
+    /// The position of each node, or `None` for a node without a zone.
+    positions: Vec<Option<ZonePosition>>,
+    /// The members of each zone.
     members: Vec<Vec<NodeId>>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct ZonePosition {
+    zone: ZoneId,
+    /// The index of the node among the members of its zone.
+    index: u16,
 }
 
 /// The placement under the current replication factor N.
 #[derive(Debug, Clone, Copy)]
 pub struct Placement<'a> {
+    /// The number of nodes in the cluster.
     pub nodes: u16,
+    /// The number of replicas of each key, N.
     pub copies: u16,
     topology: &'a Topology,
     per_zone: &'a [u16],
 }
 
 impl Topology {
-    /// Takes the zone of each replica. Zones are numbered in the order of their names.
+    /// Creates a topology from the zone of each replica. Zones are numbered in the order of their
+    /// names.
     pub fn new<'a>(zones: impl Iterator<Item = Option<&'a Arc<str>>> + Clone) -> Self {
-        let zone_names: Vec<Arc<str>> = zones
-            .clone()
-            .flatten()
-            .cloned()
-            .collect::<BTreeSet<_>>()
-            .into_iter()
-            .collect();
-        let mut topology = Self {
-            members: vec![Vec::new(); zone_names.len()],
-            zone_names,
-            positions: Vec::new(),
-        };
-        for (index, name) in zones.enumerate() {
-            let zone = name.and_then(|name| topology.zone_names.binary_search(name).ok());
-            topology.positions.push(zone.map(|zone| {
-                let members = &mut topology.members[zone];
-                let place = NodeId::at(members.len()).0;
-                members.push(NodeId::at(index));
-                (ZoneId(NodeId::at(zone).0), place)
+        let distinct_names: BTreeSet<&Arc<str>> = zones.clone().flatten().collect();
+        let zone_names: Vec<Arc<str>> = distinct_names.into_iter().cloned().collect();
+
+        let mut members = vec![Vec::new(); zone_names.len()];
+        let mut positions = Vec::new();
+        for (node, name) in zones.enumerate() {
+            let Some(zone) = name.and_then(|name| zone_names.binary_search(name).ok()) else {
+                positions.push(None);
+                continue;
+            };
+            positions.push(Some(ZonePosition {
+                zone: ZoneId(NodeId::at(zone).0),
+                index: NodeId::at(members[zone].len()).0,
             }));
+            members[zone].push(NodeId::at(node));
         }
-        topology
+        Self {
+            zone_names,
+            positions,
+            members,
+        }
     }
 
+    /// Returns the zone of `node`, or `None` if it has none.
     pub fn zone_of(&self, node: NodeId) -> Option<ZoneId> {
-        self.positions
-            .get(node.index())
-            .copied()
-            .flatten()
-            .map(|(zone, _)| zone)
+        let position = (*self.positions.get(node.index())?)?;
+        Some(position.zone)
     }
 
+    /// Returns the names of the zones, sorted.
     pub fn zones(&self) -> &[Arc<str>] {
         &self.zone_names
     }
 
+    /// Returns the nodes of `zone`.
     pub fn members(&self, zone: ZoneId) -> &[NodeId] {
         self.members
             .get(usize::from(zone.0))
@@ -89,6 +98,7 @@ fn ring_start(key: KeyId, copies: u16, length: u16) -> u16 {
 }
 
 impl<'a> Placement<'a> {
+    /// Creates the placement that `settings` demand on `topology`.
     pub fn new(topology: &'a Topology, settings: &'a ClusterSettings) -> Self {
         let nodes = u16::try_from(topology.positions.len()).unwrap_or(u16::MAX);
         Self {
@@ -99,14 +109,17 @@ impl<'a> Placement<'a> {
         }
     }
 
+    /// Returns the zones of the replicas.
     pub fn topology(self) -> &'a Topology {
         self.topology
     }
 
+    /// Returns true if every node holds every key.
     pub fn is_fully_replicated(self) -> bool {
         self.copies == self.nodes
     }
 
+    /// Returns true if `node` is one of the replicas of `key`.
     #[inline]
     pub fn is_owner(self, node: NodeId, key: KeyId) -> bool {
         self.is_fully_replicated() || self.is_on_ring(node, key)
@@ -114,22 +127,20 @@ impl<'a> Placement<'a> {
 
     /// True if `node` is among the first replicas from the position of `key` on its ring.
     fn is_on_ring(self, node: NodeId, key: KeyId) -> bool {
-        let (position, copies, length) = if self.per_zone.is_empty() {
-            (node.0, self.copies, self.nodes)
-        } else if let Some((zone, position)) = self.topology.positions[node.index()] {
-            let length = self.topology.members(zone).len();
-            (
-                position,
-                self.per_zone[usize::from(zone.0)],
-                u16::try_from(length).unwrap_or(u16::MAX),
-            )
-        } else {
+        let is_near_key = |index: u16, copies: u16, length: u16| {
+            (index + length - ring_start(key, copies, length)) % length < copies
+        };
+        if self.per_zone.is_empty() {
+            return is_near_key(node.0, self.copies, self.nodes);
+        }
+        let Some(ZonePosition { zone, index }) = self.topology.positions[node.index()] else {
             return false;
         };
-        (position + length - ring_start(key, copies, length)) % length < copies
+        let length = u16::try_from(self.topology.members(zone).len()).unwrap_or(u16::MAX);
+        is_near_key(index, self.per_zone[usize::from(zone.0)], length)
     }
 
-    /// For each zone that holds copies: the size of a majority of them.
+    /// Returns each zone that holds copies, with the size of a majority of those copies.
     pub fn quorums(self) -> impl Iterator<Item = (ZoneId, u16)> + use<'a> {
         let zones = self
             .per_zone
@@ -147,8 +158,8 @@ impl<'a> Placement<'a> {
         }
     }
 
-    /// For each ring, all nodes in their order of preference for `key`, with `true` for those that hold it.
-    /// The next ones would stand in for them.
+    /// Returns the nodes of each ring in their order of preference for `key`, with `true` for those
+    /// that hold it. The nodes after them are their stand-ins.
     pub fn preference_list(
         self,
         key: KeyId,
@@ -179,17 +190,15 @@ impl<'a> Placement<'a> {
             } else {
                 position - length
             };
-            (
-                members.map_or(NodeId(position), |members| members[usize::from(position)]),
-                step < copies,
-            )
+            let node = members.map_or(NodeId(position), |members| members[usize::from(position)]);
+            (node, step < copies)
         })
     }
 }
 
 /// The replicas of `key` in their order of preference, zone by zone if each zone has a ring.
 pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + '_ {
-    // Nested iterators would cost several times as much, for each operation.
+    // This runs for every operation, and `flat_map` over the rings is several times slower.
     let mut ring = 0;
     let mut nodes = placement.walk(0, key);
     std::iter::from_fn(move || {
@@ -217,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn each_zone_holds_as_many_copies_as_it_is_told() {
+    fn each_zone_holds_its_configured_number_of_copies() {
         let topology = zoned("abbaabb");
         let mut settings = ClusterSettings::plain(1);
         settings.set_copies(&ReplicationFactor::PerZone(vec![2, 3]));
@@ -238,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn who_holds_a_key_of_few_copies_holds_it_of_more() {
+    fn raising_n_keeps_every_replica_of_a_key() {
         let topology = zoned("aaaaa");
         for key in (0..50).map(KeyId) {
             let holding = |copies| {

@@ -2,25 +2,27 @@
 //! (`docs/rules.md#redis`, `docs/rules.md#mongodb`).
 //!
 //! ```text
-//! handlers         the trait `ReplicaProtocol`
-//! replica          the state of one member, and its changes of role
-//! write            clients' requests: executed, forwarded or refused; WAIT and write concerns
-//! commit_point     how far a majority has the log; reads with read concern `majority`
-//! stream           the connection between a replica and its primary
-//! full_resync      copying all data for a replica
-//! log, psync       the log, and where a replica can continue in it
-//! data             discarding writes, taking over a data set, snapshots
-//! monitor          Sentinel: opinions, votes, failover
-//! election         MongoDB: the members elect their primary
-//! promotion        a promotion by a monitor, or by an administrator in one of three ways
-//! regions          several sets that hold one table: replication between them, and how fresh a read is
-//! message          the messages between members and monitors
-//! policy           the rules during a run; `preset_config`: in a preset
-//! quiescence       does a message bring new data? may an election still move any?
+//! handlers           the implementation of `ReplicaProtocol`
+//! replica            the state of one member, and its changes of role
+//! member_context     the context that a member's handlers receive
+//! write              executing, forwarding or refusing requests; WAIT and write concerns
+//! commit_point       how much of the log a majority has; reads with read concern `majority`
+//! link, stream       the connection between a replica and its primary
+//! full_resync        copying all data to a replica
+//! log, psync         the log, and where a replica can resume it
+//! data               discarding writes, adopting a data set, and snapshots
+//! monitor            Redis Sentinel: opinions, votes and failover
+//! election           MongoDB: the members elect their primary
+//! promotion          promotion by a monitor or an administrator
+//! regions, regional  several sets that hold one table, and a member's state for that
+//! message            the messages between members and monitors
+//! replication_event  the events that members report
+//! policy             the settings
+//! quiescence         views of the members, and whether a message or an election moves data
 //! ```
 //!
-//! A [`ReplicaSetMember`] is one process of a replica set, with the monitor that may run beside it. Several
-//! sets share nothing, except where regions hold one table.
+//! A member is one process of a replica set, together with the monitor that may run beside it.
+//! Several sets share nothing, unless they are the regions of one table.
 
 mod commit_point;
 mod data;
@@ -43,10 +45,13 @@ mod replication_event;
 mod stream;
 mod write;
 
-pub use link::{ConnectionId, ConnectionState, MemberTimer};
-pub use log::ENTRY_BYTES;
-pub use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage, ResyncAnswer};
-pub use psync::{EpochHistory, LeaderEpoch, ReplicationId, ReplicationIdPair};
-pub use regions::{LogPosition, RegionMessage, WriteBatch};
-pub use replica::ReplicaSetMember;
+use link::ConnectionId;
+pub use link::ConnectionState;
+pub(crate) use link::MemberTimer;
+use log::ENTRY_BYTES;
+use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage, ResyncAnswer};
+pub use psync::ReplicationId;
+use psync::{EpochHistory, LastEntry, LeaderEpoch, ReplicationIdPair};
+use regions::{LogPosition, RegionMessage};
+pub(crate) use replica::ReplicaSetMember;
 pub use replication_event::{DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync};

@@ -1,4 +1,4 @@
-//! The trait [`ReplicaProtocol`] for a replica of a chain.
+//! The implementation of [`ReplicaProtocol`] for a replica of a chain.
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ use crate::{
 
 use super::{
     ChainMaster, ChainMessageBody as Body,
-    replica::{ChainReplica, DiskState, period},
+    replica::{ChainReplica, DiskState, JoinState, period},
 };
 
 impl ReplicaProtocol for ChainReplica {
-    /// The periodic run of each replica has a phase of its own.
+    /// Sets the periodic timer at a random phase, so that replicas do not act in step.
     fn start(&mut self, ctx: &mut ReplicaContext) {
         self.configuration = ctx.inputs.master.configuration();
         let phase = ctx
@@ -37,8 +37,8 @@ impl ReplicaProtocol for ChainReplica {
         };
         self.sync_with_master(ctx);
         match &message.body {
-            // These two are valid in any configuration: the receiver knows the present one, and an answer
-            // stays true.
+            // A forwarded request and its answer are valid in any configuration, because the
+            // receiver routes the request by the current chain.
             Body::Forward(request) => self.serve(request, ctx),
             Body::ForwardReply { op, answer } => ctx.reply(*op, answer.clone()),
             _ if message.configuration != self.configuration => {}
@@ -63,9 +63,11 @@ impl ReplicaProtocol for ChainReplica {
         ctx.inputs.master.on_shutdown(ctx.me);
     }
 
-    /// The writes and their order are on the disk.
+    /// Loses the volatile state. The writes and their order are on disk and survive.
     fn crash(&mut self, _: &mut ReplicaContext) {
-        (self.configuration, self.made_progress, self.join) = Default::default();
+        self.configuration = 0;
+        self.made_progress = false;
+        self.join = JoinState::default();
     }
 
     fn lose_disk(&mut self, _: &mut ReplicaContext) {

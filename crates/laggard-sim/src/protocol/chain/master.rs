@@ -1,38 +1,40 @@
 //! The master of a chain: it watches every replica and decides which ones are in the chain, and in which
 //! order.
 //!
-//! The paper has a replicated service for this, which does not fail. Here it is the simplest model of that:
-//! no partition and no crash separates it from a replica, and each replica reads its decision before it acts.
-//! The master removes a replica after a timeout of silence, or when it shuts down. So there is one chain at
-//! any time, and no replica wrongly believes that it is the tail.
+//! In the paper the master is a replicated service that does not fail. This is the simplest model
+//! of such a service: no partition or crash separates it from a replica, and each replica reads its
+//! decision before it acts. The master removes a replica that shuts down or is silent for too long.
+//! So there is one chain at any time, and no replica wrongly believes that it is the tail.
 
 use crate::base::{NodeId, SimDuration, SimTime};
 
+/// The position of a replica in the chain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChainPosition {
-    /// Takes the writes.
+    /// The first replica, which accepts the writes.
     Head,
-    /// The number of replicas before it.
+    /// A replica between head and tail, with the number of replicas before it.
     Middle(u16),
-    /// Answers the reads.
+    /// The last replica, which answers the reads.
     Tail,
-    /// Head and tail in one: no other replica is left.
+    /// The only replica, which is both head and tail.
     Alone,
 }
 
+/// The service that decides which replicas are in the chain, and in which order.
 #[derive(Debug, Clone, Default)]
 pub struct ChainMaster {
     /// Counts the changes to the chain. Each message names the configuration under which it was sent.
     configuration: u64,
-    /// From head to tail.
+    /// The replicas of the chain, from head to tail.
     order: Vec<NodeId>,
-    /// By node: when the master last heard of it, by the node's monotonic clock; `None` after a clean
-    /// shutdown.
+    /// The time of each node's last heartbeat, by the node's monotonic clock. It is `None` after a
+    /// clean shutdown.
     last_heard: Vec<Option<SimTime>>,
 }
 
 impl ChainMaster {
-    /// A chain of `count` replicas in the order of their numbers.
+    /// Creates a chain of `count` replicas in the order of their ids.
     pub fn new(count: usize) -> Self {
         Self {
             configuration: 1,
@@ -41,16 +43,17 @@ impl ChainMaster {
         }
     }
 
+    /// Returns the number of the current configuration, which grows with each change to the chain.
     pub fn configuration(&self) -> u64 {
         self.configuration
     }
 
-    /// From head to tail.
+    /// Returns the replicas of the chain, from head to tail.
     pub fn order(&self) -> &[NodeId] {
         &self.order
     }
 
-    /// `None` if `node` is not in the chain.
+    /// Returns the position of `node`, or `None` if it is not in the chain.
     pub fn position(&self, node: NodeId) -> Option<ChainPosition> {
         let before = self.order.iter().position(|other| *other == node)?;
         Some(match (before, self.order.len() - before) {
@@ -83,8 +86,9 @@ impl ChainMaster {
             .map(|pair| pair[1])
     }
 
-    /// `node` is alive. Removes all replicas that have been silent for longer than `timeout`. If all have
-    /// been, all stay: the first one to return has every acknowledged write.
+    /// Records that `node` is alive, and removes the replicas that have been silent for longer than
+    /// `timeout`. If all have been silent, all stay, because the first to return has every
+    /// acknowledged write.
     pub(super) fn on_heartbeat(&mut self, node: NodeId, now: SimTime, timeout: SimDuration) {
         self.last_heard[node.index()] = Some(now);
         let is_alive = |node: &NodeId| {
@@ -96,13 +100,13 @@ impl ChainMaster {
         }
     }
 
-    /// `node` shuts down: the next heartbeat of another replica removes it.
+    /// Records that `node` shuts down. The next heartbeat of another replica removes it.
     pub(super) fn on_shutdown(&mut self, node: NodeId) {
         self.last_heard[node.index()] = None;
     }
 
-    /// `node` has lost its data: removes it unless it is the only one. Messages sent to it before become
-    /// void.
+    /// Removes `node`, which has lost its data, unless it is the only replica. The new
+    /// configuration invalidates the messages in flight to it.
     pub(super) fn on_data_loss(&mut self, node: NodeId) {
         if self.order.len() > 1 {
             self.order.retain(|other| *other != node);
@@ -110,7 +114,7 @@ impl ChainMaster {
         self.configuration += 1;
     }
 
-    /// `node` has all data and becomes the tail.
+    /// Makes `node` the tail. It must have all data.
     pub(super) fn append(&mut self, node: NodeId) {
         self.order.push(node);
         self.configuration += 1;

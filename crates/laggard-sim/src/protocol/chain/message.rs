@@ -5,45 +5,49 @@ use std::sync::Arc;
 use crate::{
     base::OperationId,
     data::Version,
-    protocol::{ClientRequest, MessageHeader, MessageInfo, MessageKind, OperationOutcome},
+    protocol::{
+        ClientRequest, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
+        message_info::channel,
+    },
 };
 
+/// A message between two replicas of a chain.
 #[derive(Debug, Clone)]
 pub struct ChainMessage {
     /// The number of the sender's configuration. Data from another configuration is ignored.
     pub configuration: u64,
-    /// The seed key of the message, where it is not that of the request or timer that caused it.
+    /// The seed key, if it differs from that of the request or timer that caused the message.
     pub own_cause: Option<u64>,
     pub body: ChainMessageBody,
 }
 
 #[derive(Debug, Clone)]
 pub enum ChainMessageBody {
-    /// A client's request, on its way to the head or the tail.
+    /// A client's request, forwarded to the head or the tail.
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
     ForwardReply {
         op: OperationId,
         answer: OperationOutcome,
     },
-    /// Down the chain: apply these writes. `first` is the number of the first one, counted from 1.
+    /// Writes that travel down the chain. `first` is the number of the first one, counted from 1.
     Writes {
         first: u64,
         writes: Arc<[ChainWrite]>,
     },
-    /// Up the chain: the tail has all writes up to this number. From a replica that joins: it has them
-    /// itself.
+    /// Tells the predecessor that the tail has all writes up to this number. A joining replica
+    /// sends it to the tail to report its own progress.
     Acknowledge { writes: u64 },
     /// A replica outside the chain asks the tail for all data.
     RequestSnapshot,
-    /// Replace your data by `contents`, the state after this many writes.
+    /// Tells the receiver to replace its data by `contents`, the state after this many writes.
     Snapshot {
         writes: u64,
         contents: Arc<[Arc<Version>]>,
     },
 }
 
-/// A write on its way down the chain, with the request that the tail answers.
+/// A write that travels down the chain, with the request that the tail answers.
 #[derive(Debug, Clone)]
 pub struct ChainWrite {
     pub version: Arc<Version>,

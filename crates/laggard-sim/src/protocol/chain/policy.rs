@@ -34,11 +34,12 @@ impl ProtocolPolicy for ChainPolicy {
         Some(("head", "heads"))
     }
 
-    fn supports(&self, _knobs: SettingGroup) -> bool {
+    fn supports(&self, _settings: SettingGroup) -> bool {
         false
     }
 
-    /// The master removes a silent replica, then the tail gives up a handover.
+    /// Returns two timeouts: one until the master removes a silent replica, and one until the tail
+    /// gives up a handover.
     fn reaction_time(&self) -> SimDuration {
         SimDuration(self.timeout.0.saturating_mul(2))
     }

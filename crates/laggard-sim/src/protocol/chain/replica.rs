@@ -3,9 +3,9 @@
 //! ```text
 //! joining replica           tail
 //!       │ ─ RequestSnapshot ─► │
-//!       │ ◄──── Snapshot ───── │   from now on it also gets every new write
-//!       │ ──── Acknowledge ──► │   has it all writes? if not: the tail accepts no new ones until it has
-//!       │                      │   if so: the master makes it the tail
+//!       │ ◄──── Snapshot ───── │   from now on the tail also sends it every new write
+//!       │ ──── Acknowledge ──► │   if it lacks writes, the tail pauses new ones until it catches up
+//!       │                      │   once it has all writes, the master makes it the tail
 //! ```
 
 use std::{collections::VecDeque, sync::Arc};
@@ -23,46 +23,48 @@ use crate::{
     },
 };
 
-/// Periodic runs of a replica within the timeout after which its silence means that it is dead.
+/// The number of periodic runs within the master's timeout. Each run is also a heartbeat.
 const TICKS_PER_TIMEOUT: u64 = 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum DiskState {
     #[default]
     Intact,
-    /// Lost, and no snapshot has replaced the data yet.
+    /// The disk was lost, and no snapshot has replaced the data yet.
     Lost,
 }
 
 /// A replica in the chain, or one that wants to join it.
 #[derive(Debug, Clone, Default)]
 pub struct ChainReplica {
-    // These outlive a crash.
+    // These fields survive a crash.
     /// How many writes of the chain's order the replica has applied.
     pub(super) applied_count: u64,
-    /// The last of them: those that the tail may lack. Empty outside the chain.
+    /// The newest applied writes, which the tail may still lack. Empty outside the chain.
     pub(super) unacknowledged: VecDeque<ChainWrite>,
     pub(super) disk: DiskState,
-    /// How many seed keys it has made for its own messages.
+    /// The number of seed keys that the replica has made for its own messages.
     pub(super) cause_count: u64,
-    // A crash loses these.
+    // A crash resets these fields.
     /// The configuration under which it last acted.
     pub(super) configuration: u64,
-    /// True if an answer has come since the last periodic run.
+    /// True if the replica has applied, acknowledged or repeated anything since the last periodic
+    /// run.
     pub(super) made_progress: bool,
     pub(super) join: JoinState,
 }
 
-/// How replicas join the chain: the state of the one that joins, and of the tail.
+/// The state of a handover, in which a replica joins the chain and becomes its tail.
 #[derive(Debug, Clone, Default)]
 pub(super) struct JoinState {
-    /// Joining replica: true if its data is a prefix of the chain's order, which later writes can continue.
+    /// On the joining replica: true if its data is a prefix of the chain's writes, so that it can
+    /// apply later ones.
     pub(super) has_prefix: bool,
-    /// Tail: the replicas that got a snapshot and get every write since.
+    /// On the tail: the replicas that received a snapshot, and every write since.
     pub(super) joining_replicas: Vec<NodeId>,
-    /// Tail: since when it accepts no new write, so that the next tail can catch up.
+    /// On the tail: the time since which it pauses new writes, so that the next tail can catch up.
     pub(super) paused_since: Option<SimTime>,
-    /// Tail: the writes that clients have asked for since then.
+    /// On the tail: the clients' writes that wait for the end of the pause.
     pub(super) paused_requests: Vec<Arc<ClientRequest>>,
 }
 
@@ -91,28 +93,31 @@ impl ChainReplica {
         Self::default()
     }
 
-    /// Every action begins here: the master learns that this replica is alive, and the replica learns of
-    /// changes to the chain.
+    /// Sends the master a heartbeat, and adapts to any change of the chain. Every handler calls
+    /// this first.
     pub(super) fn sync_with_master(&mut self, ctx: &mut ReplicaContext) {
         let now = ctx.now();
         let timeout = timeout(ctx);
         ctx.inputs.master.on_heartbeat(ctx.me, now, timeout);
-        if self.configuration != ctx.inputs.master.configuration() {
-            self.configuration = ctx.inputs.master.configuration();
-            match position(ctx) {
-                None => self.request_snapshot(ctx),
-                Some(ChainPosition::Tail | ChainPosition::Alone) => {
-                    self.acknowledge(self.applied_count, ctx);
-                }
-                Some(ChainPosition::Head | ChainPosition::Middle(_)) => {
-                    self.resend_unacknowledged(ctx);
-                }
-            }
-            self.end_handover(ctx);
+        let configuration = ctx.inputs.master.configuration();
+        if self.configuration == configuration {
+            return;
         }
+
+        self.configuration = configuration;
+        match position(ctx) {
+            None => self.request_snapshot(ctx),
+            Some(ChainPosition::Tail | ChainPosition::Alone) => {
+                self.acknowledge(self.applied_count, ctx);
+            }
+            Some(ChainPosition::Head | ChainPosition::Middle(_)) => {
+                self.resend_unacknowledged(ctx);
+            }
+        }
+        self.end_handover(ctx);
     }
 
-    /// The periodic run: repeats messages that may be lost.
+    /// Does the periodic work: repeats messages that may have been lost.
     pub(super) fn tick(&mut self, ctx: &mut ReplicaContext) {
         ctx.set_timer(Timer::Periodic, period(ctx));
         if !std::mem::take(&mut self.made_progress) {
@@ -122,11 +127,10 @@ impl ChainReplica {
                 self.resend_unacknowledged(ctx);
             }
         }
-        // The joining replica has not caught up in time, and must ask again.
-        if self
-            .join
-            .paused_since
-            .is_some_and(|at| ctx.now().since(at) > timeout(ctx))
+
+        // A joining replica that has not caught up in time must ask again.
+        if let Some(paused_since) = self.join.paused_since
+            && ctx.now().since(paused_since) > timeout(ctx)
         {
             self.end_handover(ctx);
         }
@@ -155,7 +159,7 @@ impl ChainReplica {
         }
     }
 
-    /// The head adds a write to the order.
+    /// Executes a client's write at the head.
     fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut ReplicaContext) {
         let Some(version) = next_version(request, ctx) else {
             return;
@@ -180,6 +184,7 @@ impl ChainReplica {
         }
         self.applied_count += writes.len() as u64;
         self.made_progress = true;
+
         let body = || Body::Writes {
             first,
             writes: writes.into(),
@@ -187,6 +192,7 @@ impl ChainReplica {
         for to in &self.join.joining_replicas {
             self.send(*to, cause, body(), ctx);
         }
+
         if position(ctx).is_none() {
             return;
         }
@@ -199,25 +205,23 @@ impl ChainReplica {
 
     /// Sends the successor all writes that the tail may lack.
     fn resend_unacknowledged(&mut self, ctx: &mut ReplicaContext) {
-        let successor = ctx.inputs.master.successor(ctx.me);
-        let Some(next) = successor.filter(|_| !self.unacknowledged.is_empty()) else {
+        if self.unacknowledged.is_empty() {
+            return;
+        }
+        let Some(successor) = ctx.inputs.master.successor(ctx.me) else {
             return;
         };
-        let writes = self.unacknowledged.iter().cloned().collect();
+
+        let body = Body::Writes {
+            first: self.acknowledged_count() + 1,
+            writes: self.unacknowledged.iter().cloned().collect(),
+        };
         let cause = self.next_cause(ctx);
         self.made_progress = true;
-        self.send(
-            next,
-            Some(cause),
-            Body::Writes {
-                first: self.acknowledged_count() + 1,
-                writes,
-            },
-            ctx,
-        );
+        self.send(successor, Some(cause), body, ctx);
     }
 
-    /// Writes come from the predecessor, or from the tail to a replica that joins.
+    /// Handles writes from the predecessor, or from the tail if this replica is joining.
     pub(super) fn on_writes(
         &mut self,
         from: NodeId,
@@ -226,42 +230,33 @@ impl ChainReplica {
         ctx: &mut ReplicaContext,
     ) {
         let is_joining = position(ctx).is_none();
-        // The sender repeats writes that are missing in between. During a handover the tail applies nothing
-        // new.
+        let has_gap = first > self.applied_count + 1;
+        let lacks_snapshot = is_joining && !self.join.has_prefix;
         let is_paused = self.join.paused_since.is_some();
-        if first > self.applied_count + 1 || is_joining && !self.join.has_prefix || is_paused {
+        if has_gap || lacks_snapshot || is_paused {
+            // The sender repeats writes that are not acknowledged.
             return;
         }
+
         let known = usize::try_from(self.applied_count + 1 - first)
             .unwrap_or(usize::MAX)
             .min(writes.len());
         if known < writes.len() {
             self.apply_writes(&writes[known..], None, ctx);
         }
+
         if is_joining {
-            self.send(
-                from,
-                None,
-                Body::Acknowledge {
-                    writes: self.applied_count,
-                },
-                ctx,
-            );
+            let writes = self.applied_count;
+            self.send(from, None, Body::Acknowledge { writes }, ctx);
         } else if known > 0 && self.acknowledged_count() >= first {
             // The earlier acknowledgement was lost.
-            self.send(
-                from,
-                None,
-                Body::Acknowledge {
-                    writes: self.acknowledged_count(),
-                },
-                ctx,
-            );
+            let writes = self.acknowledged_count();
+            self.send(from, None, Body::Acknowledge { writes }, ctx);
         }
     }
 
-    /// The tail has all writes up to number `writes`: tells the predecessor. If this is the tail, it also
-    /// answers the clients.
+    /// Records that the tail has all writes up to number `writes`, and tells the predecessor. The
+    /// tail also answers the clients.
     pub(super) fn acknowledge(&mut self, writes: u64, ctx: &mut ReplicaContext) {
         let count =
             usize::try_from(writes.saturating_sub(self.acknowledged_count())).unwrap_or(usize::MAX);
@@ -273,17 +268,16 @@ impl ChainReplica {
         let Some(last) = acknowledged.last() else {
             return;
         };
+
         self.made_progress = true;
-        if let Some(before) = ctx.inputs.master.predecessor(ctx.me) {
-            self.send(
-                before,
-                Some(last.request.cause),
-                Body::Acknowledge { writes },
-                ctx,
-            );
+        if let Some(predecessor) = ctx.inputs.master.predecessor(ctx.me) {
+            let cause = Some(last.request.cause);
+            self.send(predecessor, cause, Body::Acknowledge { writes }, ctx);
         }
-        for ChainWrite { version, request } in acknowledged.iter().filter(|_| is_tail) {
-            self.reply(request, OperationOutcome::Written(version.id), ctx);
+        if is_tail {
+            for ChainWrite { version, request } in &acknowledged {
+                self.reply(request, OperationOutcome::Written(version.id), ctx);
+            }
         }
     }
 
@@ -292,6 +286,7 @@ impl ChainReplica {
         self.applied_count - self.unacknowledged.len() as u64
     }
 
+    /// Answers a client, through the replica that it asked.
     fn reply(&self, request: &ClientRequest, answer: OperationOutcome, ctx: &mut ReplicaContext) {
         let ClientRequest {
             op, cause, client, ..
@@ -304,14 +299,12 @@ impl ChainReplica {
     }
 
     fn send(&self, to: NodeId, own_cause: Option<u64>, body: Body, ctx: &mut ReplicaContext) {
-        ctx.send(
-            to,
-            Box::new(ChainMessage {
-                configuration: self.configuration,
-                own_cause,
-                body,
-            }),
-        );
+        let message = ChainMessage {
+            configuration: self.configuration,
+            own_cause,
+            body,
+        };
+        ctx.send(to, Box::new(message));
     }
 
     /// A new seed key, for a message that no client's request has caused.
@@ -330,6 +323,7 @@ impl ChainReplica {
         }
     }
 
+    /// Sends all data to a replica that wants to join, if this replica is the tail.
     pub(super) fn send_snapshot(&mut self, to: NodeId, ctx: &mut ReplicaContext) {
         if ctx.inputs.master.tail() != Some(ctx.me) || ctx.inputs.master.position(to).is_some() {
             return;
@@ -344,6 +338,7 @@ impl ChainReplica {
         self.send(to, None, body, ctx);
     }
 
+    /// Replaces the data of a joining replica by the tail's snapshot.
     pub(super) fn install_snapshot(
         &mut self,
         from: NodeId,
@@ -354,14 +349,17 @@ impl ChainReplica {
         if position(ctx).is_some() {
             return;
         }
+
         let output_start = ctx.out.len();
         replace_all(contents, DiscardReason::Resynced, ctx);
-        let is_discard =
-            |it: &ReplicaOutput| matches!(it, ReplicaOutput::Report(EventKind::Discarded { .. }));
+        let is_discard = |output: &ReplicaOutput| {
+            matches!(output, ReplicaOutput::Report(EventKind::Discarded { .. }))
+        };
         if ctx.out[output_start..].iter().any(is_discard) {
             // Later writes must not claim to follow the discarded ones.
             ctx.store.start_actor_epoch();
         }
+
         self.applied_count = writes;
         self.unacknowledged.clear();
         self.disk = DiskState::Intact;
@@ -370,7 +368,8 @@ impl ChainReplica {
         self.send(from, None, Body::Acknowledge { writes }, ctx);
     }
 
-    /// A joining replica has all writes up to number `writes`. It becomes the tail once none is missing.
+    /// Handles the report of a joining replica that it has all writes up to number `writes`. It
+    /// becomes the tail once it lacks none.
     pub(super) fn on_joining_progress(
         &mut self,
         joining: NodeId,

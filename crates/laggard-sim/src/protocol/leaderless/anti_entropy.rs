@@ -14,10 +14,11 @@
 //! merkle   A ── root ──► B ── its children ──► A ── theirs that differ ──► … leaves, then the keys that differ
 //! ```
 //!
-//! Merkle trees as in Dynamo (§4.7) and Cassandra's repair: binary, over the keys that both sides replicate,
-//! compared level by level, descending only where hashes differ. Neither side remembers a comparison: each
-//! message contains its whole state. Keys that a replica holds without replicating them are in no tree, and
-//! travel as digests of single keys.
+//! The Merkle trees follow Dynamo (§4.7) and Cassandra's repair. They are binary and cover the keys
+//! that both sides replicate. They are compared level by level, descending only where hashes
+//! differ. Each message contains the whole state of a comparison, so neither side remembers it.
+//! Keys that a replica holds without replicating them are in no tree, and travel as digests of
+//! single keys.
 
 use std::sync::Arc;
 
@@ -28,21 +29,31 @@ use super::{
 };
 use crate::{
     action::{AntiEntropy, AntiEntropyMode, DigestKind},
-    base::{KeyId, NodeId, NodeSet, RandomPurpose, Seed, mix},
+    base::{KeyId, NodeId, NodeSet, RandomPurpose, mix},
     data::KeyState,
 };
 
-/// A round and the way in which data is to move in it.
-type Round = (u64, AntiEntropyMode);
+/// One round of anti-entropy.
+#[derive(Clone, Copy)]
+struct Round {
+    /// The id of the round, which is the seed key of its messages.
+    id: u64,
+    /// The direction in which data moves, as the sender sees it.
+    mode: AntiEntropyMode,
+}
 
 impl LeaderlessReplica {
     /// Opens a round with a few random peers.
     pub(super) fn start_round(&mut self, settings: AntiEntropy, ctx: &mut ReplicaContext) {
-        let (round, peers) = self.next_round(
-            settings,
-            (ctx.me, ctx.inputs.placement.nodes),
-            ctx.inputs.seed,
-        );
+        // The id depends only on this replica and its count of rounds, so that other changes to a
+        // run do not change the peers.
+        let round = Round {
+            id: (u64::from(ctx.me.0) << 40) | self.round,
+            mode: settings.style,
+        };
+        self.round += 1;
+
+        let peers = random_peers(round, settings.fan_out, ctx);
         match settings.digest {
             DigestKind::Full => send_contents(peers, round, ctx),
             DigestKind::Vector => peers.for_each(|to| compare_keys(to, round, ctx)),
@@ -50,38 +61,19 @@ impl LeaderlessReplica {
         }
     }
 
-    /// The next round of `me`, one of `nodes`, and its different peers, each with the same probability.
-    fn next_round(
-        &mut self,
-        settings: AntiEntropy,
-        (me, nodes): (NodeId, u16),
-        seed: Seed,
-    ) -> (Round, impl Iterator<Item = NodeId> + use<>) {
-        // The seed key of a round is its opener and number, so that other changes to a run do not change its
-        // peers.
-        let round = (u64::from(me.0) << 40) | self.round;
-        self.round += 1;
-        let others = usize::from(nodes - 1);
-        let mut selected = NodeSet::default();
-        let mut stream = seed.stream(RandomPurpose::GossipPeers, [u64::from(me.0), round]);
-        let draws = std::iter::repeat_with(move || stream.index(others));
-        let peers = draws.map(move |other| NodeId::at(other + usize::from(other >= me.index())));
-        let peers = peers
-            .filter(move |node| selected.insert(*node))
-            .take(usize::from(settings.fan_out).min(others));
-        ((round, settings.style), peers)
-    }
-
     /// Exchanges all data with every other replica, both ways, now (Cassandra's `nodetool repair`).
     pub(super) fn repair(&mut self, ctx: &mut ReplicaContext) {
-        // A repair must not change the peers of later rounds: its numbers are apart from theirs.
-        let round = (1 << 63) | (u64::from(ctx.me.0) << 40) | self.repairs;
+        // Repairs have their own range of ids, so that they do not change the peers of later rounds.
+        let round = Round {
+            id: (1 << 63) | (u64::from(ctx.me.0) << 40) | self.repairs,
+            mode: AntiEntropyMode::PushPull,
+        };
         self.repairs += 1;
         let me = ctx.me;
         let others = (0..usize::from(ctx.inputs.placement.nodes))
             .map(NodeId::at)
             .filter(|node| *node != me);
-        send_contents(others, (round, AntiEntropyMode::PushPull), ctx);
+        send_contents(others, round, ctx);
     }
 
     /// Stores the data that this replica lacked, and sends the data that the other side asks for.
@@ -101,13 +93,8 @@ impl LeaderlessReplica {
                     self.apply_contents(contents, ctx);
                 }
                 if exchange.pulls() {
-                    send_reply(
-                        from,
-                        *round,
-                        missing_at(from, contents, None, ctx),
-                        None,
-                        ctx,
-                    );
+                    let missing = missing_at(from, contents, None, ctx);
+                    send_reply(from, *round, missing, None, ctx);
                 }
             }
             Message::SyncReply {
@@ -117,13 +104,8 @@ impl LeaderlessReplica {
             } => {
                 self.apply_contents(contents, ctx);
                 if wanted.is_some() {
-                    send_reply(
-                        from,
-                        *round,
-                        missing_at(from, contents, wanted.as_deref(), ctx),
-                        None,
-                        ctx,
-                    );
+                    let missing = missing_at(from, contents, wanted.as_deref(), ctx);
+                    send_reply(from, *round, missing, None, ctx);
                 }
             }
             Message::Compare(comparison) => on_compare(from, comparison, ctx),
@@ -138,29 +120,40 @@ impl LeaderlessReplica {
     }
 }
 
+/// Returns up to `count` different other nodes, each chosen with the same probability.
+fn random_peers(
+    round: Round,
+    count: u16,
+    ctx: &ReplicaContext,
+) -> impl Iterator<Item = NodeId> + use<> {
+    let own = ctx.me.index();
+    let others = usize::from(ctx.inputs.placement.nodes - 1);
+    let mut draws = ctx.draws(RandomPurpose::GossipPeers, round.id);
+    let mut selected = NodeSet::default();
+    std::iter::repeat_with(move || draws.index(others))
+        .map(move |other| NodeId::at(if other >= own { other + 1 } else { other }))
+        .filter(move |node| selected.insert(*node))
+        .take(usize::from(count).min(others))
+}
+
 /// Sends everything that this replica holds.
-fn send_contents(
-    peers: impl Iterator<Item = NodeId>,
-    (round, exchange): Round,
-    ctx: &mut ReplicaContext,
-) {
+fn send_contents(peers: impl Iterator<Item = NodeId>, round: Round, ctx: &mut ReplicaContext) {
     let contents = ctx.store.shared_contents();
-    if contents.is_empty() && exchange == AntiEntropyMode::Push {
+    if contents.is_empty() && round.mode == AntiEntropyMode::Push {
         return;
     }
     for to in peers {
-        ctx.send(
-            to,
-            Message::Sync {
-                round,
-                exchange,
-                contents: Arc::clone(&contents),
-            },
-        );
+        let message = Message::Sync {
+            round: round.id,
+            exchange: round.mode,
+            contents: Arc::clone(&contents),
+        };
+        ctx.send(to, message);
     }
 }
 
-/// Sends data that `to` lacks, and asks for the keys in `wanted`; nothing if there is neither.
+/// Sends data that `to` lacks, and asks for the keys in `wanted`. Sends nothing if there is
+/// neither.
 fn send_reply(
     to: NodeId,
     round: u64,
@@ -169,23 +162,19 @@ fn send_reply(
     ctx: &mut ReplicaContext,
 ) {
     if wanted.is_some() || !contents.is_empty() {
-        let contents = contents.into();
-        let wanted = wanted.map(Box::new);
-        ctx.send(
-            to,
-            Message::SyncReply {
-                round,
-                contents,
-                wanted,
-            },
-        );
+        let message = Message::SyncReply {
+            round,
+            contents: contents.into(),
+            wanted: wanted.map(Box::new),
+        };
+        ctx.send(to, message);
     }
 }
 
-fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mut ReplicaContext) {
+fn send_digests(to: NodeId, round: Round, digests: Digests, ctx: &mut ReplicaContext) {
     let comparison = DigestComparison {
-        round,
-        exchange,
+        round: round.id,
+        exchange: round.mode,
         digests,
     };
     ctx.send(to, Message::Compare(Arc::new(comparison)));
@@ -195,10 +184,9 @@ fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mu
 fn compare_keys(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
     let me = ctx.me;
     let placement = ctx.inputs.placement;
-    let exchange = round.1;
     let concerns = |key| {
-        exchange.pushes() && placement.is_owner(to, key)
-            || exchange.pulls() && placement.is_owner(me, key)
+        (round.mode.pushes() && placement.is_owner(to, key))
+            || (round.mode.pulls() && placement.is_owner(me, key))
     };
     send_key_digests(to, round, concerns, ctx);
 }
@@ -207,26 +195,21 @@ fn compare_keys(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
 fn compare_trees(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
     let me = ctx.me;
     let placement = ctx.inputs.placement;
-    let exchange = round.1;
     let is_shared = |(key, held): (KeyId, &KeyState)| {
-        !held.is_empty() && both_replicate((me, to), key, placement)
+        !held.is_empty() && both_replicate(me, to, key, placement)
     };
-    if exchange.pulls() || ctx.store.contents().any(is_shared) {
+    if round.mode.pulls() || ctx.store.contents().any(is_shared) {
         let depth = ctx.store.tree_depth();
-        let root = ctx.store.tree_level(to, (depth, 0), placement)[0];
-        send_digests(
-            to,
-            round,
-            Digests::Nodes {
-                depth,
-                level: 0,
-                hashes: [(0, root)].into(),
-            },
-            ctx,
-        );
+        let root = ctx.store.tree_level(to, depth, 0, placement)[0];
+        let digests = Digests::Nodes {
+            depth,
+            level: 0,
+            hashes: [(0, root)].into(),
+        };
+        send_digests(to, round, digests, ctx);
     }
-    if exchange.pushes() {
-        offer_foreign_keys(to, round.0, ctx);
+    if round.mode.pushes() {
+        offer_foreign_keys(to, round.id, ctx);
     }
 }
 
@@ -235,15 +218,15 @@ fn offer_foreign_keys(to: NodeId, round: u64, ctx: &mut ReplicaContext) {
     let me = ctx.me;
     let placement = ctx.inputs.placement;
     let is_foreign = |key| placement.is_owner(to, key) && !placement.is_owner(me, key);
-    // A round of its own, so that its messages have other seed keys than the comparison of trees.
-    send_key_digests(
-        to,
-        (round | 1 << 62, AntiEntropyMode::Push),
-        is_foreign,
-        ctx,
-    );
+    // The offer is a round of its own, so that its seed keys differ from those of the comparison.
+    let round = Round {
+        id: round | 1 << 62,
+        mode: AntiEntropyMode::Push,
+    };
+    send_key_digests(to, round, is_foreign, ctx);
 }
 
+/// Sends the digest of each stored key for which `concerns` returns true.
 fn send_key_digests(
     to: NodeId,
     round: Round,
@@ -255,7 +238,7 @@ fn send_key_digests(
         .contents()
         .filter(|(key, held)| !held.is_empty() && concerns(*key));
     let digests: Arc<[_]> = held.map(|(key, held)| (key, held.digest())).collect();
-    if round.1.pulls() || !digests.is_empty() {
+    if round.mode.pulls() || !digests.is_empty() {
         send_digests(to, round, Digests::Keys(digests), ctx);
     }
 }
@@ -269,10 +252,12 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
     if comparison.is_root() && exchange.pulls() {
         offer_foreign_keys(from, round, ctx);
     }
+
     let unequal = ctx.store.differences(from, comparison, placement);
     if unequal.is_empty() {
         return;
     }
+
     let wanted = match &unequal {
         KeySubset::Subtrees {
             depth,
@@ -281,7 +266,7 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
         } if level < depth => {
             let depth = *depth;
             let level = *level + 1;
-            let own = ctx.store.tree_level(from, (depth, level), placement);
+            let own = ctx.store.tree_level(from, depth, level, placement);
             let children = nodes.iter().flat_map(|node| [2 * node, 2 * node + 1]);
             let hashes = children.map(|node| (node, own[node as usize])).collect();
             let digests = Digests::Nodes {
@@ -289,7 +274,11 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
                 level,
                 hashes,
             };
-            return send_digests(from, (round, exchange.reversed()), digests, ctx);
+            let round = Round {
+                id: round,
+                mode: exchange.reversed(),
+            };
+            return send_digests(from, round, digests, ctx);
         }
         KeySubset::Subtrees { .. } => unequal.clone(),
         KeySubset::Keys(keys) => {
@@ -297,6 +286,7 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
             KeySubset::Keys(keys.iter().filter(is_wanted).copied().collect())
         }
     };
+
     let contents = if exchange.pulls() {
         missing_at(from, &[], Some(&unequal), ctx)
     } else {
@@ -306,7 +296,8 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
     send_reply(from, round, contents, wanted, ctx);
 }
 
-/// The data that `peer` lacks. It holds `theirs`, sorted by key; `subset` limits the keys.
+/// Returns the data that `peer` lacks, given that it holds `theirs`, which is sorted by key. With a
+/// `subset`, only its keys are considered.
 fn missing_at(
     peer: NodeId,
     theirs: &[(KeyId, KeyState)],
@@ -320,7 +311,7 @@ fn missing_at(
     };
     let is_missing = |(key, held): &(KeyId, &KeyState)| {
         placement.is_owner(peer, *key)
-            && subset.is_none_or(|subset| subset.contains(*key, (ctx.me, peer), placement))
+            && subset.is_none_or(|subset| subset.contains(*key, ctx.me, peer, placement))
             && state_at_peer(*key).would_store(held, ctx.conflicts(*key))
     };
     ctx.store
@@ -332,15 +323,10 @@ fn missing_at(
 
 impl Store {
     /// The hashes of one level of the Merkle tree over the keys that this replica and `other` replicate.
-    fn tree_level(
-        &self,
-        other: NodeId,
-        (depth, level): (u8, u8),
-        placement: Placement,
-    ) -> Vec<u64> {
+    fn tree_level(&self, other: NodeId, depth: u8, level: u8, placement: Placement) -> Vec<u64> {
         let mut hashes = vec![0; 1 << depth];
         for (key, held) in self.contents() {
-            if both_replicate((self.me, other), key, placement) {
+            if both_replicate(self.me, other, key, placement) {
                 hashes[leaf_of(key, depth) as usize] ^= Self::key_digest(key, held.digest());
             }
         }
@@ -379,7 +365,7 @@ impl Store {
                 level,
                 hashes,
             } => {
-                let own = self.tree_level(from, (*depth, *level), placement);
+                let own = self.tree_level(from, *depth, *level, placement);
                 let differs = |(node, hash): &&(u32, u64)| own.get(*node as usize) != Some(hash);
                 let nodes = hashes
                     .iter()

@@ -1,53 +1,57 @@
-//! Received versions: the replica merges them, rejects them, or hides them until their dependencies have come
-//! (causal delivery).
+//! Causal delivery: a replica merges a received version, rejects it, or hides it until its
+//! dependencies have arrived.
 //!
 //! ```text
 //! W2 (after W1) ──► replica without W1:  hidden, not acknowledged
 //!            W1 ──► the same replica:    W1 is stored, then W2; both are acknowledged
 //! ```
 //!
-//! A write under the guarantees monotonic writes or writes-follow-reads names the versions that it follows,
-//! as in COPS (Lloyd, Freedman, Kaminsky and Andersen, "Don't settle for eventual", SOSP 2011, §4.3). A
-//! replica commits it only once it has them. Here it checks those whose keys it replicates. Versions that
-//! wait are volatile, but their senders have no acknowledgement.
+//! Under the guarantees monotonic writes and writes-follow-reads, a write names the versions that
+//! it follows, as in COPS (Lloyd, Freedman, Kaminsky and Andersen, "Don't settle for eventual",
+//! SOSP 2011, §4.3). A replica stores the write only once it has those versions, as far as it
+//! replicates their keys. A crash loses the waiting versions, which is safe because they are not
+//! acknowledged.
 //!
-//! A replica sends its present state, not all writes that it ever received. So a version may depend on one
-//! that no replica has any more, and only a later version replaces that one: x2 after y1, y2 on top of y1 and
-//! after x2. Neither could ever be shown alone. The replica stores them together, in one step.
+//! A replica sends its current state, not every write that it ever received, so dependencies can
+//! form a cycle. Suppose that x2 depends on y1, and that y2 replaces y1 and depends on x2. Once no
+//! replica has y1 any more, neither x2 nor y2 can be shown alone. The replica stores such versions
+//! together, in one step.
 //!
-//! Updates of counters and sets never wait: a state contains many writes.
+//! Updates of counters and sets never wait, because one state contains many writes.
 
 use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
     EventKind, LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, Store,
-    replica::HeldBackVersion, replica_of, tombstones::is_purgeable,
+    replica::{HeldBackVersion, PendingAck},
+    replica_of,
+    tombstones::is_purgeable,
 };
 use crate::{
     action::ClusterSettings,
-    base::{KeyId, NodeId, OperationId, WriteId},
+    base::{KeyId, WriteId},
     data::{KeyState, MergeOutcome, Version},
 };
 
-/// Splits `held` into parts that can be stored one without the other.
+/// Splits `held` into parts that can be stored independently.
 pub(super) fn parts(held: &KeyState) -> Vec<KeyState> {
     match held {
         KeyState::Empty => Vec::new(),
         KeyState::Siblings(_) => held
             .all_versions()
             .iter()
-            .map(|v| KeyState::One(Arc::clone(v)))
+            .map(|version| KeyState::One(Arc::clone(version)))
             .collect(),
         KeyState::One(_) | KeyState::VectorSiblings(_) | KeyState::Crdt(_) => vec![held.clone()],
     }
 }
 
-/// True if `held` includes `dependency` or something newer. One vector for several siblings may stand for one
-/// that was dropped: no replica can send that one any more.
+/// Returns true if `held` includes `dependency` or something newer.
 fn has_seen(held: &KeyState, dependency: &Version, settings: &ClusterSettings) -> bool {
-    let passed =
+    // A vector that siblings share may cover a dropped sibling, which no replica can send any more.
+    let is_covered =
         matches!(held, KeyState::VectorSiblings(_)) && held.history().covers(dependency.dot);
-    passed || held.reflects(dependency, settings.conflict_resolution(dependency.key))
+    is_covered || held.reflects(dependency, settings.conflict_resolution(dependency.key))
 }
 
 pub(super) fn has_no_dependencies(held: &KeyState) -> bool {
@@ -73,7 +77,7 @@ fn dependency_check<'a>(ctx: &'a ReplicaContext) -> DependencyCheck<'a> {
 }
 
 impl DependencyCheck<'_> {
-    /// True if the replica must have `dependency`, and has not. It ignores keys that it does not replicate.
+    /// Returns true if the replica replicates the key of `dependency` and lacks that version.
     pub(crate) fn is_unmet(self, dependency: &Version) -> bool {
         let includes = |held: &KeyState| has_seen(held, dependency, self.settings);
         let purged = self.store.purged_tombstone(dependency.key);
@@ -87,26 +91,28 @@ impl DependencyCheck<'_> {
         self,
         held: &KeyState,
     ) -> impl DoubleEndedIterator<Item = &Arc<Version>> {
-        let is_news = move |it: &&Arc<Version>| {
-            !self
-                .store
-                .held(it.key)
-                .reflects(it, self.settings.conflict_resolution(it.key))
+        let is_new = move |version: &&Arc<Version>| {
+            let conflicts = self.settings.conflict_resolution(version.key);
+            !self.store.held(version.key).reflects(version, conflicts)
         };
         held.all_versions()
             .iter()
-            .filter(is_news)
+            .filter(is_new)
             .flat_map(move |version| {
-                // A later version of a key includes the earlier ones on which it was written.
-                let is_brought =
-                    move |it: &Version| it.key == version.key && has_seen(held, it, self.settings);
                 let dependencies = version.dependencies.iter().flat_map(|all| all.iter());
-                dependencies.filter(move |it| self.is_unmet(it) && !is_brought(it))
+                dependencies.filter(move |dependency| {
+                    // A later version of a key includes the earlier ones on which it was written.
+                    let is_included = || {
+                        dependency.key == version.key && has_seen(held, dependency, self.settings)
+                    };
+                    self.is_unmet(dependency) && !is_included()
+                })
             })
     }
 
-    /// The newest dependencies are the most likely to be missing.
+    /// Returns true if the replica has all dependencies of `held`.
     fn may_show(self, held: &KeyState) -> bool {
+        // Searches from the end, because the newest dependencies are the most likely to be missing.
         self.blocked_by(held).next_back().is_none()
     }
 
@@ -122,89 +128,110 @@ impl DependencyCheck<'_> {
         }
     }
 
-    /// The indexes of the states that the replica may show if it stores them in one step: all their
-    /// dependencies are here or among them.
-    fn deliverable_indexes(self, all: &[(KeyId, &KeyState)]) -> Vec<usize> {
-        let mut free: Vec<usize> = (0..all.len()).collect();
-        // Many states wait for the same few versions. Each that is missing stays so, because `free` only shrinks.
+    /// Returns the indexes of the `states` that the replica may show if it stores them in one
+    /// step, because each of their dependencies is already stored or among them.
+    fn deliverable_indexes(self, states: &[(KeyId, &KeyState)]) -> Vec<usize> {
+        let mut candidates: Vec<usize> = (0..states.len()).collect();
+        // Many states wait for the same few versions. A version that is missing once stays missing,
+        // because `candidates` only shrinks.
         let mut missing = BTreeSet::new();
         loop {
-            let before = free.len();
-            for index in free.clone() {
-                let brings = |dependency: &Version| {
-                    let mut states = free.iter().rev().map(|other| all[*other]);
-                    states.any(|(key, held)| {
+            let count_before = candidates.len();
+            for index in candidates.clone() {
+                let is_among_candidates = |dependency: &Version| {
+                    candidates.iter().rev().any(|other| {
+                        let (key, held) = states[*other];
                         key == dependency.key && has_seen(held, dependency, self.settings)
                     })
                 };
-                let is_missing =
-                    |it: &&Arc<Version>| missing.contains(&Arc::as_ptr(it)) || !brings(it);
-                if let Some(dependency) = self.blocked_by(all[index].1).rfind(is_missing) {
+                let is_missing = |dependency: &&Arc<Version>| {
+                    missing.contains(&Arc::as_ptr(dependency)) || !is_among_candidates(dependency)
+                };
+                let (_, held) = states[index];
+                if let Some(dependency) = self.blocked_by(held).rfind(is_missing) {
                     missing.insert(Arc::as_ptr(dependency));
-                    free.retain(|other| *other != index);
+                    candidates.retain(|other| *other != index);
                 }
             }
-            if free.len() == before {
-                return free;
+            if candidates.len() == count_before {
+                return candidates;
             }
         }
     }
 
-    /// The parts of `coming` that the replica may show if it receives all of it, and not otherwise.
+    /// Returns the parts of `incoming` that the replica may show if it receives all of them at
+    /// once.
     pub(super) fn deliverable_together<'a>(
         self,
-        coming: impl Iterator<Item = (KeyId, &'a KeyState)>,
+        incoming: impl Iterator<Item = (KeyId, &'a KeyState)>,
     ) -> Vec<(KeyId, KeyState)> {
-        let parts: Vec<(KeyId, KeyState)> = coming
+        let parts: Vec<(KeyId, KeyState)> = incoming
             .filter(|(key, _)| self.placement.is_owner(self.store.me, *key))
             .flat_map(|(key, held)| parts(held).into_iter().map(move |part| (key, part)))
             .collect();
         if parts.iter().all(|(_, part)| has_no_dependencies(part)) {
             return Vec::new();
         }
-        let all: Vec<(KeyId, &KeyState)> = parts.iter().map(|(key, part)| (*key, part)).collect();
-        let free = self.deliverable_indexes(&all);
-        free.into_iter().map(|index| parts[index].clone()).collect()
+        let states: Vec<(KeyId, &KeyState)> =
+            parts.iter().map(|(key, part)| (*key, part)).collect();
+        let deliverable = self.deliverable_indexes(&states);
+        deliverable
+            .into_iter()
+            .map(|index| parts[index].clone())
+            .collect()
     }
 }
 
-/// Further versions are dropped, as if the network had lost them.
+/// The largest number of versions that wait at one replica. Further ones are dropped, as if the
+/// network had lost them.
 const MAX_HELD_BACK: usize = 1_024;
 
 impl LeaderlessReplica {
     /// Stores the part of `held` that may be shown and holds back the rest. Then stores older versions that
     /// waited for it. Returns true if nothing of `held` has to wait.
     fn apply_causally(&mut self, key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) -> bool {
+        // One sibling may depend on another, so this repeats until no more become deliverable.
         let mut shown = 0;
         loop {
             let ready = dependency_check(ctx).deliverable(held);
             if ready.all_versions().len() == shown {
                 break;
             }
-            // One sibling may depend on another.
             shown = ready.all_versions().len();
             merge_into_store(key, &ready, ctx);
         }
-        let mut is_dropped = false;
+
+        let has_kept_all = self.hold_back_blocked_parts(key, held, ctx);
+        self.release(ctx);
+        has_kept_all && self.held_back_indexes(key, held).is_empty()
+    }
+
+    /// Holds back the parts of `held` that lack a dependency. Returns false if a part was dropped
+    /// because too many versions wait already.
+    fn hold_back_blocked_parts(
+        &mut self,
+        key: KeyId,
+        held: &KeyState,
+        ctx: &mut ReplicaContext,
+    ) -> bool {
+        let mut has_kept_all = true;
         for part in parts(held) {
-            let first = dependency_check(ctx)
+            let first_missing = dependency_check(ctx)
                 .blocked_by(&part)
                 .next()
                 .map(|dependency| dependency.id);
-            let (Some(waits_for), Some(write)) = (first, part.newest()) else {
+            let (Some(waits_for), Some(write)) = (first_missing, part.newest()) else {
                 continue;
             };
-            if self
-                .held_back
-                .iter()
-                .any(|waiting| waiting.key == key && waiting.held == part)
-            {
+            let is_same = |waiting: &HeldBackVersion| waiting.key == key && waiting.held == part;
+            if self.held_back.iter().any(is_same) {
                 continue;
             }
             if self.held_back.len() == MAX_HELD_BACK {
-                is_dropped = true;
+                has_kept_all = false;
                 continue;
             }
+
             ctx.report(EventKind::HeldBack {
                 node: ctx.me,
                 key,
@@ -214,11 +241,10 @@ impl LeaderlessReplica {
             self.held_back.push(HeldBackVersion {
                 key,
                 held: part,
-                acknowledge: Vec::new(),
+                acks: Vec::new(),
             });
         }
-        self.release(ctx);
-        !is_dropped && self.held_back_indexes(key, held).is_empty()
+        has_kept_all
     }
 
     /// The indexes in `held_back` of the parts of `held`.
@@ -231,26 +257,22 @@ impl LeaderlessReplica {
             .collect()
     }
 
-    /// Sends the acknowledgement to `from` once all of `held` is stored.
-    pub(super) fn acknowledge_later(
-        &mut self,
-        (key, held): (KeyId, &KeyState),
-        (from, op, attempt): (NodeId, OperationId, u32),
-    ) {
+    /// Remembers to send `ack` once all of `held` is stored.
+    pub(super) fn acknowledge_later(&mut self, key: KeyId, held: &KeyState, ack: PendingAck) {
         for index in self.held_back_indexes(key, held) {
-            let acknowledge = &mut self.held_back[index].acknowledge;
-            match acknowledge
+            let acks = &mut self.held_back[index].acks;
+            match acks
                 .iter_mut()
-                .find(|(to, of, _)| (*to, *of) == (from, op))
+                .find(|earlier| earlier.is_for_same_write(ack))
             {
-                Some((_, _, newest)) => *newest = attempt,
-                None => acknowledge.push((from, op, attempt)),
+                Some(earlier) => earlier.attempt = ack.attempt,
+                None => acks.push(ack),
             }
         }
     }
 
-    /// Stores held-back versions whose dependencies have come, one after another; then those that depend only
-    /// on each other.
+    /// Stores the held-back versions whose dependencies have arrived, and then those that depend
+    /// only on each other.
     fn release(&mut self, ctx: &mut ReplicaContext) {
         // N may have changed since: the replica drops versions of keys that it no longer replicates.
         self.held_back
@@ -259,17 +281,18 @@ impl LeaderlessReplica {
             while let Some(index) = self
                 .held_back
                 .iter()
-                .position(|it| dependency_check(ctx).may_show(&it.held))
+                .position(|waiting| dependency_check(ctx).may_show(&waiting.held))
             {
                 let waiting = self.held_back.remove(index);
                 self.deliver(waiting, ctx);
             }
+
             let waiting: Vec<(KeyId, &KeyState)> = self.held_back().collect();
             let together = dependency_check(ctx).deliverable_indexes(&waiting);
             if together.is_empty() {
                 return;
             }
-            // From the end, so that the other indexes stay valid.
+            // Removes from the end, so that the other indexes stay valid.
             let released: Vec<_> = together
                 .iter()
                 .rev()
@@ -281,26 +304,18 @@ impl LeaderlessReplica {
         }
     }
 
+    /// Stores a held-back version, and acknowledges each write of which no other part still waits.
     fn deliver(&mut self, waiting: HeldBackVersion, ctx: &mut ReplicaContext) {
-        let HeldBackVersion {
-            key,
-            held,
-            acknowledge,
-        } = waiting;
-        merge_into_store(key, &held, ctx);
-        for (to, op, attempt) in acknowledge {
-            let same = |(node, of, _): &(NodeId, OperationId, u32)| (*node, *of) == (to, op);
-            if !self
-                .held_back
-                .iter()
-                .any(|waiting| waiting.acknowledge.iter().any(same))
-            {
-                ctx.send(to, LeaderlessMessage::WriteAck { op, attempt });
+        merge_into_store(waiting.key, &waiting.held, ctx);
+        for ack in waiting.acks {
+            let mut remaining = self.held_back.iter().flat_map(|other| &other.acks);
+            if !remaining.any(|other| other.is_for_same_write(ack)) {
+                ack.send(ctx);
             }
         }
     }
 
-    /// The held-back versions, oldest first: key and data.
+    /// Returns the key and data of each held-back version, oldest first.
     pub(crate) fn held_back(&self) -> impl Iterator<Item = (KeyId, &KeyState)> {
         self.held_back
             .iter()
@@ -315,7 +330,8 @@ impl LeaderlessReplica {
         held: &KeyState,
         ctx: &mut ReplicaContext,
     ) -> bool {
-        if !self.holds_back() && ctx.store.held(key).is_same_write(held) || !ctx.owns(key) {
+        let is_known = !self.holds_back() && ctx.store.held(key).is_same_write(held);
+        if is_known || !ctx.owns(key) {
             return true;
         }
         if let Some(rest) = plausible_part(key, held, ctx) {
@@ -333,9 +349,9 @@ impl LeaderlessReplica {
     }
 }
 
-/// `held` without the versions whose stamps the clock rejects as implausible; `None` if it accepts all. It
-/// always accepts the replica's own writes and versions that it holds already. Counters and sets have no
-/// stamps to check.
+/// Returns `held` without the versions whose timestamps the clock rejects as implausible, or `None`
+/// if it accepts all. The replica's own writes and the versions that it already holds are always
+/// accepted. Counters and sets have no timestamps to check.
 pub(super) fn plausible_part(
     key: KeyId,
     held: &KeyState,
@@ -345,39 +361,43 @@ pub(super) fn plausible_part(
     if clocks.accepts_all() {
         return None;
     }
-    let believes = |version: &Arc<Version>| {
+    let is_plausible = |version: &Arc<Version>| {
         clocks.accepts(version.stamp, ctx.inputs.clock)
             || replica_of(version.dot.node, ctx.inputs.placement.nodes).0 == ctx.me
             || ctx.store.held(key).contains(version)
     };
-    if held.as_crdt().is_some() || held.all_versions().iter().all(believes) {
+    if held.as_crdt().is_some() || held.all_versions().iter().all(is_plausible) {
         return None;
     }
-    // Siblings that share one vector are accepted together or not at all.
-    Some(if matches!(held, KeyState::VectorSiblings(_)) {
-        KeyState::Empty
-    } else {
-        held.filtered(believes)
-    })
+    if matches!(held, KeyState::VectorSiblings(_)) {
+        // Siblings that share one vector are accepted together or not at all.
+        return Some(KeyState::Empty);
+    }
+    Some(held.filtered(is_plausible))
 }
 
 /// Merges data into the store after its dependencies have come, and reports the result.
 fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
-    let Some(write) = held.newest() else { return };
+    let Some(mut write) = held.newest() else {
+        return;
+    };
     if ctx.store.held(key).is_empty() && is_purgeable(held, ctx.inputs.clock, ctx.inputs.settings) {
         // The next compaction would purge it again.
         return;
     }
-    let crdts = held.as_crdt().zip(ctx.store.held(key).as_crdt());
-    let write = crdts
-        .and_then(|(new, old)| new.newest_unseen_by(old))
-        .unwrap_or(write);
-    // The store may hold some of several versions already.
-    let several = (held.all_versions().len() > 1).then(|| ctx.store.held(key).write_ids());
-    match ctx
-        .store
-        .merge(key, held, ctx.inputs.settings.conflict_resolution(key))
+
+    // The event names the newest write that is new to the store.
+    if let Some(incoming) = held.as_crdt()
+        && let Some(stored) = ctx.store.held(key).as_crdt()
+        && let Some(unseen) = incoming.newest_unseen_by(stored)
     {
+        write = unseen;
+    }
+    let has_siblings = held.all_versions().len() > 1;
+    let ids_before = has_siblings.then(|| ctx.store.held(key).write_ids());
+
+    let conflicts = ctx.conflicts(key);
+    match ctx.store.merge(key, held, conflicts) {
         MergeOutcome::Unchanged => {}
         MergeOutcome::Rejected { winner, relation } => {
             ctx.report(EventKind::Rejected {
@@ -389,16 +409,11 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
             });
         }
         MergeOutcome::Stored { over } => {
-            let now = ctx.store.held(key);
-            let newest_of = |old: Vec<WriteId>| {
-                let is_new = |id: &&WriteId| {
-                    old.binary_search(id).is_err()
-                        && held.all_versions().iter().any(|v| v.id == **id)
-                };
-                now.write_ids().iter().rev().find(is_new).copied()
-            };
-            let write = several.and_then(newest_of).unwrap_or(write);
-            let content = now.digest();
+            let stored = ctx.store.held(key);
+            if let Some(ids_before) = ids_before {
+                write = newest_added(held, &ids_before, stored).unwrap_or(write);
+            }
+            let content = stored.digest();
             ctx.report(EventKind::Stored {
                 node: ctx.me,
                 key,
@@ -408,4 +423,16 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
             });
         }
     }
+}
+
+/// Returns the newest write of `incoming` that is in `stored` and not in the sorted `ids_before`.
+fn newest_added(incoming: &KeyState, ids_before: &[WriteId], stored: &KeyState) -> Option<WriteId> {
+    let is_added = |id: &WriteId| {
+        ids_before.binary_search(id).is_err()
+            && incoming
+                .all_versions()
+                .iter()
+                .any(|version| version.id == *id)
+    };
+    stored.write_ids().into_iter().rfind(is_added)
 }

@@ -7,8 +7,8 @@
 //!        ◄─ X ◄───────────────────────── ForwardReply ── A ◄───────────────────────── acks ───── B, C
 //! ```
 //!
-//! Dynamo §4.5: a node outside the preference list forwards the request to the first node of it. If the
-//! request or its answer is lost, the client runs into its time-out and learns nothing.
+//! A node outside the preference list forwards the request to the first node of the list (Dynamo
+//! §4.5). If the request or its answer is lost, the client times out.
 
 use std::sync::Arc;
 
@@ -16,10 +16,10 @@ use super::{
     ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome,
     Placement, ReplicaContext, Timer, owners,
     quorum::{
-        accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met,
-        nearest_replicas, shortage, stand_ins,
+        Shortage, StandIn, accepts_hint, count_eligible, counting_stand_ins, is_enough_alone,
+        is_met, nearest_replicas, shortage, stand_ins,
     },
-    replica::{PendingWrite, UnacknowledgedWrite, push_bounded},
+    replica::{PendingAck, PendingWrite, UnacknowledgedWrite, push_bounded},
 };
 use crate::{
     action::{
@@ -31,6 +31,7 @@ use crate::{
     protocol::in_order::has_value,
 };
 
+/// The number of forwarded requests that a replica remembers in order to ignore duplicates.
 const MAX_SEEN_REQUESTS: usize = 256;
 
 impl LeaderlessReplica {
@@ -44,20 +45,19 @@ impl LeaderlessReplica {
         {
             return forward(request, ctx);
         }
+
         if !is_enough_alone(request, ctx) {
             let healthy = owners(ctx.inputs.placement, key).filter(|node| ctx.is_available(*node));
             let healthy = healthy.chain(counting_stand_ins(key, ctx));
             let shortage = shortage(request.block_for, &healthy, ctx.inputs.placement);
-            if let Some((required, alive)) = shortage.filter(|_| !accepts_hint(request, ctx.inputs))
+            if let Some(Shortage { required, alive }) = shortage
+                && !accepts_hint(request, ctx.inputs)
             {
-                return reply(
-                    op,
-                    client,
-                    OperationOutcome::Unavailable { required, alive },
-                    ctx,
-                );
+                let answer = OperationOutcome::Unavailable { required, alive };
+                return reply(op, client, answer, ctx);
             }
         }
+
         match &*request.action {
             KeyOperation::Read => self.coordinate_read(request, ctx),
             KeyOperation::Write {
@@ -78,6 +78,7 @@ impl LeaderlessReplica {
         }
     }
 
+    /// Stores a client's write here, and replicates it.
     fn coordinate_write(
         &mut self,
         request: &ClientRequest,
@@ -97,7 +98,7 @@ impl LeaderlessReplica {
             // Dynamo sends the whole set of siblings, so that no context ever has a gap.
             held = ctx.store.held(key).clone();
         }
-        self.replicate(request, id, (&held, is_applied), ctx);
+        self.replicate(request, id, &held, is_applied, ctx);
     }
 
     /// Updates a counter or a set. The whole resulting state travels, so that the history of a state never
@@ -110,27 +111,32 @@ impl LeaderlessReplica {
     ) {
         let key = request.key;
         let kind = ctx.inputs.settings.kind(key);
-        // Its dependencies stay away: a state contains many writes, and does not wait because of one.
+        // The version has no dependencies, because a state contains many writes and must not wait
+        // for one of them.
         let stamp = stamp_after(request, ctx);
         let mut version =
             ctx.new_version(key, Value::Update(Arc::new(update.clone())), Some(stamp));
+
         let before = match ctx.store.held(key).as_crdt() {
             Some(state) => CrdtState::clone(state),
             None => CrdtState::after_disk_loss(kind, key),
         };
         version.context = before.seen().clone();
+
         let version = ctx.accept(request.op, version);
         let after = KeyState::Crdt(Arc::new(before.with_update(update, &version)));
         let is_applied = self.apply_version(key, &after, ctx);
-        self.replicate(request, version.id, (&after, is_applied), ctx);
+        self.replicate(request, version.id, &after, is_applied, ctx);
     }
 
     /// Sends the new state to the other replicas, and answers once enough of them have it.
+    /// `is_applied` is false if the write still waits for its dependencies here.
     fn replicate(
         &mut self,
         request: &ClientRequest,
         id: WriteId,
-        (held, is_applied): (&KeyState, bool),
+        held: &KeyState,
+        is_applied: bool,
         ctx: &mut ReplicaContext,
     ) {
         let ClientRequest {
@@ -141,14 +147,17 @@ impl LeaderlessReplica {
             ..
         } = *request;
         let answer = OperationOutcome::Written(id);
-        // A forwarded write may depend on data that has not come here yet. Then only the other replicas
-        // count.
-        let has_it = ctx.owns(key) && is_applied;
         if is_applied && is_enough_alone(request, ctx) {
             reply(op, client, answer, ctx);
         } else {
             let stand_ins = counting_stand_ins(key, ctx);
-            let answered = if has_it { vec![ctx.me] } else { Vec::new() };
+            // The coordinator counts itself only if it has stored the write.
+            let is_stored_here = ctx.owns(key) && is_applied;
+            let answered = if is_stored_here {
+                vec![ctx.me]
+            } else {
+                Vec::new()
+            };
             let write = PendingWrite {
                 key,
                 client,
@@ -159,6 +168,7 @@ impl LeaderlessReplica {
             };
             self.pending_writes.insert(op, write);
         }
+
         if ctx.inputs.settings.propagation == WritePropagation::Direct || !ctx.owns(key) {
             self.send_write(request, held, ctx);
         }
@@ -171,25 +181,25 @@ impl LeaderlessReplica {
         let stand_ins = stand_ins(key, ctx);
         let rules = &ctx.inputs.settings.protocol;
         let is_tracked = rules.hints().is_some() || rules.retransmit().is_some();
+
         let mut sent_to = Vec::new();
         for to in owners(ctx.inputs.placement, key).filter(|to| *to != me) {
-            if ctx.is_available(to) || !self.hand_off(to, request, (held, &stand_ins), ctx) {
-                let held = held.clone();
-                ctx.send(
-                    to,
-                    LeaderlessMessage::Write {
-                        op,
-                        key,
-                        held,
-                        attempt: 0,
-                        instead_of: None,
-                    },
-                );
-                if is_tracked {
-                    sent_to.push(to);
-                }
+            if !ctx.is_available(to) && self.hand_off(to, request, held, &stand_ins, ctx) {
+                continue;
+            }
+            let message = LeaderlessMessage::Write {
+                op,
+                key,
+                held: held.clone(),
+                attempt: 0,
+                instead_of: None,
+            };
+            ctx.send(to, message);
+            if is_tracked {
+                sent_to.push(to);
             }
         }
+
         if !sent_to.is_empty() {
             let write = UnacknowledgedWrite {
                 cause,
@@ -202,37 +212,34 @@ impl LeaderlessReplica {
         }
     }
 
-    /// `to` is believed down: sends the write to its stand-in, or keeps a hint. Returns false if the rules
-    /// allow neither.
+    /// Hands off a write for `to`, which is believed down, to its stand-in or to a hint. Returns
+    /// false if the settings allow neither.
     fn hand_off(
         &mut self,
         to: NodeId,
         request: &ClientRequest,
-        (held, stand_ins): (&KeyState, &[(NodeId, NodeId)]),
+        held: &KeyState,
+        stand_ins: &[StandIn],
         ctx: &mut ReplicaContext,
     ) -> bool {
         let ClientRequest { op, cause, key, .. } = *request;
-        if let Some((node, instead_of)) =
-            stand_ins.iter().find(|(_, target)| *target == to).copied()
-        {
+        let stand_in = stand_ins.iter().find(|stand_in| stand_in.instead_of == to);
+        if let Some(&StandIn { node, instead_of }) = stand_in {
             ctx.record_action(op, key, CoordinatorAction::StoodIn { node, instead_of });
             if node != ctx.me {
-                let held = held.clone();
-                let instead_of = Some(instead_of);
-                ctx.send(
-                    node,
-                    LeaderlessMessage::Write {
-                        op,
-                        key,
-                        held,
-                        attempt: 0,
-                        instead_of,
-                    },
-                );
+                let message = LeaderlessMessage::Write {
+                    op,
+                    key,
+                    held: held.clone(),
+                    attempt: 0,
+                    instead_of: Some(instead_of),
+                };
+                ctx.send(node, message);
                 return true;
             }
         }
-        let is_kept = self.store_hint(to, (cause, key), held, ctx);
+
+        let is_kept = self.store_hint(to, cause, key, held, ctx);
         if is_kept {
             self.count_ack(op, ctx.me, ctx);
         }
@@ -260,30 +267,33 @@ impl LeaderlessReplica {
         }
     }
 
-    /// A write came from its coordinator. A replica of the key acknowledges it, and so does a stand-in that
-    /// keeps a hint. A node that is neither, since N has changed meanwhile, says nothing.
+    /// Handles a write from its coordinator. A replica of the key acknowledges it, and so does a
+    /// stand-in that keeps a hint. A node that is neither, because N has changed meanwhile, does
+    /// not answer.
     pub(super) fn on_write(
         &mut self,
-        (from, op, attempt): (NodeId, OperationId, u32),
-        (key, held): (KeyId, &KeyState),
+        ack: PendingAck,
+        key: KeyId,
+        held: &KeyState,
         instead_of: Option<NodeId>,
         ctx: &mut ReplicaContext,
     ) {
         let is_stored = if let Some(target) = instead_of {
             let cause = held.newest().map_or(0, |write| u64::from(write.0));
-            self.store_hint(target, (cause, key), held, ctx)
+            self.store_hint(target, cause, key, held, ctx)
         } else if self.apply_version(key, held, ctx) {
             ctx.owns(key)
         } else {
-            self.acknowledge_later((key, held), (from, op, attempt));
+            self.acknowledge_later(key, held, ack);
             false
         };
         if is_stored {
-            ctx.send(from, LeaderlessMessage::WriteAck { op, attempt });
+            ack.send(ctx);
         }
     }
 
-    /// Forgets a write after its client has given up. Returns how many acknowledgements had come that count.
+    /// Forgets a write after its client has given up. Returns the number of acknowledgements that
+    /// counted towards its level.
     pub(super) fn abandon_write(&mut self, op: OperationId, placement: Placement) -> u16 {
         self.pending_writes.remove(op).map_or(0, |write| {
             count_eligible(write.block_for, write.answered.iter().copied(), placement)
@@ -322,37 +332,34 @@ fn new_version(
     let stamp = stamp.unwrap_or_else(|| stamp_after(request, ctx));
     let mut version = ctx.new_version(key, value.clone(), Some(stamp));
     version.dependencies.clone_from(&request.dependencies);
+
     // Leaderless replicas check no conditions: the simulation refuses conditional writes before this point.
     let seen = (*context != CausalContext::None).then_some(&request.context);
     version.context = ctx
         .store
         .held(key)
         .context_for_write(version.dot, seen, conflicts);
-    let Dot { node, counter } = version.dot;
+
     if conflicts.keeps_revisions() {
         let parent = ctx.store.held(key).versions().first();
         version.revisions = parent
             .map_or(&RevisionPath::NONE, |parent| &parent.revisions)
             .child(value);
+
+        let previous_dot = Dot {
+            node: version.dot.node,
+            counter: version.dot.counter - 1,
+        };
+        if !version.context.covers(previous_dot) {
+            // This actor's last write lost, or is held back. The next must not seem to follow it.
+            ctx.store.start_actor_epoch();
+            version.dot = ctx.store.next_dot(ctx.me, ctx.inputs.placement.nodes, key);
+        }
     }
-    if conflicts.keeps_revisions()
-        && !version.context.covers(Dot {
-            node,
-            counter: counter - 1,
-        })
-    {
-        // This actor's last write lost, or is held back. The next one must not seem to follow it.
-        ctx.store.start_actor_epoch();
-        version.dot = ctx
-            .store
-            .next_dot((ctx.me, ctx.inputs.placement.nodes), key);
-    }
-    // Under last-write-wins contexts decide nothing: they only show people which writes were concurrent.
-    if let Some(max) = ctx
-        .inputs
-        .settings
-        .truncate_at
-        .filter(|_| conflicts.keeps_siblings())
+
+    // Under last-write-wins a context only shows which writes were concurrent, so it stays whole.
+    if conflicts.keeps_siblings()
+        && let Some(max) = ctx.inputs.settings.truncate_at
     {
         version.context.keep_dates();
         version.context.truncate(usize::from(max), version.dot.node);
@@ -360,8 +367,8 @@ fn new_version(
     version
 }
 
-/// The clock's next stamp, but later than those of all earlier versions that this write must follow, even if
-/// the clock is behind.
+/// Returns the clock's next timestamp. Even if the clock is behind, the result is later than those
+/// of the write's dependencies on the same key.
 fn stamp_after(request: &ClientRequest, ctx: &mut ReplicaContext) -> Timestamp {
     let dependencies = request
         .dependencies
@@ -386,7 +393,7 @@ pub fn needs_replica_coordinator(
         .map_or(CoordinatorRule::Any, |rules| rules.coordinator);
     let keeps_history =
         settings.kind(key).is_crdt() || settings.conflict_resolution(key).keeps_siblings();
-    rule == CoordinatorRule::Replica || operation == OperationKind::Write && keeps_history
+    rule == CoordinatorRule::Replica || (operation == OperationKind::Write && keeps_history)
 }
 
 /// Forwards the request to the first replica of the key that this one believes up.

@@ -1,8 +1,8 @@
-//! The trait [`ReplicaProtocol`] for leaderless replication.
+//! The implementation of [`ReplicaProtocol`] for leaderless replication.
 
 use super::{
     ClientRequest, LeaderlessMessage as Message, LeaderlessReplica, Placement, ReplicaContext,
-    Timer, tombstones,
+    Timer, replica::PendingAck, tombstones,
 };
 use crate::{
     action::ClusterSettings,
@@ -36,7 +36,12 @@ impl ReplicaProtocol for LeaderlessReplica {
                 attempt,
                 instead_of,
             } => {
-                self.on_write((from, *op, *attempt), (*key, held), *instead_of, ctx);
+                let ack = PendingAck {
+                    to: from,
+                    op: *op,
+                    attempt: *attempt,
+                };
+                self.on_write(ack, *key, held, *instead_of, ctx);
             }
             Message::WriteAck { op, .. } => {
                 self.retransmissions.on_ack(*op, from);
@@ -54,17 +59,12 @@ impl ReplicaProtocol for LeaderlessReplica {
                 attempt,
             } => {
                 if ctx.owns(*key) && self.apply_version(*key, held, ctx) {
-                    let op = *op;
-                    let content = held.digest();
-                    let attempt = *attempt;
-                    ctx.send(
-                        from,
-                        Message::RepairAck {
-                            op,
-                            content,
-                            attempt,
-                        },
-                    );
+                    let ack = Message::RepairAck {
+                        op: *op,
+                        content: held.digest(),
+                        attempt: *attempt,
+                    };
+                    ctx.send(from, ack);
                 }
             }
             Message::Forward(request) => self.on_forward(request, ctx),
@@ -155,11 +155,10 @@ impl ReplicaProtocol for LeaderlessReplica {
     }
 
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16 {
-        let read = self
-            .pending_reads
-            .remove(op)
-            .map(|read| read.received(placement));
-        read.unwrap_or_else(|| self.abandon_write(op, placement))
+        match self.pending_reads.remove(op) {
+            Some(read) => read.received(placement),
+            None => self.abandon_write(op, placement),
+        }
     }
 
     fn current_role(&self, _: NodeId, _: &ClusterSettings, _: &ChainMaster) -> Option<ReplicaRole> {

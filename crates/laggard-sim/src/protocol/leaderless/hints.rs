@@ -2,20 +2,22 @@
 //!
 //! ```text
 //!   write ──► coordinator ── target believed down ───────────────► hint        Dynamo §4.6,
-//!                   │        target silent until the time-out ───► hint        Cassandra, "Hints"
+//!                   │        target silent until the timeout ────► hint        Cassandra, "Hints"
 //!                   └─ hint ── believed up again: send it ──► target ── ack ──► hint deleted
 //! ```
 //!
-//! A coordinator keeps new hints in memory and writes them to a file in its next round: a crash before that
-//! loses them. It closes the file in one round in which the target is up, and sends it in the next
-//! (`docs/rules.md#hints`). A stand-in has its hints on disk at once. A hint keeps stamp and context of its write, so a
-//! late or repeated hint replaces nothing newer. Hints for one key and target are merged, as the target would
-//! merge them. Cassandra keeps every mutation: the result is the same, and here the space is bounded.
+//! A coordinator keeps new hints in memory and writes them to a file in its next round, so an
+//! earlier crash loses them. It closes the file in one round in which the target is up, and sends
+//! it in the next (`docs/rules.md#hints`). A stand-in has its hints on disk at once.
+//!
+//! A hint keeps the timestamp and context of its write, so a late or repeated hint replaces nothing
+//! newer. Hints for the same key and target are merged, as the target would merge them. Cassandra
+//! keeps every mutation instead. The result is the same, but merging bounds the space.
 
 use super::{
     EventKind, LeaderlessMessage, LeaderlessReplica, ReplicaContext, Timer,
     quorum::can_hint,
-    replica::{Hint, UnacknowledgedWrite},
+    replica::{Hint, KeptWrite, UnacknowledgedWrite},
 };
 use crate::{
     action::HintHolder,
@@ -29,19 +31,19 @@ impl LeaderlessReplica {
     pub(super) fn store_hint(
         &mut self,
         target: NodeId,
-        (cause, key): (u64, KeyId),
+        cause: u64,
+        key: KeyId,
         held: &KeyState,
         ctx: &mut ReplicaContext,
     ) -> bool {
-        let rules = ctx
-            .inputs
-            .settings
-            .protocol
-            .hints()
-            .filter(|_| can_hint(target, ctx.inputs));
-        let (Some(rules), Some(write)) = (rules, held.newest()) else {
+        let (Some(rules), Some(write)) = (ctx.inputs.settings.protocol.hints(), held.newest())
+        else {
             return false;
         };
+        if !can_hint(target, ctx.inputs) {
+            return false;
+        }
+
         self.hints.replay_every = rules.replay_every;
         let since = ctx.now();
         let hint = self.hints.hints.entry((target, key)).or_insert(Hint {
@@ -53,8 +55,8 @@ impl LeaderlessReplica {
         if let MergeOutcome::Stored { over } = hint.held.merge(held, conflicts) {
             hint.cause = cause;
             hint.attempt = 0;
+            // Where siblings stay beside the new write, the hint keeps the age of the oldest.
             if conflicts.uses_timestamps() {
-                // Siblings stay beside the new write, and the age of the oldest one counts.
                 hint.since = since;
             }
             ctx.report(EventKind::HintStored {
@@ -65,6 +67,7 @@ impl LeaderlessReplica {
                 over,
             });
         }
+
         if rules.holder == HintHolder::Next {
             hint.on_disk = hint.held.clone();
             hint.is_file_closed = true;
@@ -73,7 +76,7 @@ impl LeaderlessReplica {
         true
     }
 
-    /// Sets the timer for the next look, unless it is set or there are no hints.
+    /// Sets the timer for the next replay, unless it is set or there are no hints.
     pub(super) fn schedule_replay(&mut self, ctx: &mut ReplicaContext) {
         if !self.hints.is_scheduled && !self.hints.hints.is_empty() {
             self.hints.is_scheduled = true;
@@ -86,37 +89,37 @@ impl LeaderlessReplica {
         self.hints.is_scheduled = false;
         self.expire_hints(ctx);
         self.hints.flush();
-        for ((target, key), hint) in &mut self.hints.hints {
-            if ctx.inputs.believed_up[target.index()]
-                && std::mem::replace(&mut hint.is_file_closed, true)
-            {
-                let cause = hint.cause;
-                let held = hint.held.clone();
-                let attempt = hint.attempt;
-                hint.attempt += 1;
-                ctx.send(
-                    *target,
-                    LeaderlessMessage::Hint {
-                        cause,
-                        key: *key,
-                        held,
-                        attempt,
-                    },
-                );
+
+        for (&(target, key), hint) in &mut self.hints.hints {
+            if !ctx.inputs.believed_up[target.index()] {
+                continue;
             }
+            if !hint.is_file_closed {
+                // This round closes the file, and the next one sends it.
+                hint.is_file_closed = true;
+                continue;
+            }
+            let message = LeaderlessMessage::Hint {
+                cause: hint.cause,
+                key,
+                held: hint.held.clone(),
+                attempt: hint.attempt,
+            };
+            hint.attempt += 1;
+            ctx.send(target, message);
         }
         self.schedule_replay(ctx);
     }
 
-    /// Deletes hints older than the grace of tombstones: they could bring back data that was deleted since
-    /// (Cassandra does the same before it sends a hint).
+    /// Deletes the hints that are older than the grace period of tombstones, because they could
+    /// bring back deleted data. Cassandra does the same before it sends a hint.
     fn expire_hints(&mut self, ctx: &mut ReplicaContext) {
         let Some(rules) = ctx.inputs.settings.protocol.tombstones() else {
             return;
         };
         self.hints.hints.retain(|(target, key), hint| {
             let is_safe = ctx.now().since(hint.since) < rules.gc_grace;
-            if let (false, Some(write)) = (is_safe, hint.held.newest()) {
+            if !is_safe && let Some(write) = hint.held.newest() {
                 ctx.report(EventKind::HintExpired {
                     holder: ctx.me,
                     target: *target,
@@ -128,7 +131,7 @@ impl LeaderlessReplica {
         });
     }
 
-    /// `target` has stored a hint: deletes it, unless a newer write has been added to it.
+    /// Deletes a hint that `target` has acknowledged, unless a newer write has been merged into it.
     pub(super) fn on_hint_ack(
         &mut self,
         target: NodeId,
@@ -152,29 +155,26 @@ impl LeaderlessReplica {
         }
     }
 
-    /// The time-out of a write: keeps a hint for each replica that has not acknowledged it.
+    /// Stores a hint for each replica that has not acknowledged the write by its timeout.
     pub(super) fn hint_unacknowledged(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
         let Some(write) = self.hints.candidates.remove(op) else {
             return;
         };
-        let UnacknowledgedWrite {
-            cause,
-            key,
-            held,
-            replicas,
-            ..
-        } = write;
-        for target in replicas {
-            self.store_hint(target, (cause, key), &held, ctx);
+        for target in write.replicas {
+            self.store_hint(target, write.cause, write.key, &write.held, ctx);
         }
     }
 
-    /// The hints that this replica keeps: target, key and data.
-    pub(crate) fn hints(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
+    /// Returns the hints that this replica keeps.
+    pub(crate) fn hints(&self) -> impl Iterator<Item = KeptWrite<'_>> {
         self.hints
             .hints
             .iter()
-            .map(|((target, key), hint)| (*target, *key, &hint.held))
+            .map(|(&(target, key), hint)| KeptWrite {
+                target,
+                key,
+                held: &hint.held,
+            })
     }
 
     /// How many hints a crash would lose, in full or in part.

@@ -12,13 +12,13 @@ use crate::{
     },
 };
 
-/// Keys, sorted, and the sender's state of each.
+/// The sender's state of several keys, sorted by key.
 pub(crate) type KeyContents = Arc<[(KeyId, KeyState)]>;
 
-/// `attempt` counts how often a message was sent before. An answer repeats the attempt of its request.
+/// A message of leaderless replication.
 #[derive(Debug, Clone)]
 pub enum LeaderlessMessage {
-    /// A write for the receiver to store. `instead_of` is the replica of the key for which the receiver stands in.
+    /// A write for the receiver to store.
     Write {
         op: OperationId,
         key: KeyId,
@@ -35,13 +35,13 @@ pub enum LeaderlessMessage {
         want: ReadKind,
         attempt: u32,
     },
-    /// Answers a read by the sender's state.
+    /// Answers a read with the sender's state.
     ReadReply {
         op: OperationId,
         held: KeyState,
         attempt: u32,
     },
-    /// Answers a read by the digest of the sender's state.
+    /// Answers a read with the digest of the sender's state.
     Digest {
         op: OperationId,
         content: u64,
@@ -54,7 +54,7 @@ pub enum LeaderlessMessage {
         held: KeyState,
         attempt: u32,
     },
-    /// The sender has stored the state with the digest `content`.
+    /// The sender has stored a repair.
     RepairAck {
         op: OperationId,
         content: u64,
@@ -67,14 +67,14 @@ pub enum LeaderlessMessage {
         op: OperationId,
         answer: OperationOutcome,
     },
-    /// Opens a round of anti-entropy. After a push the receiver stores the contents; after a pull it sends back what they lack.
+    /// Opens a round of anti-entropy. In a push the receiver stores the contents. In a pull it
+    /// sends back what they lack.
     Sync {
         round: u64,
         exchange: AntiEntropyMode,
         contents: KeyContents,
     },
-    /// The data that the receiver lacked. After a comparison of digests, `wanted` asks for the keys that the
-    /// sender lacks.
+    /// The data that the receiver lacked in a round of anti-entropy.
     SyncReply {
         round: u64,
         contents: KeyContents,
@@ -82,8 +82,7 @@ pub enum LeaderlessMessage {
     },
     /// One step of a round that compares digests first.
     Compare(Arc<DigestComparison>),
-    /// A write that the sender kept while it could not reach the receiver. `cause` is the seed key of the
-    /// write.
+    /// A write that the sender kept while it could not reach the receiver.
     Hint {
         cause: u64,
         key: KeyId,
@@ -129,6 +128,7 @@ impl MessageInfo for LeaderlessMessage {
             Self::Hint { cause, attempt, .. } => (Kind::Hint, None, Some(*cause), *attempt),
             Self::HintAck { cause, attempt, .. } => (Kind::HintAck, None, Some(*cause), *attempt),
         };
+
         let asks = match self {
             Self::Write { op, key, held, .. } | Self::Repair { op, key, held, .. } => {
                 Some((CorrelationId::Op(*op), *key, held))
@@ -139,6 +139,7 @@ impl MessageInfo for LeaderlessMessage {
             } => Some((CorrelationId::Hint(*cause, *key), *key, held)),
             _ => None,
         };
+
         let carries = self.contents().filter_map(|(_, held)| held.newest()).max();
         MessageHeader {
             attempt,
@@ -167,7 +168,8 @@ impl MessageInfo for LeaderlessMessage {
 }
 
 impl LeaderlessMessage {
-    /// What the message reveals about the sender's data. Answers refer to the request by its [`CorrelationId`].
+    /// Returns what the message reveals about the sender's data. An answer refers to its request by
+    /// a [`CorrelationId`].
     #[inline]
     pub(crate) fn sender_state(&self) -> MessageContents<'_> {
         match self {
@@ -223,11 +225,12 @@ impl LeaderlessMessage {
 #[derive(Debug, Clone)]
 pub struct DigestComparison {
     pub round: u64,
-    /// Which way data that differs is to move, as the sender sees it.
+    /// The direction in which differing data moves, as the sender sees it.
     pub exchange: AntiEntropyMode,
     pub digests: Digests,
 }
 
+/// The digests that one step of a comparison sends.
 #[derive(Debug, Clone)]
 pub enum Digests {
     /// The digest of each key that the sender holds and that may concern the receiver, sorted by key.
@@ -241,9 +244,10 @@ pub enum Digests {
     },
 }
 
+/// A set of keys in which two replicas differ.
 #[derive(Debug, Clone)]
 pub enum KeySubset {
-    /// Sorted.
+    /// These keys, sorted.
     Keys(Arc<[KeyId]>),
     /// All keys below these nodes that both sides replicate. The nodes are sorted.
     Subtrees {
@@ -254,24 +258,12 @@ pub enum KeySubset {
 }
 
 impl DigestComparison {
-    /// The number of digests.
-    pub fn len(&self) -> usize {
-        match &self.digests {
-            Digests::Keys(names) => names.len(),
-            Digests::Nodes { hashes, .. } => hashes.len(),
-        }
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// True for the first step of a comparison of trees.
-    pub fn is_root(&self) -> bool {
+    pub(super) fn is_root(&self) -> bool {
         matches!(self.digests, Digests::Nodes { level: 0, .. })
     }
 
-    /// Distinguishes the steps of one round over one link.
+    /// Returns a number that distinguishes the steps of one round on one link.
     pub(super) fn step(&self) -> u32 {
         match self.digests {
             Digests::Keys(_) => 0,
@@ -280,24 +272,30 @@ impl DigestComparison {
     }
 
     /// True if the digests cover `key`, by itself or in a hash.
-    pub fn lists(&self, key: KeyId) -> bool {
+    pub(super) fn lists(&self, key: KeyId) -> bool {
         match &self.digests {
-            Digests::Keys(names) => find_digest(names, key).is_some(),
+            Digests::Keys(digests) => find_digest(digests, key).is_some(),
             Digests::Nodes { .. } => true,
         }
     }
 }
 
 impl KeySubset {
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         match self {
             Self::Keys(keys) => keys.is_empty(),
             Self::Subtrees { nodes, .. } => nodes.is_empty(),
         }
     }
 
-    /// True if `key` is in the subset. `pair` are the two replicas that compare their trees.
-    pub fn contains(&self, key: KeyId, pair: (NodeId, NodeId), placement: Placement) -> bool {
+    /// Returns true if `key` is in the subset when the replicas `one` and `other` compare their data.
+    pub(super) fn contains(
+        &self,
+        key: KeyId,
+        one: NodeId,
+        other: NodeId,
+        placement: Placement,
+    ) -> bool {
         match self {
             Self::Keys(keys) => keys.binary_search(&key).is_ok(),
             Self::Subtrees {
@@ -305,10 +303,8 @@ impl KeySubset {
                 level,
                 nodes,
             } => {
-                both_replicate(pair, key, placement)
-                    && nodes
-                        .binary_search(&(leaf_of(key, *depth) >> (depth - level)))
-                        .is_ok()
+                let ancestor = leaf_of(key, *depth) >> (depth - level);
+                both_replicate(one, other, key, placement) && nodes.binary_search(&ancestor).is_ok()
             }
         }
     }
@@ -323,7 +319,7 @@ impl AntiEntropyMode {
         self != Self::Push
     }
 
-    /// The same, as the other side sees it.
+    /// Returns the mode as the other side sees it.
     pub(super) fn reversed(self) -> Self {
         match self {
             Self::Push => Self::Pull,
@@ -333,17 +329,17 @@ impl AntiEntropyMode {
     }
 }
 
-pub(super) fn both_replicate((a, b): (NodeId, NodeId), key: KeyId, placement: Placement) -> bool {
-    placement.is_owner(a, key) && placement.is_owner(b, key)
+pub(super) fn both_replicate(one: NodeId, other: NodeId, key: KeyId, placement: Placement) -> bool {
+    placement.is_owner(one, key) && placement.is_owner(other, key)
 }
 
+/// Returns the number of the leaf for `key` in a Merkle tree of this depth.
 pub(super) fn leaf_of(key: KeyId, depth: u8) -> u32 {
     key.0 & ((1 << depth) - 1)
 }
 
-pub(super) fn find_digest(names: &[(KeyId, u64)], key: KeyId) -> Option<u64> {
-    names
-        .binary_search_by_key(&key, |(k, _)| *k)
-        .ok()
-        .map(|index| names[index].1)
+pub(super) fn find_digest(digests: &[(KeyId, u64)], key: KeyId) -> Option<u64> {
+    let index = digests.binary_search_by_key(&key, |(key, _)| *key).ok()?;
+    let (_, digest) = digests[index];
+    Some(digest)
 }

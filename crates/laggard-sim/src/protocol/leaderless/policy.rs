@@ -1,5 +1,5 @@
-//! The rules of leaderless replication: how a replica coordinates requests, and its work besides
-//! (anti-entropy, hints, failure detection, tombstones).
+//! The settings of leaderless replication: how a replica coordinates requests, and its background
+//! work (anti-entropy, hints, failure detection and tombstones).
 
 use std::fmt;
 
@@ -12,28 +12,32 @@ use crate::{
     data::ConflictResolution,
 };
 
-/// The default is the plainest: every kind of repair is off.
+/// The settings of leaderless replication. By default every kind of repair is off.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct LeaderlessPolicy {
+    /// Which replicas a read asks.
     pub asks: ReadTargets,
-    /// If a read asks exactly as many replicas as its level says: the time after which it asks one more.
+    /// The time after which a read asks one more replica. It applies only under
+    /// [`ReadTargets::Exactly`].
     pub speculative: Option<SpeculationDelay>,
     /// What a frozen replica does with requests that waited for longer than the time-out.
     pub late: LateRequests,
+    /// What a read does about stale replicas.
     pub read_repair: ReadRepair,
+    /// Which replicas may coordinate a request.
     pub coordinator: CoordinatorRule,
     /// Which replicas count. Sloppy quorums need `hints`.
     pub quorum: Quorum,
-    /// The time after which a coordinator repeats a write to replicas that have not acknowledged it, until
-    /// all have. The list of these replicas is volatile: a crash ends it.
+    /// The interval at which a coordinator repeats a write until all replicas have acknowledged it.
+    /// A crash of the coordinator ends the repetition.
     pub retransmit: Option<SimDuration>,
     /// Whether replicas keep writes for others that cannot take them. If this is turned off, they store no
     /// new hints, but still send the old ones (as after Cassandra's `nodetool disablehandoff`).
     pub hints: Option<HintRules>,
-    /// `None`: every replica learns of a crash and of a restart at once, and never of a partition or a
-    /// freeze.
+    /// The heartbeats by which replicas detect failures. With `None`, every replica learns of a
+    /// crash or restart at once, and never of a partition or freeze.
     pub failure_detector: Option<FailureDetectorRules>,
-    /// `None`: replicas keep tombstones for ever.
+    /// When replicas purge tombstones. With `None` they keep them for ever.
     pub tombstones: Option<TombstoneRules>,
     /// The part of a replica's data, hints included, that outlives a crash.
     pub durability: Durability,
@@ -55,8 +59,8 @@ impl ProtocolPolicy for LeaderlessPolicy {
         None
     }
 
-    fn supports(&self, knobs: SettingGroup) -> bool {
-        matches!(knobs, SettingGroup::Copies | SettingGroup::Levels)
+    fn supports(&self, settings: SettingGroup) -> bool {
+        matches!(settings, SettingGroup::Copies | SettingGroup::Levels)
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {
@@ -71,7 +75,8 @@ impl ProtocolPolicy for LeaderlessPolicy {
         self.late == LateRequests::Drop
     }
 
-    /// Others may still pass on the last heartbeat of a silent replica, so its silence begins later.
+    /// Returns twice the time to detect a failure, because others may still pass on the last
+    /// heartbeat of a silent replica.
     fn reaction_time(&self) -> SimDuration {
         let silence = self.failure_detector.map_or(0, |rules| {
             rules.timeout.0.saturating_add(rules.gossip_every.0)
@@ -95,12 +100,13 @@ pub enum ReadTargets {
     Exactly,
 }
 
-/// After how long without enough answers a read asks one replica more.
+/// How long a read waits for enough answers before it asks one more replica.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SpeculationDelay {
+    /// A fixed time.
     After(SimDuration),
-    /// The time within which this many of a hundred reads were answered that the coordinator has seen; half
-    /// the time-out before the first (Cassandra's `speculative_retry`).
+    /// This percentile of the latencies of the coordinator's recent reads, or half the timeout
+    /// before its first read (Cassandra's `speculative_retry`).
     Percentile(u8),
 }
 
@@ -171,12 +177,16 @@ pub enum Quorum {
     Sloppy,
 }
 
-/// Periodic background repair: every `every`, each replica exchanges data with `fan_out` others.
+/// The settings of anti-entropy, the periodic exchange of data in the background.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AntiEntropy {
+    /// The time between two rounds of one replica.
     pub every: SimDuration,
+    /// The direction in which data moves.
     pub style: AntiEntropyMode,
+    /// The number of peers in each round.
     pub fan_out: u16,
+    /// How two replicas find the data that differs.
     pub digest: DigestKind,
 }
 
@@ -270,7 +280,7 @@ pub struct TombstoneRules {
 }
 
 impl Default for HintRules {
-    /// Cassandra's.
+    /// Returns Cassandra's defaults.
     fn default() -> Self {
         Self {
             window: SimDuration::secs(3 * 60 * 60),
@@ -281,8 +291,9 @@ impl Default for HintRules {
 }
 
 impl Default for FailureDetectorRules {
-    /// Cassandra gossips once a second. The ten seconds are ours: its phi of 8 marks a node as down after
-    /// some 18 s (8 ln 10 times the period of heartbeats), and the profile of Cassandra has that.
+    /// Returns Cassandra's gossip period of one second, and a timeout of our own choice.
+    /// Cassandra's phi of 8 marks a node as down after about 18 s (8 ln 10 times the period), which
+    /// the Cassandra profile uses.
     fn default() -> Self {
         Self {
             timeout: SimDuration::secs(10),
@@ -292,7 +303,8 @@ impl Default for FailureDetectorRules {
 }
 
 impl Default for TombstoneRules {
-    /// Cassandra's grace of ten days. The period of compaction is ours: in Cassandra it follows the load.
+    /// Returns Cassandra's grace period of ten days. The period of compaction is our own choice,
+    /// because in Cassandra it depends on the load.
     fn default() -> Self {
         Self {
             gc_grace: SimDuration::secs(864_000),

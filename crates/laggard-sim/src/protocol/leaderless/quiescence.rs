@@ -1,7 +1,9 @@
-//! Data on its way, held back, or kept for others: would any replica store it?
+//! Queries for the simulation: would any replica store the data that is in flight, held back, or
+//! kept for others?
 //!
-//! The ledger asks this about single writes at every step, also while clients write. Its answer must allow for later
-//! commands, such as a restart or a thaw. A look-ahead can do neither.
+//! The ledger of `laggard-run` asks this about single writes at every step, even while clients
+//! write. The answer must allow for later commands such as a restart, so running the simulation
+//! ahead cannot give it.
 
 use crate::{
     base::{KeyId, NodeId},
@@ -11,6 +13,7 @@ use crate::{
         leaderless::{
             LeaderlessMessage as Message,
             causal::{DependencyCheck, has_no_dependencies},
+            replica::KeptWrite,
             tombstones::is_purgeable,
         },
     },
@@ -21,7 +24,8 @@ use crate::{
 /// would store a state.
 pub(crate) fn brings_new_data(
     run: &Simulation,
-    (_, to): (NodeId, NodeId),
+    _from: NodeId,
+    to: NodeId,
     message: &Message,
     is_new: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
@@ -93,11 +97,11 @@ impl Simulation {
         {
             return false;
         }
-        let coming = contents
+        let incoming = contents
             .iter()
             .map(|(key, held)| (*key, held))
             .chain(replica.leaderless().held_back());
-        let ready = self.dependency_check(node).deliverable_together(coming);
+        let ready = self.dependency_check(node).deliverable_together(incoming);
         ready
             .iter()
             .any(|(key, held)| self.would_store(node, *key, held))
@@ -107,26 +111,32 @@ impl Simulation {
     /// something else.
     pub(crate) fn has_pending_deliveries(&self) -> bool {
         self.node_ids()
-            .filter(|node| self.is_up(*node))
-            .any(|node| {
-                let state = self.replica_at(node).leaderless();
-                let unacknowledged = state
-                    .hints
-                    .candidates
-                    .by_replica()
-                    .chain(state.retransmissions.by_replica());
-                let mut kept = state.hints().chain(unacknowledged);
-                state
-                    .repairing_reads(&self.settings().protocol)
-                    .next()
-                    .is_some()
-                    || kept.any(|(to, key, held)| {
-                        self.can_reach(node, to) && held.digest() != self.held(to, key).digest()
-                    })
-            })
+            .any(|node| self.is_up(node) && self.has_pending_delivery_at(node))
     }
 
-    /// True if a replica keeps a hint that it will deliver or throw away some day. That day may be far beyond any look-ahead.
+    fn has_pending_delivery_at(&self, node: NodeId) -> bool {
+        let state = self.replica_at(node).leaderless();
+        let mut kept = state
+            .hints()
+            .chain(state.hints.candidates.by_replica())
+            .chain(state.retransmissions.by_replica());
+        let is_deliverable = |kept: KeptWrite| {
+            self.can_reach(node, kept.target)
+                && kept.held.digest() != self.held(kept.target, kept.key).digest()
+        };
+        self.has_repairing_read(node) || kept.any(is_deliverable)
+    }
+
+    fn has_repairing_read(&self, node: NodeId) -> bool {
+        let state = self.replica_at(node).leaderless();
+        state
+            .repairing_reads(&self.settings().protocol)
+            .next()
+            .is_some()
+    }
+
+    /// Returns true if a replica keeps a hint that it will eventually deliver or delete. That may
+    /// happen later than any look-ahead reaches.
     pub(crate) fn has_expiring_hint(&self) -> bool {
         let has_hint =
             |node| self.is_up(node) && self.replica_at(node).leaderless().hints().next().is_some();
@@ -139,7 +149,7 @@ impl Simulation {
             self.held(node, key)
                 .all_versions()
                 .iter()
-                .any(|it| it.value.is_tombstone())
+                .any(|version| version.value.is_tombstone())
         };
         self.settings().protocol.tombstones().is_some()
             && self
@@ -147,26 +157,47 @@ impl Simulation {
                 .any(|node| self.is_up(node) && self.key_ids().any(|key| has_tombstone(node, key)))
     }
 
-    /// True if `write` can still reach a replica that would take it: in a message, held or waiting at a
-    /// frozen replica included; in a write or hint that a replica will send; or held back until its
-    /// dependencies come. Anti-entropy does not count.
+    /// Returns true if `write` can still reach a replica that would store it.
+    ///
+    /// The write may be in a message, even one that is held or waits at a frozen replica. It may
+    /// also wait to be sent again, or be held back until its dependencies arrive. Future rounds of
+    /// anti-entropy do not count.
     pub fn may_still_spread(&self, write: &Version) -> bool {
-        let settings = self.settings();
-        let rules = &self.settings().protocol;
-        // Mostly later writes have beaten it everywhere. That needs no search of the messages.
-        let is_later = |held: &Version| held.last_write_order(write).is_gt();
-        let has_beaten =
-            |node| matches!(self.held(node, write.key), KeyState::One(held) if is_later(held));
-        let is_by_stamp = settings.leaderless().is_some()
-            && settings.conflict_resolution(write.key).uses_timestamps();
-        if is_by_stamp && self.owners(write.key).all(has_beaten) {
+        // This is the common case, and it needs no search of the messages.
+        if self.is_overwritten_everywhere(write) {
             return false;
         }
-        // As `is_new_to`, once all dependencies have come.
-        let is_new = |node, key, held: &KeyState| {
-            self.is_owner(node, key) && self.would_store(node, key, held)
+
+        let spreads = |message: &NetworkMessage| self.message_spreads(message, write);
+        let mut in_flight = self.carriers(write).chain(self.held_messages());
+        in_flight.any(|message| !message.lost && spreads(message))
+            || self.nodes.iter().any(|node| {
+                self.keeps_for_later(&node.replica, write) || node.inbox.iter().any(spreads)
+            })
+            || self.read_may_restore(write)
+    }
+
+    /// Returns true if last-write-wins applies, and every replica of the key holds a later write.
+    fn is_overwritten_everywhere(&self, write: &Version) -> bool {
+        let settings = self.settings();
+        let is_last_write_wins = settings.leaderless().is_some()
+            && settings.conflict_resolution(write.key).uses_timestamps();
+        let holds_later_write = |node| match self.held(node, write.key) {
+            KeyState::One(held) => held.last_write_order(write).is_gt(),
+            _ => false,
         };
-        let spreads = |message: &NetworkMessage| match &message.body {
+        is_last_write_wins && self.owners(write.key).all(holds_later_write)
+    }
+
+    /// Returns true if `node` would store anything of `held` once all its dependencies have arrived.
+    fn would_store_eventually(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
+        self.is_owner(node, key) && self.would_store(node, key, held)
+    }
+
+    /// Returns true if `message` carries `write` towards a replica that would store it.
+    fn message_spreads(&self, message: &NetworkMessage, write: &Version) -> bool {
+        let is_new = |node, key, held: &KeyState| self.would_store_eventually(node, key, held);
+        match &message.body {
             ProtocolMessage::Leaderless(Message::Write { key, .. }) if *key != write.key => false,
             _ if !message.carries_write(write) => false,
             // The receiver will keep this write as a hint. Its target may be down for now.
@@ -185,31 +216,26 @@ impl Simulation {
                     .any(|(key, held)| *key == write.key && is_new(message.to, *key, held))
             }
             _ => self.brings_new_data(message, is_new),
+        }
+    }
+
+    /// Returns true if `replica` holds `write` back, or will send it to a replica that would store it.
+    fn keeps_for_later(&self, replica: &Replica, write: &Version) -> bool {
+        let rules = &self.settings().protocol;
+        let state = replica.leaderless();
+        let is_useful = |kept: KeptWrite| {
+            kept.held.contains(write)
+                && self.would_store_eventually(kept.target, kept.key, kept.held)
         };
-        let keeps = |replica: &Replica| {
-            let state = replica.leaderless();
-            let waiting = state.held_back().map(|(key, held)| (replica.id, key, held));
-            let again = state
-                .retransmissions
-                .by_replica()
-                .filter(|_| rules.retransmit().is_some());
-            let hints = state
-                .hints
-                .candidates
-                .by_replica()
-                .filter(|_| rules.hints().is_some());
-            waiting
-                .chain(again)
-                .chain(hints)
-                .any(|(to, key, held)| held.contains(write) && is_new(to, key, held))
-        };
-        let mut on_their_way = self.carriers(write).chain(self.held_messages());
-        on_their_way.any(|message| !message.lost && spreads(message))
-            || self
-                .nodes
-                .iter()
-                .any(|node| keeps(&node.replica) || node.inbox.iter().any(spreads))
-            || self.read_may_restore(write)
+        let mut held_back = state.held_back().map(|(key, held)| KeptWrite {
+            target: replica.id,
+            key,
+            held,
+        });
+
+        held_back.any(is_useful)
+            || (rules.retransmit().is_some() && state.retransmissions.by_replica().any(is_useful))
+            || (rules.hints().is_some() && state.hints.candidates.by_replica().any(is_useful))
     }
 
     /// True if a pending read has found `write`, or will, and may pass it on to a replica that lacks it.
@@ -221,21 +247,14 @@ impl Simulation {
                     .owners(write.key)
                     .any(|node| self.is_new_to(node, write.key, held))
         };
-        let repairs = |node: NodeId| {
-            rules.has_read_repair()
-                || self
-                    .replica_at(node)
-                    .leaderless()
-                    .repairing_reads(rules)
-                    .next()
-                    .is_some()
-        };
+        let repairs = |node: NodeId| rules.has_read_repair() || self.has_repairing_read(node);
         let brings_write = |message: &NetworkMessage| {
             let ProtocolMessage::Leaderless(Message::ReadReply { held, .. }) = &message.body else {
                 return false;
             };
             !message.lost && is_useful(held) && repairs(message.to)
         };
+
         if !self.node_ids().any(repairs) {
             return false;
         }
@@ -258,7 +277,7 @@ impl Simulation {
             .iter()
             .flat_map(|node| &node.replica.leaderless().hints.hints);
         hints.any(|(&(to, key), hint)| {
-            // The holder will delete a hint that is older than the grace of tombstones.
+            // The holder will delete a hint that is older than the grace period of tombstones.
             let is_expired = rules.is_some_and(|rules| now.since(hint.since) >= rules.gc_grace);
             key == write.key
                 && hint.held.contains(write)

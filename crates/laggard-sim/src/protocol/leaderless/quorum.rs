@@ -1,11 +1,24 @@
-//! Counting: are these replicas enough for a request? (See `docs/rules.md#consistency-levels`.) And the replicas that a
-//! coordinator turns to: those of the key that it believes up, and stand-ins for the others.
+//! Quorums: whether a set of replicas is enough for a request (`docs/rules.md#consistency-levels`),
+//! and which replicas and stand-ins a coordinator asks.
 
 use super::{ClientRequest, Placement, ReplicaContext, ReplicaInputs, owners};
 use crate::{
-    action::{CountedReplicas, HintHolder, LeaderlessPolicy, Quorum, RequiredResponses},
+    action::{CountedReplicas, HintHolder, Quorum, RequiredResponses},
     base::{KeyId, NodeId, ZoneId},
 };
+
+/// The numbers that show why too few replicas are alive for a request.
+pub(super) struct Shortage {
+    pub(super) required: u16,
+    pub(super) alive: u16,
+}
+
+/// A node that receives a write in place of a replica that is believed down.
+#[derive(Clone, Copy)]
+pub(super) struct StandIn {
+    pub(super) node: NodeId,
+    pub(super) instead_of: NodeId,
+}
 
 fn count_in_zone(nodes: impl Iterator<Item = NodeId>, zone: ZoneId, placement: Placement) -> u16 {
     let count = nodes
@@ -63,28 +76,28 @@ pub(super) fn is_enough_alone(request: &ClientRequest, ctx: &ReplicaContext) -> 
         )
 }
 
-/// If the `alive` replicas are too few: how many are required, and how many there are. If each zone must have
-/// a quorum, these are the numbers of the first zone without one.
+/// Returns the shortage if the `alive` replicas are too few. If each zone must have a quorum, the
+/// numbers are those of the first zone without one.
 pub(super) fn shortage(
     block_for: RequiredResponses,
     alive: &(impl Iterator<Item = NodeId> + Clone),
     placement: Placement,
-) -> Option<(u16, u16)> {
+) -> Option<Shortage> {
     if is_met(block_for, alive.clone(), placement) {
         return None;
     }
-    let zones = placement
-        .quorums()
-        .filter(|_| block_for.counted == CountedReplicas::EachZone);
-    let mut counts =
-        zones.map(|(zone, quorum)| (quorum, count_in_zone(alive.clone(), zone, placement)));
-    let short = counts.find(|(quorum, alive)| alive < quorum);
-    Some(short.unwrap_or_else(|| {
-        (
-            block_for.count,
-            count_eligible(block_for, alive.clone(), placement),
-        )
-    }))
+    if block_for.counted == CountedReplicas::EachZone {
+        for (zone, required) in placement.quorums() {
+            let alive = count_in_zone(alive.clone(), zone, placement);
+            if alive < required {
+                return Some(Shortage { required, alive });
+            }
+        }
+    }
+    Some(Shortage {
+        required: block_for.count,
+        alive: count_eligible(block_for, alive.clone(), placement),
+    })
 }
 
 /// The first of `candidates` that are just enough for `block_for`.
@@ -96,8 +109,8 @@ pub fn minimal_quorum(
     let mut chosen: Vec<NodeId> = Vec::new();
     for node in candidates {
         let before = count_eligible(block_for, chosen.iter().copied(), placement);
-        let with = chosen.iter().copied().chain([*node]);
-        if before < block_for.count && count_eligible(block_for, with, placement) > before {
+        let with_node = chosen.iter().copied().chain([*node]);
+        if before < block_for.count && count_eligible(block_for, with_node, placement) > before {
             chosen.push(*node);
         }
     }
@@ -114,53 +127,49 @@ pub(super) fn nearest_replicas(key: KeyId, ctx: &ReplicaContext) -> Vec<NodeId> 
     candidates
 }
 
-/// Pairs of a stand-in and the replica of the key that it stands in for, because that one is believed down.
-/// The stand-ins are the next healthy nodes on the ring (Dynamo §4.6). Under strict quorums they keep hints,
-/// and do not count.
-pub(super) fn stand_ins(key: KeyId, ctx: &ReplicaContext) -> Vec<(NodeId, NodeId)> {
-    let keeps = |rules: &LeaderlessPolicy| {
-        rules
-            .hints
-            .is_some_and(|hints| hints.holder == HintHolder::Next)
+/// Returns a stand-in for each replica of `key` that is believed down.
+///
+/// The stand-ins are the next healthy nodes on the ring (Dynamo §4.6). Under strict quorums they
+/// keep hints but do not count.
+pub(super) fn stand_ins(key: KeyId, ctx: &ReplicaContext) -> Vec<StandIn> {
+    let Some(rules) = ctx.inputs.settings.leaderless() else {
+        return Vec::new();
     };
-    if !ctx
-        .inputs
-        .settings
-        .leaderless()
-        .is_some_and(|rules| rules.quorum == Quorum::Sloppy || keeps(rules))
-    {
+    let next_node_keeps_hints = rules
+        .hints
+        .is_some_and(|hints| hints.holder == HintHolder::Next);
+    if rules.quorum != Quorum::Sloppy && !next_node_keeps_hints {
         return Vec::new();
     }
-    let mut pairs = Vec::new();
+
+    let mut stand_ins = Vec::new();
     for ring in ctx.inputs.placement.preference_list(key) {
         let spare = ring
             .iter()
-            .filter(|(node, holds)| !holds && ctx.is_available(*node));
-        let missing = ring
-            .iter()
-            .filter(|(node, holds)| *holds && !ctx.is_available(*node));
-        let missing = missing.filter(|(target, _)| can_hint(*target, ctx.inputs));
-        pairs.extend(
-            spare
-                .zip(missing)
-                .map(|((node, _), (target, _))| (*node, *target)),
-        );
+            .filter(|(node, is_owner)| !is_owner && ctx.is_available(*node));
+        let missing = ring.iter().filter(|(node, is_owner)| {
+            *is_owner && !ctx.is_available(*node) && can_hint(*node, ctx.inputs)
+        });
+        for (&(node, _), &(instead_of, _)) in spare.zip(missing) {
+            stand_ins.push(StandIn { node, instead_of });
+        }
     }
-    pairs
+    stand_ins
 }
 
-/// The stand-ins that count: none under strict quorums.
+/// Returns the stand-ins whose answers count. Under strict quorums there are none.
 pub(super) fn counting_stand_ins(key: KeyId, ctx: &ReplicaContext) -> Vec<NodeId> {
-    let sloppy = ctx.inputs.settings.protocol.has_sloppy_quorum();
-    let stand_ins = if sloppy {
-        stand_ins(key, ctx)
-    } else {
-        Vec::new()
-    };
-    stand_ins.into_iter().map(|(node, _)| node).collect()
+    if !ctx.inputs.settings.protocol.has_sloppy_quorum() {
+        return Vec::new();
+    }
+    stand_ins(key, ctx)
+        .into_iter()
+        .map(|stand_in| stand_in.node)
+        .collect()
 }
 
-/// True if a hint for some replica of the key is enough for this write: it has level ANY.
+/// Returns true if the request is a write at level ANY, and a hint can be stored for one of the
+/// key's replicas.
 pub(super) fn accepts_hint(request: &ClientRequest, inputs: &ReplicaInputs) -> bool {
     let hintable = |target: NodeId| inputs.down_for(target).is_some() && can_hint(target, inputs);
     request.block_for.counted == CountedReplicas::AllAndHints
@@ -168,8 +177,8 @@ pub(super) fn accepts_hint(request: &ClientRequest, inputs: &ReplicaInputs) -> b
         && owners(inputs.placement, request.key).any(hintable)
 }
 
-/// True if the rules allow a hint for `target` now. After the window there is none (Cassandra,
-/// `max_hint_window`).
+/// Returns true if hints are on and `target` has not been down for longer than the hint window
+/// (Cassandra's `max_hint_window`).
 pub(super) fn can_hint(target: NodeId, inputs: &ReplicaInputs) -> bool {
     let rules = inputs.settings.protocol.hints();
     rules.is_some_and(|rules| {

@@ -9,7 +9,7 @@
 //!                 async      merges ── answers, repair ──► stale replicas, also those that answer late
 //! ```
 //!
-//! Dynamo §4.5; Cassandra's manual, "Read repair".
+//! The sources are Dynamo §4.5 and Cassandra's manual, "Read repair".
 
 use std::borrow::Cow;
 
@@ -30,10 +30,11 @@ use crate::{
     data::KeyState,
 };
 
-/// How many of the last reads decide how long one usually takes.
+/// The number of recent reads from which the latency percentile is computed.
 const MAX_LATENCIES: usize = 100;
 
 impl LeaderlessReplica {
+    /// Answers a read from this replica alone if that is enough, and otherwise asks other replicas.
     pub(super) fn coordinate_read(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
         let ClientRequest {
             op,
@@ -54,24 +55,24 @@ impl LeaderlessReplica {
             let found = self.visible_state(key, ctx).into_owned();
             return reply(op, client, OperationOutcome::Found(found), ctx);
         }
+
         let mut candidates = nearest_replicas(key, ctx);
         candidates.extend(counting_stand_ins(key, ctx));
         let asked = match asks {
             ReadTargets::All => candidates,
             ReadTargets::Exactly => minimal_quorum(block_for, &candidates, ctx.inputs.placement),
         };
+
         let mut replies = Vec::with_capacity(asked.len());
         let mut merged = KeyState::Empty;
         let mut want = ReadKind::Contents;
         for to in asked.iter().copied() {
             if to == ctx.me {
                 merged = self.visible_state(key, ctx).into_owned();
-                let content = merged.digest();
-                let kind = ReadKind::Contents;
                 replies.push(ReadReply {
                     node: to,
-                    content,
-                    kind,
+                    content: merged.digest(),
+                    kind: ReadKind::Contents,
                     repaired_with: 0,
                 });
             } else {
@@ -89,8 +90,7 @@ impl LeaderlessReplica {
                 want = ReadKind::Digest;
             }
         }
-        let stage = ReadStage::Asking;
-        let since = ctx.now();
+
         let read = PendingRead {
             key,
             cause,
@@ -99,13 +99,13 @@ impl LeaderlessReplica {
             asked,
             replies,
             merged,
-            stage,
-            since,
+            stage: ReadStage::Asking,
+            since: ctx.now(),
             repairs: 0,
         };
         let speculates =
             asks == ReadTargets::Exactly && block_for.counted != CountedReplicas::EachZone;
-        if let Some(delay) = protocol.speculative().filter(|_| speculates) {
+        if speculates && let Some(delay) = protocol.speculative() {
             let after = match delay {
                 SpeculationDelay::After(after) => after,
                 SpeculationDelay::Percentile(percent) => {
@@ -161,12 +161,12 @@ impl LeaderlessReplica {
     /// The time within which `percent` of the last reads were answered; half the time-out
     /// before the first read.
     fn latency_percentile(&self, percent: u8, timeout: SimDuration) -> SimDuration {
-        let mut all: Vec<SimDuration> = self.latencies.iter().copied().collect();
-        all.sort_unstable();
-        percentile(&all, percent).unwrap_or(SimDuration(timeout.0 / 2))
+        let mut sorted: Vec<SimDuration> = self.latencies.iter().copied().collect();
+        sorted.sort_unstable();
+        percentile(&sorted, percent).unwrap_or(SimDuration(timeout.0 / 2))
     }
 
-    /// Records how long a read took that began at `since`.
+    /// Records the latency of a read that began at `since`, if speculation depends on it.
     fn record_latency(&mut self, since: SimTime, ctx: &ReplicaContext) {
         if let Some(SpeculationDelay::Percentile(_)) = ctx.inputs.settings.protocol.speculative() {
             push_bounded(&mut self.latencies, ctx.now().since(since), MAX_LATENCIES);
@@ -184,8 +184,8 @@ impl LeaderlessReplica {
             return Cow::Borrowed(held);
         }
         let mut held = held.clone();
-        for (_, _, hint) in self.hints().filter(|(_, of, _)| *of == key) {
-            held.merge(hint, ctx.conflicts(key));
+        for hint in self.hints().filter(|hint| hint.key == key) {
+            held.merge(hint.held, ctx.conflicts(key));
         }
         Cow::Owned(held)
     }
@@ -221,7 +221,7 @@ impl LeaderlessReplica {
         }
     }
 
-    /// `from` has stored the repair with the digest `content`.
+    /// Records that `from` has stored the repair with the digest `content`.
     fn on_repair_ack(
         &mut self,
         op: OperationId,
@@ -233,7 +233,9 @@ impl LeaderlessReplica {
             return;
         };
         let reply = read.replies.iter_mut().find(|reply| reply.node == from);
-        if let Some(reply) = reply.filter(|_| content == read.merged.digest()) {
+        if let Some(reply) = reply
+            && content == read.merged.digest()
+        {
             reply.content = content;
             reply.kind = ReadKind::Contents;
         }
@@ -249,11 +251,8 @@ impl LeaderlessReplica {
         let placement = ctx.inputs.placement;
         match read.stage {
             ReadStage::Asking => {
-                let is_enough = is_met(
-                    block_for,
-                    read.replies.iter().map(|reply| reply.node),
-                    placement,
-                );
+                let answered = read.replies.iter().map(|reply| reply.node);
+                let is_enough = is_met(block_for, answered, placement);
                 if !is_enough || read.full_replies().next().is_none() {
                     return;
                 }
@@ -283,7 +282,7 @@ impl LeaderlessReplica {
         }
     }
 
-    /// Digests differ: asks the replicas that sent one for their contents.
+    /// Asks the replicas that sent a digest for their contents, because the digests differ.
     fn reconcile(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
         let Some(read) = self.pending_reads.get_mut(op) else {
             return;
@@ -291,11 +290,11 @@ impl LeaderlessReplica {
         read.stage = ReadStage::Reconciling;
         let key = read.key;
         ctx.record_action(op, key, CoordinatorAction::DigestsDiffered);
-        for reply in read
+        let digest_replies = read
             .replies
             .iter()
-            .filter(|reply| reply.kind == ReadKind::Digest)
-        {
+            .filter(|reply| reply.kind == ReadKind::Digest);
+        for reply in digest_replies {
             ctx.send(
                 reply.node,
                 Message::Read {
@@ -308,14 +307,10 @@ impl LeaderlessReplica {
         }
     }
 
-    /// The result is known: answers and repairs in the order that the rules say.
+    /// Answers the client and repairs stale replicas, in the order that the settings demand.
     fn finish_read(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        match ctx
-            .inputs
-            .settings
-            .leaderless()
-            .map_or(ReadRepair::Off, |rules| rules.read_repair)
-        {
+        let rules = ctx.inputs.settings.leaderless();
+        match rules.map_or(ReadRepair::Off, |rules| rules.read_repair) {
             ReadRepair::Off => {
                 if let Some(read) = self.pending_reads.remove(op) {
                     self.record_latency(read.since, ctx);
@@ -347,6 +342,7 @@ impl LeaderlessReplica {
         } = *read;
         let found = read.merged.clone();
         let is_complete = read.replies.len() >= read.asked.len();
+
         self.record_latency(since, ctx);
         reply(op, client, OperationOutcome::Found(found), ctx);
         self.repair_stale_replicas(op, ctx);
@@ -366,19 +362,22 @@ impl LeaderlessReplica {
         let content = read.merged.digest();
         let merged = read.merged.clone();
         let Some(write) = merged.newest() else { return };
+
         let mut stale = Vec::new();
         for reply in &mut read.replies {
             let lacks_data = reply.kind == ReadKind::Contents && reply.content != content;
             let is_new = reply.repaired_with != content;
             if lacks_data && is_new && ctx.inputs.placement.is_owner(reply.node, key) {
                 reply.repaired_with = content;
+                stale.push((reply.node, read.repairs));
                 if reply.node == ctx.me {
                     reply.content = content;
+                } else {
+                    read.repairs += 1;
                 }
-                stale.push((reply.node, read.repairs));
-                read.repairs += u32::from(reply.node != ctx.me);
             }
         }
+
         for (to, attempt) in stale {
             ctx.record_action(op, key, CoordinatorAction::Repaired { to, write });
             if to == ctx.me {
@@ -397,7 +396,7 @@ impl LeaderlessReplica {
         }
     }
 
-    /// An answer is late: asks one more replica (Cassandra's manual, "Speculative retry").
+    /// Asks one more replica because an answer is late (Cassandra's manual, "Speculative retry").
     pub(super) fn speculate(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
         let Some(read) = self.pending_reads.get_mut(op) else {
             return;
@@ -405,6 +404,7 @@ impl LeaderlessReplica {
         if read.stage != ReadStage::Asking {
             return;
         }
+
         let key = read.key;
         let topology = ctx.inputs.placement.topology();
         let counts = |node: NodeId| match read.block_for.counted {
@@ -415,6 +415,7 @@ impl LeaderlessReplica {
         let Some(to) = nearest_replicas(key, ctx).into_iter().find(spare) else {
             return;
         };
+
         read.asked.push(to);
         ctx.record_action(op, key, CoordinatorAction::Speculated { to });
         ctx.send(
@@ -428,8 +429,8 @@ impl LeaderlessReplica {
         );
     }
 
-    /// Pending reads that may still repair replicas under `rules`: key, and data found so far. A
-    /// read that has begun to repair continues even if the rule is turned off.
+    /// Returns the key and the data found so far of each pending read that may still repair
+    /// replicas. A read that has begun to repair continues even if read repair is turned off.
     pub fn repairing_reads(&self, rules: &Protocol) -> impl Iterator<Item = (KeyId, &KeyState)> {
         let all_repair = rules.has_read_repair();
         self.pending_reads.iter().filter_map(move |(_, read)| {

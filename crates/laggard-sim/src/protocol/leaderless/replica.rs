@@ -1,7 +1,7 @@
 //! The state of a replica under leaderless replication: pending reads and writes, and writes to send again.
 //!
-//! A write is pending until its client has the answer. It may be sent again for much longer, until every
-//! replica has it: so that has a table of its own. All of this is volatile.
+//! A write is pending until its client has the answer. It may be sent again for much longer, until
+//! every replica has it, so retransmissions have a table of their own. A crash loses both.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -15,22 +15,24 @@ use crate::{
     data::KeyState,
 };
 
-/// A replica under leaderless replication. All but the hints, `synced` and the counters is volatile.
+/// A replica under leaderless replication. Only the hints, `synced` and the counters survive a
+/// crash.
 #[derive(Debug, Clone, Default)]
 pub struct LeaderlessReplica {
-    /// Writes with a waiting client. An answer without an entry came after the client had its own.
+    /// The writes whose clients wait for an answer.
     pub(super) pending_writes: OperationTable<PendingWrite>,
     /// Reads with a waiting client, and answered ones that still repair.
     pub(super) pending_reads: OperationTable<PendingRead>,
     /// The last forwarded requests, by operation and seed key, so that a duplicate is not executed again.
     pub(super) seen_requests: VecDeque<(OperationId, u64)>,
+    /// The writes that are sent again until all their replicas acknowledge them.
     pub(super) retransmissions: OperationTable<UnacknowledgedWrite>,
     /// Received versions that wait for their dependencies, oldest first.
     pub(super) held_back: Vec<HeldBackVersion>,
     pub(super) hints: HintStore,
-    /// The duration of the last reads, if that decides when a read asks one more replica.
+    /// The latencies of recent reads. They are recorded only if speculation depends on them.
     pub(super) latencies: VecDeque<SimDuration>,
-    /// The last state on disk, where a crash loses later writes.
+    /// The state on disk after the last sync. It is `None` with a journal, which loses nothing.
     pub(super) synced: Option<Box<SyncedState>>,
     /// Counts the rounds of anti-entropy that this replica opened.
     pub(super) round: u64,
@@ -62,6 +64,7 @@ impl LeaderlessReplica {
     }
 }
 
+/// A write that waits for enough acknowledgements.
 #[derive(Debug, Clone)]
 pub(super) struct PendingWrite {
     pub(super) key: KeyId,
@@ -70,7 +73,8 @@ pub(super) struct PendingWrite {
     pub(super) block_for: RequiredResponses,
     /// The stand-ins that count.
     pub(super) stand_ins: Vec<NodeId>,
-    /// Replicas that have acknowledged. A link may deliver an answer twice, and a replica counts once.
+    /// The replicas that have acknowledged. Each counts once, even if its link duplicates the
+    /// message.
     pub(super) answered: Vec<NodeId>,
     pub(super) answer: OperationOutcome,
 }
@@ -97,14 +101,43 @@ impl OperationTable<UnacknowledgedWrite> {
         }
     }
 
-    /// Each write for each replica that has not acknowledged it: receiver, key and data.
-    pub(super) fn by_replica(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
+    /// Returns each write once for every replica that has not acknowledged it.
+    pub(super) fn by_replica(&self) -> impl Iterator<Item = KeptWrite<'_>> {
         self.iter().flat_map(|(_, write)| {
-            write
-                .replicas
-                .iter()
-                .map(|node| (*node, write.key, &write.held))
+            write.replicas.iter().map(|&target| KeptWrite {
+                target,
+                key: write.key,
+                held: &write.held,
+            })
         })
+    }
+}
+
+/// Data that a replica keeps until `target` can store it.
+#[derive(Clone, Copy)]
+pub(crate) struct KeptWrite<'a> {
+    pub(crate) target: NodeId,
+    pub(crate) key: KeyId,
+    pub(crate) held: &'a KeyState,
+}
+
+/// An acknowledgement that a replica owes to the coordinator of a write.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct PendingAck {
+    pub(super) to: NodeId,
+    pub(super) op: OperationId,
+    pub(super) attempt: u32,
+}
+
+impl PendingAck {
+    /// Returns true if both acknowledge the same write to the same coordinator, in any attempt.
+    pub(super) fn is_for_same_write(self, other: Self) -> bool {
+        self.to == other.to && self.op == other.op
+    }
+
+    pub(super) fn send(self, ctx: &mut ReplicaContext) {
+        let Self { to, op, attempt } = self;
+        ctx.send(to, LeaderlessMessage::WriteAck { op, attempt });
     }
 }
 
@@ -113,33 +146,35 @@ impl OperationTable<UnacknowledgedWrite> {
 pub(super) struct HeldBackVersion {
     pub(super) key: KeyId,
     pub(super) held: KeyState,
-    /// The acknowledgements to send once it is stored: receiver, operation, and attempt.
-    pub(super) acknowledge: Vec<(NodeId, OperationId, u32)>,
+    /// The acknowledgements to send once the data is stored.
+    pub(super) acks: Vec<PendingAck>,
 }
 
 /// Hints: writes that this replica keeps for others.
 #[derive(Debug, Clone, Default)]
 pub(super) struct HintStore {
-    /// By target and key. Durable.
+    /// The hints by target and key. They survive a crash as far as they are on disk.
     pub(super) hints: BTreeMap<(NodeId, KeyId), Hint>,
-    /// The time between two looks for targets that are back, from the rules when the last hint came. Durable.
+    /// The time between two replays, as it was set when the last hint was stored.
     pub(super) replay_every: SimDuration,
-    /// True while the timer for the next look is set. Volatile.
+    /// True while the timer for the next replay is set. A crash clears it.
     pub(super) is_scheduled: bool,
-    /// Writes that become hints if their replicas do not acknowledge in time. Volatile.
+    /// The writes that become hints unless their replicas acknowledge in time. A crash loses them.
     pub(super) candidates: OperationTable<UnacknowledgedWrite>,
 }
 
+/// The writes of one key that a replica keeps for one target.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Hint {
     /// The seed key of the newest write in it.
     pub(super) cause: u64,
     pub(super) held: KeyState,
-    /// The part that a crash leaves. The coordinator writes hints to disk in its next round.
+    /// The part of `held` that survives a crash. The coordinator writes hints to disk in its next
+    /// round.
     pub(super) on_disk: KeyState,
     /// True if the hint can be sent. Closing the file takes a round of its own.
     pub(super) is_file_closed: bool,
-    /// When it came, by the monotonic clock.
+    /// When the hint was stored, by the monotonic clock.
     pub(super) since: SimTime,
     /// How often it has been sent.
     pub(super) attempt: u32,
@@ -171,6 +206,7 @@ pub(super) struct SyncedState {
     pub(super) hints: HintStore,
 }
 
+/// A read that waits for answers, or still repairs replicas.
 #[derive(Debug, Clone)]
 pub(super) struct PendingRead {
     pub(super) key: KeyId,
@@ -213,11 +249,15 @@ pub(super) enum ReadStage {
 }
 
 impl PendingRead {
-    /// Records an answer. Returns false if this replica has already given one that says as much.
+    /// Records an answer. Returns false if `node` has already sent its contents, or the same kind
+    /// of answer.
     pub(super) fn record_reply(&mut self, node: NodeId, content: u64, kind: ReadKind) -> bool {
         match self.replies.iter_mut().find(|reply| reply.node == node) {
             Some(reply) if reply.kind == ReadKind::Contents || reply.kind == kind => return false,
-            Some(reply) => (reply.content, reply.kind) = (content, kind),
+            Some(reply) => {
+                reply.content = content;
+                reply.kind = kind;
+            }
             None => self.replies.push(ReadReply {
                 node,
                 content,
@@ -228,6 +268,7 @@ impl PendingRead {
         true
     }
 
+    /// Returns the replicas for whose reply `counts` returns true.
     fn nodes(
         &self,
         counts: impl Fn(&ReadReply) -> bool + Clone,
@@ -238,6 +279,7 @@ impl PendingRead {
             .map(|reply| reply.node)
     }
 
+    /// Returns the replicas that sent their contents, not just a digest.
     pub(super) fn full_replies(&self) -> impl Iterator<Item = NodeId> + Clone {
         self.nodes(|reply| reply.kind == ReadKind::Contents)
     }
@@ -248,15 +290,15 @@ impl PendingRead {
         self.nodes(move |reply| reply.content == content)
     }
 
-    /// The replicas that hold all data found so far, and all stand-ins: those are never repaired, as they
-    /// hold no copy.
+    /// Returns the replicas that hold all data found so far. Stand-ins always count, because they
+    /// hold no copy that could be repaired.
     pub(super) fn holders(&self, placement: Placement) -> impl Iterator<Item = NodeId> + Clone {
         let content = self.merged.digest();
         let key = self.key;
         self.nodes(move |reply| reply.content == content || !placement.is_owner(reply.node, key))
     }
 
-    /// How many answers have come that count at this stage.
+    /// Returns the number of answers that count at the current stage.
     pub(super) fn received(&self, placement: Placement) -> u16 {
         match self.stage {
             ReadStage::Asking => count_eligible(self.block_for, self.nodes(|_| true), placement),
@@ -271,8 +313,8 @@ impl PendingRead {
 }
 
 impl LeaderlessReplica {
-    /// Follows a write that was just sent. Replicas that stay silent get a hint at the time-out
-    /// (Cassandra, "Hints"), or the write again, as the rules say.
+    /// Tracks the acknowledgements of a write that was just sent. Depending on the settings, a
+    /// silent replica gets a hint at the timeout (Cassandra, "Hints"), or the write again.
     pub(super) fn track_acks(
         &mut self,
         op: OperationId,
@@ -299,13 +341,14 @@ impl LeaderlessReplica {
         let Some(after) = ctx.inputs.settings.protocol.retransmit() else {
             return;
         };
-        // A replica that has lost the key since, because N is smaller now, would never acknowledge.
+        // If N has shrunk, a node that no longer replicates the key would never acknowledge.
         write
             .replicas
             .retain(|node| ctx.inputs.placement.is_owner(*node, write.key));
         if write.replicas.is_empty() {
             return;
         }
+
         let UnacknowledgedWrite {
             cause,
             key,

@@ -1,17 +1,18 @@
-//! Tombstones, and the data that a crash takes.
+//! Purging tombstones, and the data that a crash loses.
 //!
-//! A replica may purge a tombstone `gc_grace` after its stamp, by the replica's own clock (Cassandra's
-//! manual, "Tombstones"). A replica that missed the delete for longer still has the old value. Then no
-//! tombstone is left to say that it is deleted, and anti-entropy spreads it again: the value resurrects. A
-//! repair within the grace prevents that.
+//! A replica may purge a tombstone `gc_grace` after its timestamp, by the replica's own clock
+//! (Cassandra's manual, "Tombstones"). A replica that missed the delete for longer still has the
+//! old value. No tombstone is left to contradict it, so anti-entropy resurrects the value. A repair
+//! within the grace period prevents that.
 //!
-//! Only a tombstone alone in its slot is purged: among siblings it still decides something. Lamport stamps
-//! are no times, so under them tombstones stay for ever.
+//! A tombstone among siblings is never purged, because it still takes part in the conflict. Lamport
+//! timestamps do not measure time, so under them tombstones stay for ever.
 //!
-//! With a journal all data outlives a crash: each write is on disk before it is acknowledged. Cassandra by
-//! default syncs the disk only every 10 s (`commitlog_sync: periodic`). If the machine goes down, and not
-//! just the process, the writes since the last sync are lost. Then an acknowledgement speaks of memory only,
-//! and overlapping quorums promise nothing (`docs/rules.md#quorum-overlap`).
+//! With a journal all data survives a crash, because each write is on disk before it is
+//! acknowledged. By default Cassandra syncs the disk only every 10 s (`commitlog_sync: periodic`).
+//! If the whole machine goes down, the writes since the last sync are lost. An acknowledgement then
+//! means only that a write is in memory, and overlapping quorums guarantee nothing
+//! (`docs/rules.md#quorum-overlap`).
 //!
 //! ```text
 //!   synced ── w1 ── w2 ── crash      the synced state is left; w1, w2 and the
@@ -31,7 +32,7 @@ use crate::{
     data::{ClockKind, KeyState},
 };
 
-/// True if `held` is a single tombstone older than the grace by this clock.
+/// Returns true if `held` is a single tombstone that is older than the grace period by `clock`.
 pub(super) fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &ClusterSettings) -> bool {
     let rules = settings.protocol.tombstones();
     let (Some(rules), KeyState::One(version)) = (rules, held) else {
@@ -85,7 +86,7 @@ impl LeaderlessReplica {
         }
     }
 
-    /// After a crash: returns to the last synced state, and reports the writes that are lost.
+    /// Returns to the last synced state after a crash, and reports the lost writes.
     pub(super) fn restore_from_disk(&mut self, ctx: &mut ReplicaContext) {
         let Some(synced) = self.synced.as_deref() else {
             return;
@@ -93,27 +94,17 @@ impl LeaderlessReplica {
         let before = std::mem::replace(ctx.store, synced.store.clone());
         self.hints = synced.hints.clone();
         ctx.store.adopt_counters(&before);
+
         let mut has_lost_data = false;
         for (key, held) in before.contents() {
-            let now = ctx.store.held(key);
-            let content = now.digest();
-            let instead = now.newest();
+            let restored = ctx.store.held(key);
+            let content = restored.digest();
+            let instead = restored.newest();
             if content == held.digest() {
                 continue;
             }
             has_lost_data = true;
-            let is_kept = |id| now.all_versions().iter().any(|version| version.id == id);
-            let mut lost: Vec<WriteId> = held
-                .all_versions()
-                .iter()
-                .map(|version| version.id)
-                .filter(|id| !is_kept(*id))
-                .collect();
-            if lost.is_empty() {
-                // No version is gone, yet the state differs: reports the newest one as a sign of that.
-                lost.extend(held.newest().or(instead));
-            }
-            for write in lost {
+            for write in lost_writes(held, restored) {
                 let why = DiscardReason::Crashed;
                 ctx.report(EventKind::Discarded {
                     node: ctx.me,
@@ -129,4 +120,27 @@ impl LeaderlessReplica {
             ctx.store.start_actor_epoch();
         }
     }
+}
+
+/// Returns the writes to report as lost when the state `before` is replaced by a different one.
+fn lost_writes(before: &KeyState, restored: &KeyState) -> Vec<WriteId> {
+    let is_kept = |id| {
+        restored
+            .all_versions()
+            .iter()
+            .any(|version| version.id == id)
+    };
+    let mut lost: Vec<WriteId> = before
+        .all_versions()
+        .iter()
+        .map(|version| version.id)
+        .filter(|id| !is_kept(*id))
+        .collect();
+    // If the states differ although no version is gone, the newest write stands for the change.
+    if lost.is_empty()
+        && let Some(newest) = before.newest().or(restored.newest())
+    {
+        lost.push(newest);
+    }
+    lost
 }
