@@ -14,8 +14,10 @@ use crate::{
     data::{ClockKind, ConflictResolution, KeyState, Timestamp, TimestampGenerator},
 };
 
+/// One replica: its store, its clock, its failure detector, and the state of its protocol.
 #[derive(Debug, Clone)]
 pub struct Replica {
+    /// The node on which the replica runs.
     pub id: NodeId,
     store: Store,
     clock: TimestampGenerator,
@@ -23,7 +25,7 @@ pub struct Replica {
     protocol: ProtocolState,
 }
 
-/// An event that makes a replica act. A `stamp` is the sender's last timestamp: it advances the replica's clock first.
+/// An event that makes a replica act.
 #[derive(Debug, Clone, Copy)]
 pub enum ReplicaEvent<'a> {
     /// The run begins: the replica sets its timers.
@@ -39,17 +41,16 @@ pub enum ReplicaEvent<'a> {
         body: &'a ProtocolMessage,
         stamp: Option<Timestamp>,
     },
-    /// A timer set before a crash never runs out. One that runs out while the replica is frozen comes after the thaw.
+    /// A timer fired. A crash cancels all timers, and a freeze delays them until it ends.
     Timer(Timer),
+    /// An order that comes from no client.
     Admin(AdminCommand),
     /// A clean shutdown begins.
     ShutDown,
-    /// Another replica says that it shuts down. `last` is the number of its last heartbeat.
-    PeerShutdown {
-        from: NodeId,
-        last: u32,
-    },
-    /// The replica loses all that was in memory only. Under physical clocks that includes the last stamp given.
+    /// Another replica announces that it shuts down.
+    PeerShutdown { from: NodeId, last: u32 },
+    /// The replica loses all that was only in memory. Under physical clocks that includes its last
+    /// timestamp.
     Crash,
     /// The replica crashes and loses its disk.
     LoseDisk,
@@ -58,7 +59,7 @@ pub enum ReplicaEvent<'a> {
 }
 
 impl Replica {
-    /// A replica at the start of a run.
+    /// Creates a replica with `keys` empty keys, as at the start of a run.
     pub fn new(id: NodeId, keys: usize, settings: &ClusterSettings, seed: Seed) -> Self {
         Self {
             id,
@@ -69,16 +70,17 @@ impl Replica {
         }
     }
 
+    /// Returns the replica's state of `key`.
     pub fn held(&self, key: KeyId) -> &KeyState {
         self.store.held(key)
     }
 
-    pub fn store(&self) -> &Store {
+    pub(crate) fn store(&self) -> &Store {
         &self.store
     }
 
-    /// A digest of the whole store: equal if and only if the same versions are held of every key (up to
-    /// 64-bit collisions).
+    /// Returns a digest of the whole store. Barring 64-bit collisions, two digests are equal
+    /// exactly if the replicas hold the same versions of every key.
     pub fn digest(&self) -> u64 {
         self.store.digest()
     }
@@ -110,6 +112,7 @@ impl Replica {
             protocol,
         } = self;
         let protocol = protocol.as_protocol_mut();
+
         let clocks = inputs.settings.clocks;
         if let ReplicaEvent::Request {
             stamp: Some(stamp), ..
@@ -120,6 +123,7 @@ impl Replica {
         {
             clock.on_receive(clocks, stamp, inputs.clock);
         }
+
         let ctx = &mut ReplicaContext {
             me: *id,
             store,
@@ -162,7 +166,8 @@ impl Replica {
         }
     }
 
-    /// Forgets an operation after its client has given up. Returns how many answers had come that count.
+    /// Forgets an operation after its client has given up. Returns the number of answers that
+    /// counted towards its level.
     pub fn abandon(&mut self, op: OperationId, placement: Placement<'_>) -> u16 {
         self.protocol.as_protocol_mut().abandon(op, placement)
     }
@@ -172,7 +177,7 @@ impl Replica {
         self.detector.last_heartbeat(self.id)
     }
 
-    /// The state of leaderless replication; an idle one under another protocol.
+    /// Returns the state of leaderless replication. Under another protocol it is an idle state.
     #[inline]
     pub fn leaderless(&self) -> &LeaderlessReplica {
         static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
@@ -184,7 +189,7 @@ impl Replica {
     }
 
     /// The state in a replica set; `None` under another protocol.
-    pub fn member(&self) -> Option<&ReplicaSetMember> {
+    pub(crate) fn member(&self) -> Option<&ReplicaSetMember> {
         if let ProtocolState::Primary(member) = &self.protocol {
             Some(member)
         } else {
@@ -206,6 +211,7 @@ impl Replica {
         self.clock.tick(clocks, physical);
     }
 
+    /// Returns the last timestamp of the replica's clock.
     pub fn last_timestamp(&self) -> Timestamp {
         self.clock.last()
     }
@@ -215,7 +221,7 @@ impl Replica {
         self.protocol.as_protocol().weight()
     }
 
-    /// `None` where all replicas are equals.
+    /// Returns the role that the replica believes it has, or `None` if all replicas are equals.
     pub fn current_role(
         &self,
         settings: &ClusterSettings,

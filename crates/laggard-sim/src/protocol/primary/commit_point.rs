@@ -27,25 +27,27 @@ impl ReplicaSetMember {
         }
         // A primary without replicas gets no acknowledgements.
         self.advance_commit_point();
-        let Some(mut uncommitted) = self
+        let uncommitted = self
             .commit_point
-            .and_then(|offset| self.log.entries_after(offset))
-        else {
+            .and_then(|offset| self.log.entries_after(offset));
+        let Some(mut uncommitted) = uncommitted else {
             return OperationOutcome::NoCommitPoint { member: ctx.me };
         };
-        OperationOutcome::Found(
-            match uncommitted.find(|entry| entry.version.key == request.key) {
-                Some(first) => first
-                    .replaced
-                    .clone()
-                    .map_or(KeyState::Empty, KeyState::One),
-                None => held.clone(),
-            },
-        )
+
+        // The first uncommitted write of the key replaced the newest committed one.
+        let committed = match uncommitted.find(|entry| entry.version.key == request.key) {
+            Some(first) => first
+                .replaced
+                .clone()
+                .map_or(KeyState::Empty, KeyState::One),
+            None => held.clone(),
+        };
+        OperationOutcome::Found(committed)
     }
 
-    /// A primary counts only replicas that have acknowledged on their present connection. They have its term
-    /// in their logs, and so vote for no candidate that lacks these writes (Raft §5.4.2).
+    /// Advances a primary's commit point. Only replicas that have acknowledged on their current
+    /// connection count. They have the primary's term in their logs, so they vote for no candidate
+    /// that lacks these writes (Raft §5.4.2).
     pub(super) fn advance_commit_point(&mut self) {
         if self.is_primary() {
             self.commit_point = self
@@ -54,7 +56,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The offset that a majority of the members has reached: this primary, and the followers that count.
+    /// Returns the offset that a majority has reached, or `None` if too few members count. The
+    /// primary always counts, and a follower does if `counts` returns true.
     pub(super) fn majority_offset(&self, counts: fn(&Follower) -> bool) -> Option<u64> {
         let acked = self
             .followers
@@ -63,10 +66,10 @@ impl ReplicaSetMember {
             .map(|follower| follower.acked);
         let mut offsets: Vec<u64> = acked.chain([self.log.end()]).collect();
         let rank = majority(self.group.len()) - 1;
-        (rank < offsets.len()).then(|| {
-            *offsets
-                .select_nth_unstable_by_key(rank, |it| Reverse(*it))
-                .1
-        })
+        if rank >= offsets.len() {
+            return None;
+        }
+        let (_, offset, _) = offsets.select_nth_unstable_by_key(rank, |offset| Reverse(*offset));
+        Some(*offset)
     }
 }

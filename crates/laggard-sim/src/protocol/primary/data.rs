@@ -19,22 +19,20 @@ use super::{
     replica::DiskSnapshot,
 };
 
-/// How many rolled back writes are known by name. Of older ones only the number is kept.
+/// The number of rolled-back writes whose ids a member keeps. Older ones are only counted.
 const MAX_ROLLED_BACK: usize = 64;
 
 impl ReplicaSetMember {
     /// Appends a write to the log and stores it.
     pub(super) fn append(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
         let replaced = ctx.store.held(version.key).versions().first().cloned();
-        // At least the usual backlog, so that the member can report discarded writes.
+        // The log keeps at least the default backlog, so that the member can report discarded writes.
         let capacity = ctx.policy.backlog.max(PrimaryPolicy::BACKLOG);
-        self.log.push(
-            LogEntry {
-                version: Arc::clone(version),
-                replaced,
-            },
-            capacity,
-        );
+        let entry = LogEntry {
+            version: Arc::clone(version),
+            replaced,
+        };
+        self.log.push(entry, capacity);
         put(version, ctx);
     }
 
@@ -54,6 +52,7 @@ impl ReplicaSetMember {
             ctx.store.set(entry.version.key, before);
             undone.push(entry.version);
         }
+
         for version in undone.iter().rev() {
             discard(version, why, ctx);
             if why == DiscardReason::RolledBack {
@@ -63,14 +62,13 @@ impl ReplicaSetMember {
         }
         let surplus = self.rolled_back.len().saturating_sub(MAX_ROLLED_BACK);
         self.rolled_back.drain(..surplus);
+
         if !undone.is_empty() {
             let kept = self.log.end() / ENTRY_BYTES;
             self.discarded = DiscardedBranch::of(ctx.now(), kept, undone.iter().rev());
             self.lineage = self.lineage.up_to(offset);
-            if self
-                .disk
-                .as_ref()
-                .is_some_and(|disk| disk.data.offset > offset)
+            if let Some(disk) = &self.disk
+                && disk.data.offset > offset
             {
                 self.disk = Some(self.snapshot(ctx));
             }
@@ -128,7 +126,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// After a crash: returns to the last snapshot. With a journal nothing is lost.
+    /// Returns to the last snapshot after a crash. With a journal nothing is lost.
     pub(super) fn restore_from_disk(&mut self, ctx: &mut MemberContext) {
         let Some(saved) = self.disk.clone() else {
             return;

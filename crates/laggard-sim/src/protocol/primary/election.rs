@@ -1,18 +1,24 @@
 //! Members that elect their primary themselves (MongoDB's protocol version 1, which is Raft's election).
 //!
-//! A member that has heard of no primary for the election timeout, and up to 15 % more by chance, first asks
-//! whether the others would elect it (`settings.electionTimeoutMillis`, 10 s; the dry run). Only then does it
-//! stand in a new term. So a member that was cut off deposes no primary on its return. Each member votes once
-//! in a term, and only for a candidate with a log that goes at least as far as its own. A new primary writes
-//! a no-op in its term, so its log goes further at once. A majority of votes makes a primary: so a write that
-//! a majority has is in the log of every later primary (Ongaro & Ousterhout 2014, §5.4). A primary that shuts
-//! down cleanly lets another member stand at once. MongoDB's waits for one to catch up first; here the order
-//! follows the last write.
+//! A member waits for the election timeout (`settings.electionTimeoutMillis`, 10 s) plus a random
+//! 15 % at most. If no primary has contacted it by then, it asks whether the others would elect it
+//! (the pre-vote, or dry run). Only after that does it start a new term, so a member that was cut
+//! off deposes no primary when it returns.
+//!
+//! Each member votes once in a term, and only for a candidate whose log is at least as new as its
+//! own. A new primary writes a no-op in its term, so its log is the newest at once. A majority of
+//! votes makes a primary, so a write that a majority has is in the log of every later primary
+//! (Ongaro & Ousterhout 2014, §5.4).
+//!
+//! A primary that shuts down cleanly lets another member stand at once. MongoDB first waits for
+//! that member to catch up. Here the order to stand simply follows the last write on the
+//! connection.
 //!
 //! With `pre_vote: false` a member stands at once. Its new term deposes the primary as soon as any member passes
 //! it on, also if the candidate cannot win (Ongaro 2014, §9.6).
 //!
-//! Simplified: the primary's pings are the only heartbeats, and of the priorities only 0 counts.
+//! The model is simplified: the primary's pings are the only heartbeats, and all priorities above 0
+//! are equal.
 
 use std::cmp::Reverse;
 
@@ -24,7 +30,7 @@ use crate::{
 use super::{
     ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember,
     ReplicaSetMessage as Message, ReplicationEvent, link::ConnectionState,
-    member_context::MemberContext,
+    member_context::MemberContext, replica::Ballot,
 };
 
 impl ReplicaSetMember {
@@ -33,7 +39,8 @@ impl ReplicaSetMember {
         self.election.pre_votes = None;
     }
 
-    /// `None` if members do not elect their primary.
+    /// Returns the election timeout with its random part, or `None` if members do not elect their
+    /// primary.
     fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
         let FailoverMode::Members { timeout } = ctx.policy.failover else {
             return None;
@@ -53,7 +60,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Stands for election if no primary has been heard of for the timeout. Sets the timer again in any case.
+    /// Stands for election if no primary has been in contact for the timeout. Sets the timer again
+    /// in any case.
     pub(super) fn check_election_timeout(&mut self, ctx: &mut MemberContext) {
         let Some(timeout) = self.election_timeout(ctx) else {
             return;
@@ -78,11 +86,14 @@ impl ReplicaSetMember {
     fn start_pre_vote(&mut self, ctx: &mut MemberContext) {
         self.election.last_heard = ctx.now();
         self.election.pre_vote_round += 1;
-        self.election.pre_votes = Some((self.term, vec![ctx.me]));
+        self.election.pre_votes = Some(Ballot {
+            term: self.term,
+            voters: vec![ctx.me],
+        });
         self.request_votes(ElectionKind::PreVote(self.election.pre_vote_round), ctx);
     }
 
-    /// Asks the others. In a set of one, the own vote is enough.
+    /// Asks the other members for their votes. In a set of one, the member's own vote is enough.
     fn request_votes(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let term = self.term;
         let last = self.lineage.last_entry(self.log.end());
@@ -105,15 +116,18 @@ impl ReplicaSetMember {
         let term = self.term;
         self.election.voted_term = term;
         self.election.last_heard = ctx.now();
-        self.election.votes = Some((term, vec![ctx.me]));
+        self.election.votes = Some(Ballot {
+            term,
+            voters: vec![ctx.me],
+        });
         self.role = MemberRole::Replica { of: None };
         self.upstream = ConnectionState::Down;
         ctx.emit(ReplicationEvent::StartedElection { term });
         self.request_votes(ElectionKind::Member, ctx);
     }
 
-    /// A primary shuts down: lets the member with the longest log stand now, and not after the election
-    /// timeout (MongoDB's election handoff).
+    /// Lets the member with the longest log stand for election at once, because this primary shuts
+    /// down (MongoDB's election handoff).
     pub(super) fn hand_off(&self, ctx: &mut MemberContext) {
         if !self.is_primary() || !matches!(ctx.policy.failover, FailoverMode::Members { .. }) {
             return;
@@ -173,7 +187,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Spends the member's one vote of this term. Returns false if it has none to give.
+    /// Casts the member's one vote of this term. Returns false if it has voted already or is the
+    /// primary.
     fn cast_vote(&mut self, ctx: &MemberContext) -> bool {
         let has_vote = self.election.voted_term < self.term && !self.is_primary();
         if has_vote {
@@ -183,18 +198,18 @@ impl ReplicaSetMember {
         has_vote
     }
 
-    /// Another member would elect this one, or has voted for it.
+    /// Counts a vote or pre-vote that another member has granted.
     fn count_vote(&mut self, from: NodeId, term: u64, kind: ElectionKind, ctx: &mut MemberContext) {
-        let votes = match kind {
+        let ballot = match kind {
             ElectionKind::PreVote(round) if round != self.election.pre_vote_round => return,
             ElectionKind::PreVote(_) => &mut self.election.pre_votes,
             ElectionKind::Member | ElectionKind::Monitor => &mut self.election.votes,
         };
-        let Some((_, votes)) = votes.as_mut().filter(|(asked, _)| *asked == term) else {
-            return;
-        };
-        if !votes.contains(&from) {
-            votes.push(from);
+        if let Some(ballot) = ballot
+            && ballot.term == term
+            && !ballot.voters.contains(&from)
+        {
+            ballot.voters.push(from);
             self.check_majority(kind, ctx);
         }
     }
@@ -202,15 +217,18 @@ impl ReplicaSetMember {
     /// A majority of pre-votes starts an election, and a majority of votes makes this member primary.
     fn check_majority(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let is_pre_vote = matches!(kind, ElectionKind::PreVote(_));
-        let votes = if is_pre_vote {
+        let ballot = if is_pre_vote {
             &self.election.pre_votes
         } else {
             &self.election.votes
         };
-        let Some((term, votes)) = votes else { return };
-        if self.is_primary() || *term != self.term || votes.len() < majority(self.group.len()) {
+        let Some(ballot) = ballot else { return };
+        let has_majority =
+            ballot.term == self.term && ballot.voters.len() >= majority(self.group.len());
+        if self.is_primary() || !has_majority {
             return;
         }
+
         if is_pre_vote {
             return self.start_election(ctx);
         }
@@ -219,7 +237,7 @@ impl ReplicaSetMember {
         self.ping(ctx);
     }
 
-    /// If a later term has begun, a primary of an earlier one steps down.
+    /// Enters `term` if it is later than the member's own. A primary then steps down.
     fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
         if term <= self.term {
             return;

@@ -14,19 +14,20 @@ use crate::base::SimDuration;
 
 use super::{
     MemberTimer, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent, Resync, ResyncAnswer,
-    link::PeerLink, member_context::MemberContext,
+    link::PeerLink, member_context::MemberContext, replica::RunningResync,
 };
 
 impl ReplicaSetMember {
-    /// A replica needs all data. It repeats its request until it has them.
+    /// Queues a full resync for a replica. The replica repeats its request until it has the data.
     pub(super) fn request_full_resync(&mut self, link: PeerLink, ctx: &mut MemberContext) {
         if self
             .running_resyncs
             .iter()
-            .any(|(running, _)| running.node == link.node)
+            .any(|resync| resync.link.node == link.node)
         {
             return;
         }
+
         let is_first = self.awaiting_full_resync.is_empty();
         self.awaiting_full_resync
             .retain(|waiting| waiting.node != link.node);
@@ -42,7 +43,8 @@ impl ReplicaSetMember {
     pub(super) fn start_full_resyncs(&mut self, ctx: &mut MemberContext) {
         let duration = ctx.policy.sync_duration;
         for link in mem::take(&mut self.awaiting_full_resync) {
-            // The request has crossed the finished copy on its way, or a partition has dropped that copy.
+            // A follower on this connection has been sent its copy, which is in flight or was
+            // dropped.
             let is_copied = self
                 .followers
                 .iter()
@@ -51,7 +53,10 @@ impl ReplicaSetMember {
                 self.send_full_data(link, ctx);
             } else {
                 self.followers.retain(|follower| follower.node != link.node);
-                self.running_resyncs.push((link, ctx.now()));
+                self.running_resyncs.push(RunningResync {
+                    link,
+                    since: ctx.now(),
+                });
                 ctx.emit(ReplicationEvent::StartedFullResync {
                     replica: link.node,
                     duration,
@@ -63,11 +68,11 @@ impl ReplicaSetMember {
 
     /// Sends the copies that are complete.
     pub(super) fn finish_full_resyncs(&mut self, ctx: &mut MemberContext) {
-        for (link, since) in mem::take(&mut self.running_resyncs) {
-            if ctx.now().since(since) >= ctx.policy.sync_duration {
-                self.send_full_data(link, ctx);
+        for resync in mem::take(&mut self.running_resyncs) {
+            if ctx.now().since(resync.since) >= ctx.policy.sync_duration {
+                self.send_full_data(resync.link, ctx);
             } else {
-                self.running_resyncs.push((link, since));
+                self.running_resyncs.push(resync);
             }
         }
     }

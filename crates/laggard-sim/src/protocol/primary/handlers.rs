@@ -1,4 +1,4 @@
-//! The trait [`ReplicaProtocol`] for a member of a replica set.
+//! The implementation of [`ReplicaProtocol`] for a member of a replica set.
 
 use std::{collections::VecDeque, sync::Arc};
 
@@ -102,15 +102,14 @@ impl ReplicaProtocol for ReplicaSetMember {
         settings: &ClusterSettings,
         _: &ChainMaster,
     ) -> Option<ReplicaRole> {
-        Some(ReplicaRole::running(
-            match (self.role, settings.regions()) {
-                (MemberRole::Primary, None) => RoleKind::Primary,
-                (MemberRole::Primary, Some(_)) => RoleKind::RegionLeader,
-                (MemberRole::Replica { of: Some(_) }, _) => RoleKind::Replica,
-                (MemberRole::Replica { of: None }, None) => RoleKind::WithoutPrimary,
-                (MemberRole::Replica { of: None }, Some(_)) => RoleKind::WithoutLeader,
-            },
-        ))
+        let kind = match (self.role, settings.regions()) {
+            (MemberRole::Primary, None) => RoleKind::Primary,
+            (MemberRole::Primary, Some(_)) => RoleKind::RegionLeader,
+            (MemberRole::Replica { of: Some(_) }, _) => RoleKind::Replica,
+            (MemberRole::Replica { of: None }, None) => RoleKind::WithoutPrimary,
+            (MemberRole::Replica { of: None }, Some(_)) => RoleKind::WithoutLeader,
+        };
+        Some(ReplicaRole::running(kind))
     }
 
     fn weight(&self) -> usize {

@@ -3,7 +3,7 @@
 use crate::base::{NodeId, OperationId, SimTime};
 
 /// The number of a connection, unique for the replica that opens it.
-pub type ConnectionId = u64;
+pub(super) type ConnectionId = u64;
 
 /// A connection, and the member at its other end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -12,7 +12,7 @@ pub(super) struct PeerLink {
     pub(super) session: ConnectionId,
 }
 
-/// The primary's end: a replica that follows it.
+/// A primary's record of a replica that follows it.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Follower {
     pub(super) node: NodeId,
@@ -34,13 +34,13 @@ impl Follower {
     }
 }
 
-/// The replica's end.
+/// The state of a replica's connection to its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ConnectionState {
-    /// It has no connection.
+    /// The replica has no connection.
     #[default]
     Down,
-    /// It has asked the primary, and waits for the answer.
+    /// The replica has asked the primary, and waits for the answer.
     Connecting { session: ConnectionId },
     /// The primary has answered, and streams its writes.
     Up { session: ConnectionId },
@@ -52,16 +52,18 @@ impl ConnectionState {
     }
 }
 
+/// A timer of a member of a replica set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberTimer {
     /// The periodic run: acknowledge, ping, reconnect.
     Cron,
     /// The monitor's periodic run.
     Monitor,
-    /// Stand for election if no primary has been heard of.
+    /// Stand for election if no primary has been in contact.
     Election,
     /// This write has waited long enough for replicas.
     WaitTimeout(OperationId),
+    /// Write a snapshot to disk.
     Snapshot,
     /// Begin to copy all data for the replicas that asked for it.
     FullResync,

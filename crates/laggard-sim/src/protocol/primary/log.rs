@@ -10,10 +10,11 @@
 
 use std::{collections::VecDeque, sync::Arc};
 
-use crate::{base::WriteId, data::Version};
+use super::LogPosition;
+use crate::data::Version;
 
 /// The length of an entry, in offsets and in the backlog.
-pub const ENTRY_BYTES: u64 = 100;
+pub(super) const ENTRY_BYTES: u64 = 100;
 
 /// The number of entries in a chunk. Clones of a log share chunks.
 const CHUNK: usize = 64;
@@ -22,7 +23,7 @@ const CHUNK: usize = 64;
 #[derive(Debug, Clone)]
 pub(super) struct LogEntry {
     pub(super) version: Arc<Version>,
-    /// The version of the key before; `None`: none.
+    /// The version that this write replaced, if the key had one.
     pub(super) replaced: Option<Arc<Version>>,
 }
 
@@ -67,7 +68,9 @@ impl ReplicationLog {
         if chunk.is_empty() {
             self.chunks.pop_back();
         }
-        self.end -= if entry.is_some() { ENTRY_BYTES } else { 0 };
+        if entry.is_some() {
+            self.end -= ENTRY_BYTES;
+        }
         entry
     }
 
@@ -82,14 +85,12 @@ impl ReplicationLog {
 
     /// The writes after `offset`, oldest first; `None` if the log has dropped some of them.
     pub(super) fn since(&self, offset: u64) -> Option<Arc<[Arc<Version>]>> {
-        Some(
-            self.entries_after(offset)?
-                .map(|entry| Arc::clone(&entry.version))
-                .collect(),
-        )
+        let entries = self.entries_after(offset)?;
+        Some(entries.map(|entry| Arc::clone(&entry.version)).collect())
     }
 
-    /// As [`Self::since`], with the versions that the writes replaced.
+    /// Returns the entries after `offset`, oldest first, or `None` if the log has dropped some of
+    /// them.
     pub(super) fn entries_after(&self, offset: u64) -> Option<impl Iterator<Item = &LogEntry>> {
         if offset < self.start || offset > self.end {
             return None;
@@ -98,14 +99,22 @@ impl ReplicationLog {
         Some(self.entries().skip(skip))
     }
 
-    /// The id of the write that ends at `offset`; `Some(None)` at the very beginning. `None` if the log does
-    /// not contain it.
-    #[expect(clippy::option_option, reason = "there is no entry before the first")]
-    pub(super) fn entry_at(&self, offset: u64) -> Option<Option<WriteId>> {
-        if offset == 0 && self.start == 0 {
-            return Some(None);
-        }
-        Some(Some(self.version_at(offset)?.id))
+    /// Returns the position at `offset`, or `None` if the log does not contain it.
+    pub(super) fn position_at(&self, offset: u64) -> Option<LogPosition> {
+        let write = if offset == 0 && self.start == 0 {
+            None
+        } else {
+            Some(self.version_at(offset)?.id)
+        };
+        Some(LogPosition { offset, write })
+    }
+
+    /// Returns the position at `offset`, without the id of its write if the log has dropped that.
+    pub(super) fn position_or_offset(&self, offset: u64) -> LogPosition {
+        self.position_at(offset).unwrap_or(LogPosition {
+            offset,
+            write: None,
+        })
     }
 
     /// Returns the write that ends at `offset`, or `None` if the log does not contain it.
@@ -121,7 +130,7 @@ impl ReplicationLog {
         Some(&entry.version)
     }
 
-    /// Oldest first.
+    /// Returns the entries, oldest first.
     pub(super) fn entries(&self) -> impl Iterator<Item = &LogEntry> {
         self.chunks.iter().flat_map(|chunk| chunk.iter())
     }
@@ -136,7 +145,7 @@ impl ReplicationLog {
 mod tests {
     use super::*;
     use crate::{
-        base::{KeyId, NodeId},
+        base::{KeyId, NodeId, WriteId},
         data::{Dot, Timestamp, Value, VersionVector},
     };
     use proptest::prelude::*;
@@ -167,31 +176,32 @@ mod tests {
     }
 
     proptest! {
-        /// Against a plain list: pushes and pops in any order, and a bounded memory.
-        #[test]
-        fn keeps_what_a_plain_list_would(pushes in prop::collection::vec(any::<bool>(), 0..400), keep in 0..200_u64) {
-            let mut log = ReplicationLog::default();
-            let mut plain = Vec::new();
-            for (id, push) in (0..).zip(pushes) {
-                if push {
-                    log.push(entry(id), keep * ENTRY_BYTES);
-                    plain.push(id);
-                } else if log.pop().is_some() {
-                    plain.pop();
+            /// After any sequence of pushes and pops, the log holds the end of a plain list, within its
+            /// bound on memory.
+            #[test]
+            fn keeps_what_a_plain_list_would(pushes in prop::collection::vec(any::<bool>(), 0..400), keep in 0..200_u64) {
+                let mut log = ReplicationLog::default();
+                let mut plain = Vec::new();
+                for (id, push) in (0..).zip(pushes) {
+                    if push {
+                        log.push(entry(id), keep * ENTRY_BYTES);
+                        plain.push(id);
+                    } else if log.pop().is_some() {
+                        plain.pop();
+                    }
+                }
+                prop_assert_eq!(log.end(), plain.len() as u64 * ENTRY_BYTES);
+                let kept = usize::try_from((log.end() - log.start()) / ENTRY_BYTES).unwrap();
+                let ids: Vec<u32> = log.entries().map(|e| e.version.id.0).collect();
+                prop_assert_eq!(&ids, &plain[plain.len() - kept..]);
+                prop_assert!(kept <= usize::try_from(keep).unwrap() + CHUNK);
+                prop_assert!(log.since(log.end()).is_some_and(|none| none.is_empty()));
+                prop_assert!(log.since(log.end() + ENTRY_BYTES).is_none());
+                prop_assert_eq!(log.since(log.start()).unwrap().len(), kept);
+                for (i, id) in ids.iter().enumerate() {
+                    let end = log.start() + (i as u64 + 1) * ENTRY_BYTES;
+    prop_assert_eq!(log.position_at(end), Some(LogPosition { offset: end, write: Some(WriteId(*id)) }));
                 }
             }
-            prop_assert_eq!(log.end(), plain.len() as u64 * ENTRY_BYTES);
-            let kept = usize::try_from((log.end() - log.start()) / ENTRY_BYTES).unwrap();
-            let ids: Vec<u32> = log.entries().map(|e| e.version.id.0).collect();
-            prop_assert_eq!(&ids, &plain[plain.len() - kept..]);
-            prop_assert!(kept <= usize::try_from(keep).unwrap() + CHUNK);
-            prop_assert!(log.since(log.end()).is_some_and(|none| none.is_empty()));
-            prop_assert!(log.since(log.end() + ENTRY_BYTES).is_none());
-            prop_assert_eq!(log.since(log.start()).unwrap().len(), kept);
-            for (i, id) in ids.iter().enumerate() {
-                let end = log.start() + (i as u64 + 1) * ENTRY_BYTES;
-                prop_assert_eq!(log.entry_at(end), Some(Some(WriteId(*id))));
-            }
         }
-    }
 }

@@ -1,4 +1,4 @@
-//! What a member of a replica set has at hand while it acts.
+//! The context that the handlers of a member of a replica set receive.
 
 use std::{
     collections::VecDeque,
@@ -14,7 +14,7 @@ use crate::{
 
 use super::{MemberTimer, RegionMessage, ReplicaSetMessage, ReplicationEvent};
 
-/// The context of every replica, and the rules of replica sets.
+/// A [`ReplicaContext`] together with the settings of replica sets.
 pub(super) struct MemberContext<'c, 'd, 'a> {
     pub(super) replica: &'c mut ReplicaContext<'d, 'a>,
     pub(super) policy: &'a PrimaryPolicy,
@@ -74,8 +74,8 @@ impl MemberContext<'_, '_, '_> {
         self.policy.regions.as_ref()?.one_log
     }
 
-    /// True if every region accepts writes. Then stamps decide between them, and a leader confirms its role
-    /// before a strong read.
+    /// Returns true if every region accepts writes. Timestamps then resolve conflicts between
+    /// regions, and a leader confirms its role before a strong read.
     pub(super) fn uses_timestamps(&self) -> bool {
         self.policy
             .regions
@@ -83,8 +83,8 @@ impl MemberContext<'_, '_, '_> {
             .is_some_and(|regions| regions.one_log.is_none())
     }
 
-    /// True if region `home` sends `version` to others: with one log every write, otherwise those that it
-    /// accepted itself.
+    /// Returns true if region `home` sends `version` to the other regions. With one log it sends
+    /// every write, and otherwise only those that it accepted itself.
     pub(super) fn ships(&self, version: &Version, home: usize) -> bool {
         let (accepted_by, _) = replica_of(version.dot.node, self.inputs.placement.nodes);
         self.one_log().is_some() || self.policy.group_index(accepted_by) == home

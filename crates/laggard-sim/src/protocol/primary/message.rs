@@ -9,7 +9,8 @@
 //!    │ ── Ack ──────────────────► │   every second, and at once after GetAck
 //! ```
 //!
-//! A session is one connection. A member answers a message of an unknown session by `Reset`, as TCP does.
+//! A session is one connection. As in TCP, a member answers a message of an unknown session with
+//! `Reset`.
 
 use std::{slice, sync::Arc};
 
@@ -18,10 +19,13 @@ use crate::{
     data::Version,
     protocol::{
         ClientRequest, Liveness, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
+        message_info::channel,
     },
 };
 
-use super::{ConnectionId, EpochHistory, MemberRole, RegionMessage, ReplicationIdPair, Resync};
+use super::{
+    ConnectionId, EpochHistory, LastEntry, MemberRole, RegionMessage, ReplicationIdPair, Resync,
+};
 
 /// A description of a member's data set.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,6 +47,7 @@ pub struct ResyncAnswer {
     pub versions: Arc<[Arc<Version>]>,
 }
 
+/// A message between the members of a replica set, or between their monitors.
 #[derive(Debug, Clone)]
 pub enum ReplicaSetMessage {
     /// A replica that holds `data` asks for all later writes.
@@ -62,8 +67,8 @@ pub enum ReplicaSetMessage {
         start: u64,
         version: Arc<Version>,
     },
-    /// A replica has the stream up to `offset`. `round`: `None` in answer to `GetAck`, otherwise the periodic
-    /// run.
+    /// A replica has the stream up to `offset`. `round` numbers the periodic acknowledgements, and
+    /// is `None` in an answer to `GetAck`.
     Ack {
         session: ConnectionId,
         offset: u64,
@@ -71,7 +76,8 @@ pub enum ReplicaSetMessage {
     },
     /// The primary asks for an `Ack` at once.
     GetAck { session: ConnectionId },
-    /// The primary is alive, at this offset. Without a session: to a member that does not follow it.
+    /// The primary is alive, and its log ends at `offset`. A ping to a member that does not follow
+    /// it has no session.
     Ping {
         session: Option<ConnectionId>,
         term: u64,
@@ -96,34 +102,33 @@ pub enum ReplicaSetMessage {
     },
     /// A monitor asks a member for its state.
     Probe { round: u64 },
-    /// The member's answer.
+    /// A member's answer to `Probe`.
     Report { round: u64, report: MemberReport },
     /// A monitor asks another for its opinion of `primary`.
     AskDown { round: u64, primary: NodeId },
-    /// The other monitor's answer.
+    /// A monitor's answer to `AskDown`.
     Opinion {
         round: u64,
         primary: NodeId,
         opinion: Liveness,
     },
-    /// A monitor or a member asks for a vote in `term`. `last` tells how far a member's log goes: the term of
-    /// its last entry, and its offset.
+    /// A monitor or a member asks for a vote in `term`. `last` is the end of a member's log.
     RequestVote {
         term: u64,
-        last: (u64, u64),
+        last: LastEntry,
         from: ElectionKind,
     },
-    /// The answer. A voter grants one vote in each term.
+    /// The answer to `RequestVote`. A voter grants one vote in each term.
     Vote {
         term: u64,
         is_granted: bool,
         from: ElectionKind,
     },
-    /// The primary shuts down: the receiver may stand for election at once. Travels behind all writes, so
-    /// that the receiver has them.
+    /// The primary shuts down, so the receiver may stand for election at once. This message travels
+    /// behind all writes, so the receiver has them.
     StepUp { term: u64 },
-    /// To the primary of `term`: an administrator wants the sender to take over. From the primary: lead in
-    /// `term`, you have every write.
+    /// Sent to the primary of `term`, this says that an administrator wants the sender to take
+    /// over. Sent by the primary, it says that the receiver has every write and may lead in `term`.
     TakeOver { term: u64 },
     /// A monitor orders a member to become primary in `term`.
     Promote { term: u64 },
@@ -133,7 +138,7 @@ pub enum ReplicaSetMessage {
         primary: NodeId,
         round: u64,
     },
-    /// Between regions, and for reads within one.
+    /// A message between regions, or for a read within one.
     Region(Box<RegionMessage>),
 }
 
@@ -146,12 +151,14 @@ pub struct MemberReport {
     pub run_id: u64,
 }
 
-/// The kind of voters in an election.
+/// The kind of an election.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ElectionKind {
+    /// Monitors elect the one that performs a failover.
     Monitor,
+    /// Members elect their primary.
     Member,
-    /// A member asks the others whether they would elect it, before it stands. Counts how often it has asked.
+    /// A member asks whether the others would elect it. The number counts its pre-votes.
     PreVote(u32),
 }
 

@@ -10,10 +10,10 @@
 //! Monitors use the same network as the members, and a monitor freezes and crashes with the machine on which
 //! it runs. Terms, votes and the primary outlive a crash, as Sentinel rewrites its configuration file.
 //!
-//! Simplified: a probe returns all that Sentinel learns from PING, INFO and the hello channel. Monitors learn
-//! of a failover by probing the new primary. A monitor retries a failed attempt after 10 s, and not after
-//! twice the failover timeout (6 minutes). It tells a replica that was cut off at once which primary to
-//! follow.
+//! The model is simplified. One probe returns all that Sentinel learns from PING, INFO and the
+//! hello channel, and monitors learn of a failover by probing the new primary. A monitor retries a
+//! failed attempt after 10 s instead of twice the failover timeout (6 minutes). It tells a
+//! returning replica at once which primary to follow.
 
 use std::cmp::Reverse;
 
@@ -24,34 +24,37 @@ use crate::{
 };
 
 use super::{
-    ElectionKind, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message,
+    ElectionKind, LastEntry, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message,
     ReplicationEvent, member_context::MemberContext,
 };
 
 /// After this time without success a monitor gives up an attempt, and may try again.
 const RETRY_AFTER: SimDuration = SimDuration::secs(10);
-/// The most that chance adds before the next try, so that two monitors do not always try together (as in
-/// Sentinel).
+/// The largest random delay before the next attempt. As in Sentinel, it keeps two monitors from
+/// always trying at the same time.
 const MAX_JITTER: SimDuration = SimDuration::secs(1);
 /// How often a monitor checks a member's role (Sentinel: INFO, every 10 s).
 const ROLE_CHECK_PERIOD: SimDuration = SimDuration::secs(10);
-/// A member that wrongly believes that it is primary has this time to learn better. At the next check the
-/// monitor makes it a replica (Sentinel: four times the period in which monitors announce the primary).
+/// How long a member may wrongly claim to be primary before the monitor demotes it (Sentinel: four
+/// times the period in which monitors announce the primary).
 const DEMOTION_DELAY: SimDuration = SimDuration::secs(8);
 /// How long another monitor's opinion counts (Sentinel: five times the period of asking).
 const OPINION_LIFETIME: SimDuration = SimDuration::secs(5);
 
+/// The state of one monitor.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Monitor {
-    // These outlive a crash.
+    // These fields survive a crash.
     /// The newest term that it knows.
     epoch: u64,
     /// The newest term in which it has voted.
     voted_epoch: u64,
-    /// The primary that it knows, and the term of its promotion.
+    /// The member that the monitor believes to be the primary.
     primary: NodeId,
+    /// The term in which `primary` was promoted.
     config_epoch: u64,
-    // A crash loses these.
+
+    // A crash resets these fields.
     members: Vec<MonitoredMember>,
     /// The other monitors that believe the primary down, and when they said so.
     agreeing: Vec<(NodeId, SimTime)>,
@@ -70,7 +73,8 @@ struct MonitoredMember {
     last_heard: SimTime,
     report: Option<MemberReport>,
     opinion: Liveness,
-    /// `None`: the monitor has not checked the role since the last change of primary.
+    /// When the monitor last checked the member's role, or `None` if it has not since the last
+    /// change of primary.
     last_role_check: Option<SimTime>,
     /// Since when the member wrongly believes that it is primary.
     claims_primary_since: Option<SimTime>,
@@ -104,7 +108,7 @@ impl Monitor {
         }
     }
 
-    /// Starts, or starts again after a crash: believes every member up.
+    /// Starts the monitor, at the beginning or after a crash. It believes every member up.
     pub(super) fn start(&mut self, now: SimTime) {
         for member in &mut self.members {
             *member = MonitoredMember {
@@ -136,7 +140,7 @@ impl Monitor {
         self.agreeing.clear();
     }
 
-    /// Ignores messages for members, and opinions of an earlier primary.
+    /// Handles a message for the monitor. Opinions about an earlier primary are ignored.
     pub(super) fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
         match message {
             Message::Report { report, .. } => self.on_report(from, *report, ctx),
@@ -181,7 +185,7 @@ impl Monitor {
         primary.map_or(Liveness::Up, |member| member.opinion)
     }
 
-    /// A member answered a probe.
+    /// Handles a member's answer to a probe, and adopts its primary if that has a later term.
     fn on_report(&mut self, from: NodeId, report: MemberReport, ctx: &mut MemberContext) {
         let Some(index) = self.members.iter().position(|member| member.node == from) else {
             return;
@@ -193,10 +197,9 @@ impl Monitor {
             member.opinion = Liveness::Up;
             ctx.emit(ReplicationEvent::Trusted { node: from });
         }
-        if let Some(primary) = report
-            .role
-            .primary(from)
-            .filter(|_| report.term > self.config_epoch)
+
+        if report.term > self.config_epoch
+            && let Some(primary) = report.role.primary(from)
         {
             self.primary = primary;
             self.config_epoch = report.term;
@@ -210,7 +213,7 @@ impl Monitor {
         self.check_role(from, index, report, ctx);
     }
 
-    /// Demotes a member that wrongly believes that it is primary, but not at once. Until then it accepts
+    /// Demotes a member that has wrongly claimed to be primary for a while. Until then it accepts
     /// writes, and all of them are lost.
     fn check_role(
         &mut self,
@@ -227,6 +230,7 @@ impl Monitor {
         {
             return;
         }
+
         member.last_role_check = Some(now);
         if report.role != MemberRole::Primary || node == self.primary {
             member.claims_primary_since = None;
@@ -237,43 +241,43 @@ impl Monitor {
 
     /// Orders a member to follow the primary.
     fn send_follow(&self, member: NodeId, ctx: &mut MemberContext) {
-        let term = self.config_epoch;
-        let primary = self.primary;
-        let round = self.round;
-        ctx.send(
-            member,
-            Message::Follow {
-                term,
-                primary,
-                round,
-            },
-        );
+        let order = Message::Follow {
+            term: self.config_epoch,
+            primary: self.primary,
+            round: self.round,
+        };
+        ctx.send(member, order);
     }
 
-    /// The periodic run: probes all members, and considers a failover if the primary is silent.
+    /// Does the periodic work: probes all members, and considers a failover if the primary is
+    /// silent.
     pub(super) fn on_timer(&mut self, ctx: &mut MemberContext) {
         let Some(monitors) = ctx.policy.monitors() else {
             return;
         };
         let now = ctx.now();
         let period = monitors.period();
+
         // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
         // monitors with the same rounds would compete for ever. (Sentinel varies the period of its timer for
         // the same reason.)
         let wait = self.not_before.since(now);
         let waits = self.is_objectively_down && (1..period.0).contains(&wait.0);
         ctx.set_timer(MemberTimer::Monitor, if waits { wait } else { period });
+
         // The monitor itself was paused, and knows nothing about the time in between (Sentinel: TILT).
         if now.since(self.last_run) > SimDuration(period.0 * 2) {
-            self.members
-                .iter_mut()
-                .for_each(|member| member.last_heard = now);
+            for member in &mut self.members {
+                member.last_heard = now;
+            }
         }
         self.last_run = now;
+
         self.round += 1;
         for member in &self.members {
             ctx.send(member.node, Message::Probe { round: self.round });
         }
+
         for member in &mut self.members {
             let is_silent = now.since(member.last_heard) >= monitors.down_after;
             if member.node != ctx.me && member.opinion == Liveness::Up && is_silent {
@@ -281,6 +285,7 @@ impl Monitor {
                 ctx.emit(ReplicationEvent::Suspected { node: member.node });
             }
         }
+
         match self.opinion_of_primary() {
             Liveness::Down => self.consider_failover(monitors, ctx),
             Liveness::Up => {
@@ -294,14 +299,12 @@ impl Monitor {
     /// Asks the other monitors about the primary, and starts a failover once a quorum believes it down.
     fn consider_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         let now = ctx.now();
-        send_to_others(
-            monitors,
-            &Message::AskDown {
-                round: self.round,
-                primary: self.primary,
-            },
-            ctx,
-        );
+        let question = Message::AskDown {
+            round: self.round,
+            primary: self.primary,
+        };
+        send_to_others(monitors, &question, ctx);
+
         self.agreeing
             .retain(|(_, at)| now.since(*at) <= OPINION_LIFETIME);
         let agreeing = u16::try_from(1 + self.agreeing.len()).unwrap_or(u16::MAX);
@@ -316,10 +319,9 @@ impl Monitor {
                 agreeing,
             });
         }
-        if self
-            .attempt
-            .as_ref()
-            .is_some_and(|attempt| now.since(attempt.since) >= RETRY_AFTER)
+
+        if let Some(attempt) = &self.attempt
+            && now.since(attempt.since) >= RETRY_AFTER
         {
             self.attempt = None;
         }
@@ -341,7 +343,7 @@ impl Monitor {
         self.delay_next_attempt(term, ctx);
         let request = Message::RequestVote {
             term,
-            last: (0, 0),
+            last: LastEntry::default(),
             from: ElectionKind::Monitor,
         };
         send_to_others(monitors, &request, ctx);
@@ -356,7 +358,7 @@ impl Monitor {
         self.not_before = ctx.now() + RETRY_AFTER + SimDuration(jitter);
     }
 
-    /// Another monitor asks for a vote.
+    /// Answers another monitor's request for a vote.
     fn vote(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
         self.epoch = self.epoch.max(term);
         let is_granted = term > self.voted_epoch;
@@ -385,6 +387,7 @@ impl Monitor {
         }
     }
 
+    /// Promotes the best replica if the current attempt has enough votes.
     fn fail_over_if_authorised(&mut self, ctx: &mut MemberContext) {
         let needed = ctx
             .policy
@@ -397,6 +400,7 @@ impl Monitor {
         if attempt.promoted.is_some() || attempt.votes.len() < needed {
             return;
         }
+
         let term = attempt.term;
         let votes = u16::try_from(attempt.votes.len()).unwrap_or(u16::MAX);
         ctx.emit(ReplicationEvent::Authorised { term, votes });
@@ -409,8 +413,8 @@ impl Monitor {
         }
     }
 
-    /// The best replica: the one with the lowest priority (0 never), then the highest offset, then the
-    /// smallest run id.
+    /// Returns the replica to promote. The lowest priority above 0 wins, then the highest offset,
+    /// then the smallest run id.
     fn best_candidate(&self, ctx: &MemberContext) -> Option<NodeId> {
         let candidates = self.members.iter().filter_map(|member| {
             let report = member
@@ -427,18 +431,13 @@ impl Monitor {
     /// Orders replicas that follow another primary, or none, to follow the present one.
     fn redirect_replicas(&self, ctx: &mut MemberContext) {
         for member in &self.members {
-            let report = member
-                .report
-                .filter(|_| member.opinion == Liveness::Up && member.node != self.primary);
-            let Some(MemberReport {
-                role: MemberRole::Replica { of },
-                term,
-                ..
-            }) = report
-            else {
-                continue;
-            };
-            if of != Some(self.primary) && term <= self.config_epoch {
+            if member.opinion == Liveness::Up
+                && member.node != self.primary
+                && let Some(report) = member.report
+                && let MemberRole::Replica { of } = report.role
+                && of != Some(self.primary)
+                && report.term <= self.config_epoch
+            {
                 self.send_follow(member.node, ctx);
             }
         }

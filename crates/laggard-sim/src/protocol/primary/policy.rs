@@ -17,8 +17,10 @@ mod regions;
 
 pub use regions::{ReadConsistency, RegionPolicy, SingleWriteRegion, StalenessBound, majority};
 
-/// The default is Redis out of the box, with two exceptions: a crash loses nothing, and a member forwards a
-/// request that only the primary may serve.
+/// The settings of a primary and its replicas.
+///
+/// The defaults are those of Redis, with two exceptions: a crash loses nothing, and a member
+/// forwards a request that only the primary may serve.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PrimaryPolicy {
     /// The replica sets. Each has its own primary and its own log. Usually all replicas form one.
@@ -33,6 +35,7 @@ pub struct PrimaryPolicy {
     /// A replica is good if its last acknowledgement is not older than this (Redis: `min-replicas-max-lag`,
     /// 10 s).
     pub max_lag: SimDuration,
+    /// Which members answer reads.
     pub reads_from: ReadPreference,
     /// How a replica answers reads while it has no primary (Redis: `replica-serve-stale-data`).
     pub cut_off: DisconnectedReads,
@@ -41,23 +44,27 @@ pub struct PrimaryPolicy {
     pub sync_delay: SimDuration,
     /// How long the copy of the full data takes for each replica, after `sync_delay`.
     pub sync_duration: SimDuration,
+    /// What a replica does with a request that only the primary may serve.
     pub writes_elsewhere: NonPrimaryWrites,
     /// Whether the primary accepts writes (MySQL: `read_only`).
     pub access: PrimaryAccess,
-    /// By node: the lowest number is promoted first, 0 never (Redis: `replica-priority`, 100). In an election
-    /// of members only the 0 counts.
+    /// The priority of each node. The lowest number is promoted first, and 0 never (Redis:
+    /// `replica-priority`, 100). When members elect their primary, all numbers above 0 are equal.
     pub priorities: Vec<u16>,
+    /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
     /// True if a member asks the others before it stands for election (MongoDB: the dry run; etcd: `--pre-vote`).
     pub pre_vote: bool,
+    /// The data that survives a crash.
     pub durability: Durability,
-    /// How the sets form one table, each in its own region; `None`: they are independent.
+    /// How the sets form one table, each in its own region. With `None` they are independent.
     pub regions: Option<RegionPolicy>,
 }
 
 /// A replica set.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReplicaSet {
+    /// The members of the set.
     pub members: Vec<NodeId>,
     /// The primary at the start of a run.
     pub initial_primary: NodeId,
@@ -131,8 +138,7 @@ pub enum FailoverMode {
     Manual,
     /// Monitors beside the members (Redis Sentinel).
     Monitors(MonitorRules),
-    /// The members themselves, by majority (MongoDB). After `timeout` without a primary a member stands for
-    /// election, and a primary that hears from no majority steps down (`electionTimeoutMillis`, 10 s).
+    /// The members elect their primary by majority (MongoDB).
     Members { timeout: SimDuration },
 }
 
@@ -145,29 +151,32 @@ pub struct MonitorRules {
     /// How many monitors must agree that the primary is down before one tries a failover. It also needs the
     /// votes of a majority of all monitors.
     pub quorum: u16,
+    /// The nodes on which monitors run.
     pub nodes: Vec<NodeId>,
 }
 
-/// Waiting for replicas after a write (Redis: `WAIT`). The answer says how many have it, even if they are too
-/// few.
+/// A client's wait for replicas after a write (Redis: `WAIT`). The answer says how many have the
+/// write, even if they are too few.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaWait {
+    /// The number of replicas to wait for, not counting the primary.
     pub replicas: u16,
-    /// [`SimDuration::ZERO`]: for ever.
+    /// How long to wait. [`SimDuration::ZERO`] means for ever.
     pub timeout: SimDuration,
 }
 
 impl PrimaryPolicy {
-    /// Redis: `repl-backlog-size`.
+    /// The default backlog in bytes (Redis: `repl-backlog-size`).
     pub const BACKLOG: u64 = 1 << 20;
-    /// Redis: `repl-timeout`.
+    /// The silence after which a replica gives up its connection (Redis: `repl-timeout`).
     pub const CONNECTION_TIMEOUT: SimDuration = SimDuration::secs(60);
-    /// Redis: `replica-priority`.
+    /// The default priority of a member (Redis: `replica-priority`).
     pub const DEFAULT_PRIORITY: u16 = 100;
-    /// MongoDB: `settings.electionTimeoutMillis`.
+    /// The default election timeout (MongoDB: `settings.electionTimeoutMillis`).
     pub const ELECTION_TIMEOUT: SimDuration = SimDuration::secs(10);
 
-    /// One replica set of `count` members, the primary at the first.
+    /// Returns the defaults for one replica set of `count` members, of which the first is the
+    /// primary.
     pub fn of(count: usize) -> Self {
         let members: Vec<NodeId> = (0..count).map(NodeId::at).collect();
         Self {
@@ -194,8 +203,8 @@ impl PrimaryPolicy {
         }
     }
 
-    /// The name for the member that takes the writes. Each region has a leader, and several leaders at once
-    /// are no split brain.
+    /// Returns the word for the member that accepts writes. It is "leader" in a table with regions,
+    /// where several at once are normal, and "primary" otherwise.
     pub fn leader_name(&self) -> &'static str {
         if self.regions.is_some() {
             "leader"
@@ -212,12 +221,14 @@ impl PrimaryPolicy {
             .unwrap_or(0)
     }
 
+    /// Returns the replica set of `node`.
     pub fn group_of(&self, node: NodeId) -> Option<&ReplicaSet> {
         self.groups
             .iter()
             .find(|group| group.members.contains(&node))
     }
 
+    /// Returns the priority of `node` in a failover. See [`Self::priorities`].
     pub fn priority(&self, node: NodeId) -> u16 {
         self.priorities
             .get(node.index())
@@ -225,6 +236,7 @@ impl PrimaryPolicy {
             .unwrap_or(Self::DEFAULT_PRIORITY)
     }
 
+    /// Returns the settings of the monitors, or `None` if there are none.
     pub fn monitors(&self) -> Option<&MonitorRules> {
         if let FailoverMode::Monitors(monitors) = &self.failover {
             Some(monitors)
@@ -236,18 +248,16 @@ impl PrimaryPolicy {
 
 impl ProtocolPolicy for PrimaryPolicy {
     fn leader_roles(&self) -> Option<(&'static str, &'static str)> {
-        Some((
-            self.leader_name(),
-            if self.regions.is_some() {
-                "leaders"
-            } else {
-                "primaries"
-            },
-        ))
+        let plural = if self.regions.is_some() {
+            "leaders"
+        } else {
+            "primaries"
+        };
+        Some((self.leader_name(), plural))
     }
 
-    fn supports(&self, knobs: SettingGroup) -> bool {
-        matches!(knobs, SettingGroup::Levels | SettingGroup::GoodReplicas)
+    fn supports(&self, settings: SettingGroup) -> bool {
+        matches!(settings, SettingGroup::Levels | SettingGroup::GoodReplicas)
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {
@@ -309,7 +319,8 @@ impl ProtocolPolicy for PrimaryPolicy {
         true
     }
 
-    /// With one log, a majority of the write region.
+    /// Returns a majority of the region that accepts the writes of `node`, or `None` without
+    /// regions.
     fn write_quorum(&self, node: NodeId) -> Option<u16> {
         let log = self.regions.as_ref()?.one_log;
         let region = log.map_or_else(|| self.group_index(node), |log| log.write_region);
@@ -339,7 +350,7 @@ impl ProtocolPolicy for PrimaryPolicy {
             // The primary steps down, then a member stands.
             FailoverMode::Members { timeout } => timeout.0.saturating_mul(2),
         };
-        // A leader asks the members of another region one after another, each after some time.
+        // A leader tries the members of another region one by one, and each attempt takes a period.
         let members = self
             .groups
             .iter()
@@ -361,7 +372,8 @@ impl MonitorRules {
         self.down_after.min(SimDuration::secs(1))
     }
 
-    /// The votes that a failover needs: a majority of all monitors, and never fewer than the quorum.
+    /// Returns the number of votes that a failover needs: a majority of all monitors, and at least
+    /// the quorum.
     pub fn required_votes(&self) -> usize {
         majority(self.nodes.len()).max(usize::from(self.quorum))
     }

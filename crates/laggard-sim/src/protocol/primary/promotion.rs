@@ -12,7 +12,7 @@ use super::{
 };
 
 impl ReplicaSetMember {
-    /// An administrator promotes this member.
+    /// Promotes this member on the order of an administrator.
     pub(super) fn promote(&mut self, how: PromotionMethod, ctx: &mut MemberContext) {
         let is_monitored = matches!(ctx.policy.failover, FailoverMode::Monitors(_));
         match (how, self.role) {
@@ -35,25 +35,26 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A monitor promotes this member.
+    /// Promotes this member on the order of a monitor.
     pub(super) fn on_promote(&mut self, term: u64, ctx: &mut MemberContext) {
         if term > self.term {
             self.become_primary(term, PromotionCause::FailedOver, ctx);
         }
     }
 
-    /// A monitor orders this member to follow `primary`.
+    /// Follows `primary` on the order of a monitor.
     pub(super) fn on_follow(&mut self, term: u64, primary: NodeId, ctx: &mut MemberContext) {
         if term >= self.term && primary != ctx.me {
-            // A primary's pings and the monitors' messages have moved its offset: its log is no prefix of
-            // another one any more.
+            // A former primary's offset includes its pings and the monitors' messages, so its log
+            // is no longer a prefix of any other.
             self.identity.has_unshared_offset |= self.is_primary();
             self.follow(Some(primary), term, ctx);
         }
     }
 
-    /// A replica asks this primary to hand over: holds new writes back until the replica has acknowledged the
-    /// whole log. Or the primary tells this replica that it may lead.
+    /// Handles both steps of a planned handover. A primary pauses new writes until the sender has
+    /// acknowledged the whole log. A replica that receives its primary's permission becomes
+    /// primary.
     pub(super) fn on_take_over(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
         if self.follows(from) && term > self.term {
             self.become_primary(term, PromotionCause::TookOver, ctx);
@@ -81,12 +82,11 @@ impl ReplicaSetMember {
             ctx.send(to, ReplicaSetMessage::TakeOver { term });
             self.follow(Some(to), term, ctx);
         }
-        for request in self
-            .handover
-            .take()
-            .into_iter()
-            .flat_map(|handover| handover.paused)
-        {
+
+        let Some(handover) = self.handover.take() else {
+            return;
+        };
+        for request in handover.paused {
             if request.client == ctx.me {
                 self.route(&request, ctx);
             } else {

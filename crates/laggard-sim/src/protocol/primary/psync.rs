@@ -1,11 +1,11 @@
 //! The identity of a member's data set, and the question where a replica can resume.
 //!
-//! There are two descriptions. The [`ReplicationIdPair`] is Redis's: a replication id and, after a promotion,
-//! the one before. The [`EpochHistory`] is that of MongoDB and Raft: which primary wrote which part of the
-//! log. Redis decides by the first, MongoDB by the second. Under both the second tells which writes a
-//! resynchronisation discards.
+//! A data set has two descriptions. [`ReplicationIdPair`] is that of Redis: a replication id and,
+//! after a promotion, the previous one. [`EpochHistory`] is that of MongoDB and Raft: which primary
+//! wrote which part of the log. Each system decides by its own where a replica can resume. For
+//! both, the epoch history shows which writes a resynchronisation discards.
 
-use std::{fmt, sync::Arc};
+use std::{fmt, ops::Range, sync::Arc};
 
 use crate::base::{NodeId, RandomPurpose, Seed};
 
@@ -14,7 +14,7 @@ use crate::base::{NodeId, RandomPurpose, Seed};
 pub struct ReplicationId(pub u64);
 
 impl ReplicationId {
-    /// The data set that begins with the leadership `actor`.
+    /// Returns the id of the data set that begins when `actor` starts to lead.
     pub(super) fn of(seed: Seed, actor: NodeId) -> Self {
         Self(
             seed.stream(RandomPurpose::Replid, [u64::from(actor.0), 0])
@@ -36,8 +36,8 @@ pub struct ReplicationIdPair {
     pub replid: ReplicationId,
     /// The id before the last promotion, and the first offset for which it is no longer valid.
     pub previous: Option<(ReplicationId, u64)>,
-    /// True if the offset includes bytes that no other member has, even if no write is among them: pings move
-    /// it, too, and after a restart from an append-only file the member does not know it.
+    /// True if the offset includes bytes that no other member has, even if no write is among them.
+    /// Pings advance the offset too, and a restart from an append-only file loses it.
     pub has_unshared_offset: bool,
 }
 
@@ -50,32 +50,40 @@ impl ReplicationIdPair {
         }
     }
 
-    /// A promotion at `offset`. The old id stays valid for the part before it.
+    /// Switches to a new id after a promotion at `offset`. The old id stays valid up to there.
     pub(super) fn shift(&mut self, replid: ReplicationId, offset: u64) {
         self.previous = Some((self.replid, offset + 1));
         self.replid = replid;
         self.has_unshared_offset = false;
     }
 
-    /// True if a replica of data set `replid` may resume at the byte `wanted` (its own offset plus one). The
-    /// backlog contains the bytes after `kept.0` up to `kept.1`.
+    /// Returns true if a replica that has the data set `replid` up to `offset` can resume from the
+    /// `backlog`.
     pub(super) fn can_resume(
         &self,
-        (replid, wanted): (ReplicationId, u64),
-        kept: (u64, u64),
+        replid: ReplicationId,
+        offset: u64,
+        backlog: Range<u64>,
     ) -> bool {
-        let same = replid == self.replid;
-        let before = self
+        let is_current = replid == self.replid;
+        let is_previous = self
             .previous
-            .is_some_and(|(second, offset)| replid == second && wanted <= offset);
-        (same || before) && wanted > kept.0 && wanted <= kept.1 + 1
+            .is_some_and(|(previous, valid_before)| replid == previous && offset < valid_before);
+        (is_current || is_previous) && (backlog.start..=backlog.end).contains(&offset)
     }
+}
+
+/// The end of a log as a vote compares it: by term first, then by offset (Raft §5.4.1).
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct LastEntry {
+    term: u64,
+    offset: u64,
 }
 
 /// The part of the log that one primary wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LeaderEpoch {
-    /// Unique for each leadership.
+    /// The actor under which the primary wrote. Each leadership has its own.
     pub actor: NodeId,
     pub term: u64,
     /// The offset before the first entry.
@@ -88,7 +96,7 @@ pub struct LeaderEpoch {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EpochHistory(Arc<[LeaderEpoch]>);
 
-/// Older epochs are dropped. The part of a log before them counts as not shared.
+/// The number of epochs that a history keeps. The part of a log before them counts as not shared.
 const MAX_EPOCHS: usize = 64;
 
 impl EpochHistory {
@@ -107,8 +115,8 @@ impl EpochHistory {
         Self(self.0[..kept].into())
     }
 
-    /// A new primary continues the log. An epoch without a write is dropped: logs with the same writes share
-    /// them after any number of elections.
+    /// Returns the history with a new primary's epoch at its end. A previous epoch without writes
+    /// is dropped, so that logs with the same writes still match after any number of elections.
     pub(super) fn with(&self, epoch: LeaderEpoch) -> Self {
         let written = match self.0.split_last() {
             Some((last, before)) if last.start >= epoch.start && !before.is_empty() => before,
@@ -120,27 +128,28 @@ impl EpochHistory {
 
     /// The offset up to which this log, which ends at `end`, and the `other` agree; 0 if they share no epoch.
     pub fn common_offset(&self, end: u64, other: &Self, other_end: u64) -> u64 {
-        let index_in_other =
-            |epoch: &LeaderEpoch| other.0.iter().rposition(|it| it.actor == epoch.actor);
-        let last_shared = self
-            .0
-            .iter()
-            .enumerate()
-            .rev()
-            .find_map(|(i, epoch)| Some((i, index_in_other(epoch)?)));
-        last_shared.map_or(0, |(own, others)| {
-            self.end_of(own, end).min(other.end_of(others, other_end))
-        })
+        for (index, epoch) in self.0.iter().enumerate().rev() {
+            let is_same = |theirs: &LeaderEpoch| theirs.actor == epoch.actor;
+            if let Some(other_index) = other.0.iter().rposition(is_same) {
+                return self
+                    .end_of(index, end)
+                    .min(other.end_of(other_index, other_end));
+            }
+        }
+        0
     }
 
     fn end_of(&self, index: usize, end: u64) -> u64 {
         self.0.get(index + 1).map_or(end, |next| next.start)
     }
 
-    /// The last entry of a log that ends at `end`, as votes compare it: its term, then its offset (Raft
-    /// §5.4.1). A new primary writes a no-op at once, so its term counts from the beginning.
-    pub fn last_entry(&self, end: u64) -> (u64, u64) {
-        (self.0.last().map_or(0, |epoch| epoch.term), end)
+    /// Returns the last entry of a log that ends at `end`. A new primary writes a no-op at once, so
+    /// its term counts even before its first write.
+    pub fn last_entry(&self, end: u64) -> LastEntry {
+        LastEntry {
+            term: self.0.last().map_or(0, |epoch| epoch.term),
+            offset: end,
+        }
     }
 }
 
@@ -154,7 +163,7 @@ mod tests {
 
     /// The id must match, and the offset must lie in the backlog (`docs/rules.md#partial-resynchronisation`).
     #[test]
-    fn psync_goes_on_only_where_id_and_offset_fit() {
+    fn psync_resumes_only_where_id_and_offset_match() {
         // Promoted at offset 300, now at 500; the backlog reaches back to 200.
         let mut identity = ReplicationIdPair::new(X);
         identity.shift(Y, 300);
@@ -165,9 +174,9 @@ mod tests {
                 ..ReplicationIdPair::new(Y)
             }
         );
-        let check = |replid, offset: u64, goes_on| {
-            let continues = identity.can_resume((replid, offset + 1), (200, 500));
-            assert_eq!(continues, goes_on, "{replid:?} at {offset}");
+        let check = |replid, offset: u64, expected| {
+            let resumes = identity.can_resume(replid, offset, 200..500);
+            assert_eq!(resumes, expected, "{replid:?} at {offset}");
         };
         // The present id, within the backlog and at both its ends.
         check(Y, 400, true);
@@ -175,13 +184,13 @@ mod tests {
         check(Y, 200, true);
         check(Y, 199, false);
         check(Y, 501, false);
-        // The id before, up to the promotion and not a byte further.
+        // The previous id, up to the promotion and not a byte further.
         check(X, 300, true);
         check(X, 250, true);
         check(X, 301, false);
         check(X, 400, false);
         check(X, 199, false);
-        // A stranger.
+        // An unknown id.
         check(Z, 300, false);
     }
 
@@ -190,22 +199,26 @@ mod tests {
         let mut identity = ReplicationIdPair::new(X);
         identity.shift(Y, 300);
         identity.shift(Z, 400);
-        assert!(!identity.can_resume((X, 301), (0, 500)));
-        assert!(identity.can_resume((Y, 401), (0, 500)));
-        assert!(!identity.can_resume((Y, 402), (0, 500)));
+        assert!(!identity.can_resume(X, 300, 0..500));
+        assert!(identity.can_resume(Y, 400, 0..500));
+        assert!(!identity.can_resume(Y, 401, 0..500));
     }
 
-    fn lineage(eras: &[(u16, u64)]) -> EpochHistory {
-        let era = |(i, (actor, start)): (usize, &(u16, u64))| LeaderEpoch {
-            actor: NodeId(*actor),
-            term: i as u64 + 1,
-            start: *start,
-        };
-        EpochHistory(eras.iter().enumerate().map(era).collect())
+    /// Builds a history from the actor and start offset of each epoch. Terms count from 1.
+    fn lineage(epochs: &[(u16, u64)]) -> EpochHistory {
+        let epochs = epochs
+            .iter()
+            .zip(1..)
+            .map(|(&(actor, start), term)| LeaderEpoch {
+                actor: NodeId(actor),
+                term,
+                start,
+            });
+        EpochHistory(epochs.collect())
     }
 
     #[test]
-    fn reigns_in_which_nothing_was_written_make_no_strangers() {
+    fn epochs_without_writes_do_not_make_logs_diverge() {
         let first = lineage(&[(1, 0), (2, 300)]);
         let mut often = first.clone();
         for lead in 0..1_000 {
@@ -216,7 +229,7 @@ mod tests {
             });
         }
         assert_eq!(often.common_offset(500, &first, 500), 500);
-        assert_eq!(often.0.len(), 3, "the last may yet be written in");
+        assert_eq!(often.0.len(), 3, "the last epoch may still get writes");
         // A full resynchronisation leaves one epoch for all that came before it.
         let whole = lineage(&[(1, 500)]);
         let next = whole.with(LeaderEpoch {
@@ -228,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn two_logs_agree_as_far_as_their_eras_do() {
+    fn two_logs_agree_as_far_as_their_epochs_do() {
         let check = |a: &[(u16, u64)], a_end, b: &[(u16, u64)], b_end, common| {
             let a = lineage(a);
             let b = lineage(b);

@@ -1,4 +1,5 @@
-//! Replica sets seen from outside: the state of each member, and the data that a message would bring it.
+//! Queries about replica sets for the simulation: the state of each member, and whether a message
+//! brings new data.
 
 use std::sync::Arc;
 
@@ -21,14 +22,18 @@ mod elections;
 /// One member of a replica set at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MemberView {
+    /// The role that the member believes it has.
     pub role: MemberRole,
+    /// The newest term that it knows.
     pub term: u64,
     /// The id of its data set.
     pub replid: ReplicationId,
     /// The end of its log, in bytes.
     pub offset: u64,
+    /// The state of its connection to the primary.
     pub link: ConnectionState,
-    /// Bytes that its log lacks of its primary's; `None` if it follows none, or if their logs have parted.
+    /// The number of bytes by which its log is behind its primary's. It is `None` if it follows no
+    /// primary, or if the logs have diverged.
     pub behind: Option<u64>,
     /// The time since the primary last received its offset; `None` if the primary does not know it.
     pub lag: Option<SimDuration>,
@@ -36,13 +41,14 @@ pub struct MemberView {
     pub rolled_back: (u64, Vec<WriteId>),
     /// The offset of its last snapshot; `None` with a journal.
     pub saved: Option<u64>,
-    /// `None` where there are no regions.
+    /// Its region, or `None` if there are no regions.
     pub region: Option<RegionView>,
 }
 
 /// A member's region at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RegionView {
+    /// The name of the region.
     pub name: Arc<str>,
     /// The connections to other regions, if the member leads its region.
     pub upstreams: Vec<UpstreamView>,
@@ -51,17 +57,20 @@ pub struct RegionView {
 /// A region's connection to another from which it takes writes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UpstreamView {
+    /// The name of the region that sends the writes.
     pub from: Arc<str>,
+    /// The state of the connection.
     pub link: ConnectionState,
-    /// Bytes of the other leader's log that it lacks; `None` if that region has no leader, or if the two do
-    /// not know each other.
+    /// The number of bytes of the other leader's log that this region lacks. It is `None` if that
+    /// region has no leader, or if the position in its log is unknown.
     pub behind: Option<u64>,
 }
 
 /// True if `to` would store data from this message, or if the message asks for a write.
 pub(crate) fn brings_new_data(
     run: &Simulation,
-    (from, to): (NodeId, NodeId),
+    from: NodeId,
+    to: NodeId,
     message: &Message,
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
@@ -124,7 +133,7 @@ impl Simulation {
         }
     }
 
-    /// What `primary` knows of `node`.
+    /// Returns the record that `primary` keeps of its follower `node`.
     fn follower(&self, primary: NodeId, node: NodeId) -> Option<&Follower> {
         self.member(primary)?
             .followers
@@ -132,7 +141,8 @@ impl Simulation {
             .find(|follower| follower.node == node)
     }
 
-    /// Bytes that the log of `node` lacks of that of `primary`; `None` if it has other writes instead.
+    /// Returns the number of bytes by which the log of `node` is behind that of `primary`, or
+    /// `None` if the logs have diverged.
     pub fn behind(&self, node: NodeId, primary: NodeId) -> Option<u64> {
         let own = self.member(node)?;
         let leading = self.member(primary)?;
@@ -147,13 +157,16 @@ impl Simulation {
         self.node_ids().filter(|node| self.is_primary(*node))
     }
 
+    /// Returns true if `node` is up and believes that it is the primary of a replica set or of SQL
+    /// servers.
     pub fn is_primary(&self, node: NodeId) -> bool {
         let is_member = || self.member(node).is_some_and(ReplicaSetMember::is_primary);
         self.is_up(node)
             && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))
     }
 
-    /// The primary in the eyes of this member, if other members refuse an operation of this kind.
+    /// Returns the primary that `node` knows, if only the primary serves this kind of operation and
+    /// other members refuse it.
     pub(crate) fn required_primary(&self, node: NodeId, kind: OperationKind) -> Option<NodeId> {
         let policy = self
             .settings()
@@ -161,11 +174,13 @@ impl Simulation {
             .filter(|policy| policy.regions.is_none())?;
         let needs_primary =
             kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
-        let primary = self.member(node)?.role.primary(node);
-        primary.filter(|_| needs_primary && policy.writes_elsewhere == NonPrimaryWrites::Refuse)
+        if !needs_primary || policy.writes_elsewhere != NonPrimaryWrites::Refuse {
+            return None;
+        }
+        self.member(node)?.role.primary(node)
     }
 
-    /// Another primary of the same set, with a later term.
+    /// Returns another primary of the same set that was promoted after `node`.
     pub fn promoted_after(&self, node: NodeId) -> Option<NodeId> {
         let promoted_at = |node| self.sql_server(node).map(SqlServer::promoted_at);
         let term = |node| self.member(node).map(|member| member.term);
@@ -186,34 +201,37 @@ impl Simulation {
             .is_some_and(|follower| follower.acked < offset)
     }
 
-    /// `None` if there are no regions.
+    /// Returns the region of `node`, or `None` if there are no regions.
     fn region_view(&self, node: NodeId) -> Option<RegionView> {
         let policy = self.settings().primary()?;
         let member = self.member(node)?;
         let regions = policy.regions.as_ref()?;
         let home = member.regional.home;
-        let upstreams = member.regional.upstreams.iter().enumerate();
-        let upstreams =
-            upstreams.filter(|(region, _)| member.is_primary() && regions.feeds(*region, home));
-        let upstreams = upstreams.map(|(region, upstream)| {
+
+        let mut upstreams = Vec::new();
+        for (region, upstream) in member.regional.upstreams.iter().enumerate() {
+            if !member.is_primary() || !regions.feeds(region, home) {
+                continue;
+            }
             let leader = self
                 .primaries()
-                .find(|leader| policy.group_index(*leader) == region);
-            let end = leader
-                .and_then(|leader| self.member(leader))
-                .map(|leader| leader.log.end());
-            let behind = end
-                .zip(upstream.position)
-                .map(|(end, taken)| end.saturating_sub(taken.offset));
-            UpstreamView {
+                .find(|leader| policy.group_index(*leader) == region)
+                .and_then(|leader| self.member(leader));
+            let behind = match (leader, upstream.position) {
+                (Some(leader), Some(received)) => {
+                    Some(leader.log.end().saturating_sub(received.offset))
+                }
+                _ => None,
+            };
+            upstreams.push(UpstreamView {
                 from: Arc::clone(&regions.names[region]),
                 link: upstream.link,
                 behind,
-            }
-        });
+            });
+        }
         Some(RegionView {
             name: Arc::clone(&regions.names[home]),
-            upstreams: upstreams.collect(),
+            upstreams,
         })
     }
 

@@ -11,41 +11,52 @@ use crate::{
 
 use super::{ConnectionId, LogPosition, link::ConnectionState, member_context::MemberContext};
 
-/// Only the leader of a region is connected to other regions.
+/// A member's state in a table with several regions. Only the leader of a region is connected to
+/// other regions.
 #[derive(Debug, Clone, Default)]
 pub(super) struct RegionalState {
     /// The region of this member.
     pub(super) home: usize,
-    /// By region: the connection over which its writes come.
+    /// For each region, the connection over which its writes arrive.
     pub(super) upstreams: Vec<UpstreamRegion>,
-    /// By region: the connection over which it takes this region's writes.
+    /// For each region, the connection over which it receives this region's writes.
     pub(super) downstreams: Vec<Option<DownstreamRegion>>,
-    /// By region: the offset up to which a majority of it has the one log.
+    /// For each region, the offset up to which a majority of its members has the shared log.
     pub(super) region_offsets: Vec<u64>,
-    /// The offset up to which a majority of the own region has its log. Only the leader knows it.
+    /// The offset up to which a majority of this region has the log. Only the leader knows it.
     pub(super) committed: u64,
     /// The offset up to which every region is known to have the one log.
     pub(super) global_offset: u64,
-    /// Where staleness is bounded: the ends of entries that some region may lack, and since when.
-    pub(super) unreplicated: Vec<(u64, SimTime)>,
+    /// The writes that some region may lack, oldest first. Kept only under bounded staleness.
+    pub(super) unreplicated: Vec<UnreplicatedWrite>,
     /// Reads of the member's own clients.
     pub(super) pending_reads: OperationTable<RegionalRead>,
     /// Strong reads that wait until a majority confirms that this member still leads.
     pub(super) unconfirmed_reads: OperationTable<StrongRead>,
 }
 
+/// A write that another region may still lack.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct UnreplicatedWrite {
+    /// The offset at which its entry ends.
+    pub(super) end: u64,
+    pub(super) written_at: SimTime,
+}
+
+/// A leader's connection to a region from which it receives writes.
 #[derive(Debug, Clone, Default)]
 pub(super) struct UpstreamRegion {
-    /// The member that is asked, by index in that region.
+    /// The index, within that region, of the member that is presumed to lead it.
     pub(super) contact: usize,
     pub(super) link: ConnectionState,
-    /// The position up to which this region has the other's log; `None`: unknown.
+    /// The position up to which this region has the other's log, if that is known.
     pub(super) position: Option<LogPosition>,
     /// The offset that was acknowledged last.
     pub(super) acknowledged: u64,
     pub(super) last_heard: SimTime,
 }
 
+/// A leader's connection to a region to which it sends writes.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DownstreamRegion {
     pub(super) node: NodeId,
@@ -57,8 +68,8 @@ pub(super) struct DownstreamRegion {
 }
 
 impl RegionalState {
-    /// At the start of a run the leaders of all regions are connected to each other, and all members hold the
-    /// same.
+    /// Creates the state at the start of a run, when the leaders of all regions are connected and
+    /// all members hold the same data.
     pub(super) fn new(me: NodeId, policy: &PrimaryPolicy) -> Self {
         let Some(regions) = &policy.regions else {
             return Self::default();
@@ -70,26 +81,27 @@ impl RegionalState {
         let leads = policy.groups[state.home].initial_primary == me;
         for (region, group) in policy.groups.iter().enumerate() {
             let node = group.initial_primary;
-            let mut upstream = UpstreamRegion::default();
-            upstream.contact = group
-                .members
-                .iter()
-                .position(|member| *member == node)
-                .unwrap_or(0);
-            upstream.position = leads.then(LogPosition::default);
-            if leads && regions.feeds(region, state.home) {
-                upstream.link = ConnectionState::Up { session: 1 };
-            }
-            state.upstreams.push(upstream);
+            let contact = group.members.iter().position(|member| *member == node);
+            let link = if leads && regions.feeds(region, state.home) {
+                ConnectionState::Up { session: 1 }
+            } else {
+                ConnectionState::Down
+            };
+            state.upstreams.push(UpstreamRegion {
+                contact: contact.unwrap_or(0),
+                link,
+                position: leads.then(LogPosition::default),
+                ..UpstreamRegion::default()
+            });
+
+            let sends_writes = leads && regions.feeds(state.home, region);
             let downstream = DownstreamRegion {
                 node,
                 session: 1,
                 scanned: 0,
                 announced: 0,
             };
-            state
-                .downstreams
-                .push((leads && regions.feeds(state.home, region)).then_some(downstream));
+            state.downstreams.push(sends_writes.then_some(downstream));
             state.region_offsets.push(0);
         }
         state
@@ -128,8 +140,16 @@ pub(super) struct RegionalRead {
     /// How many members must answer.
     pub(super) required: usize,
     pub(super) attempt: u32,
-    /// The best answer so far, by the length of the member's log: the end of that log, and the data.
-    pub(super) best: Option<(u64, KeyState)>,
+    /// The answer from the member with the longest log so far.
+    pub(super) best: Option<MemberData>,
+}
+
+/// A member's answer to a read.
+#[derive(Debug, Clone)]
+pub(super) struct MemberData {
+    pub(super) held: KeyState,
+    /// The end of the member's log.
+    pub(super) offset: u64,
 }
 
 /// A strong read at a leader.
@@ -149,14 +169,14 @@ pub(super) fn reject_outdated(version: &Version, ctx: &mut MemberContext) -> boo
     };
     let is_outdated = version.last_write_order(winner).is_le();
     if is_outdated {
-        let (node, winner, relation) = (ctx.me, winner.id, version.relation(winner));
-        ctx.report(EventKind::Rejected {
-            node,
+        let event = EventKind::Rejected {
+            node: ctx.me,
             key: version.key,
             write: version.id,
-            winner,
-            relation,
-        });
+            winner: winner.id,
+            relation: version.relation(winner),
+        };
+        ctx.report(event);
     }
     is_outdated
 }

@@ -3,14 +3,14 @@
 //!
 //! ```text
 //! message   the messages between regions
-//! ship      writes from region to region
-//! read      how fresh a read is, and what that takes
+//! ship      replication from region to region
+//! read      reads at each consistency level
 //! ```
 //!
-//! Inside a region a replica set with an elected leader acknowledges a write once a majority has it. The
-//! documents of the services do not say how long an election takes, or which write wins if two stamps are
-//! equal. Here the election is MongoDB's, and equal stamps are decided by the value and then by the replica,
-//! in every region alike.
+//! Inside a region, a replica set with an elected leader acknowledges a write once a majority has
+//! it. The services do not document how long an election takes, or which write wins if two
+//! timestamps are equal. Here the election is MongoDB's, and every region breaks ties by the value
+//! and then by the replica.
 
 mod message;
 mod read;
@@ -26,9 +26,10 @@ use crate::{
 
 use super::{
     MemberRole, ReplicaSetMember, ReplicaSetMessage, link::PeerLink, log::ENTRY_BYTES,
-    member_context::MemberContext,
+    member_context::MemberContext, regional::UnreplicatedWrite,
 };
-pub use message::{LogPosition, RegionMessage, WriteBatch};
+use message::WriteBatch;
+pub(super) use message::{LogPosition, RegionMessage};
 
 impl ReplicaSetMember {
     /// Brings a request to the leader that accepts writes for this region: its own, or that of the write
@@ -47,11 +48,12 @@ impl ReplicaSetMember {
 
     /// The presumed leader of the write region; `None` if the own region accepts writes.
     pub(super) fn remote_writer(&self, ctx: &MemberContext) -> Option<NodeId> {
-        let region = ctx
-            .one_log()
-            .map(|log| log.write_region)
-            .filter(|it| *it != self.regional.home)?;
-        Some(ctx.policy.groups[region].members[self.regional.upstreams[region].contact])
+        let region = ctx.one_log()?.write_region;
+        if region == self.regional.home {
+            return None;
+        }
+        let contact = self.regional.upstreams[region].contact;
+        Some(ctx.policy.groups[region].members[contact])
     }
 
     pub(super) fn on_region_message(
@@ -80,19 +82,13 @@ impl ReplicaSetMember {
             } => self.on_region_ping(link(session), *offset, ctx),
             RegionMessage::GlobalOffset { offset } => self.on_global_offset(*offset, ctx),
             RegionMessage::Read { op, key, .. } => {
-                let everywhere = self.regional.global_offset;
-                let op = *op;
-                let held = ctx.store.held(*key).clone();
-                let offset = self.log.end();
-                ctx.send_to_region(
-                    from,
-                    RegionMessage::ReadReply {
-                        op,
-                        held,
-                        offset,
-                        everywhere,
-                    },
-                );
+                let reply = RegionMessage::ReadReply {
+                    op: *op,
+                    held: ctx.store.held(*key).clone(),
+                    offset: self.log.end(),
+                    everywhere: self.regional.global_offset,
+                };
+                ctx.send_to_region(from, reply);
             }
             RegionMessage::ReadReply {
                 op,
@@ -101,7 +97,7 @@ impl ReplicaSetMember {
                 everywhere,
             } => {
                 self.on_global_offset(*everywhere, ctx);
-                self.on_read_reply(from, *op, (held, *offset), ctx);
+                self.on_read_reply(from, *op, held, *offset, ctx);
             }
             RegionMessage::ConfirmLeader { op, term } => {
                 if self.term == *term && self.follows(from) {
@@ -122,8 +118,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The region that would fall behind further than the bound allows, by number of writes or by time. Until
-    /// it has caught up, the write region refuses writes.
+    /// Returns a region that another write would push beyond the staleness bound, in writes or in
+    /// time. The write region refuses writes until that region has caught up.
     pub(super) fn throttled_by(&self, ctx: &MemberContext) -> Option<usize> {
         let regional = &self.regional;
         let log = ctx
@@ -133,7 +129,7 @@ impl ReplicaSetMember {
         let is_late = regional
             .unreplicated
             .first()
-            .is_some_and(|(_, at)| ctx.now().since(*at) >= time);
+            .is_some_and(|oldest| ctx.now().since(oldest.written_at) >= time);
         let is_behind = |(region, reached): &(usize, &u64)| {
             let missing = self.log.end().saturating_sub(**reached) / ENTRY_BYTES;
             *region != log.write_region && missing > 0 && (missing >= versions || is_late)
@@ -152,12 +148,15 @@ impl ReplicaSetMember {
             .one_log()
             .is_some_and(|log| log.level == ReadConsistency::Bounded);
         if is_bounded && ctx.policy.groups.len() > 1 {
-            self.regional.unreplicated.push((self.log.end(), ctx.now()));
+            self.regional.unreplicated.push(UnreplicatedWrite {
+                end: self.log.end(),
+                written_at: ctx.now(),
+            });
         }
     }
 
-    /// True if the write that ends at `offset` is in as many regions as its client may expect: in all if the
-    /// account is strong.
+    /// Returns true if the write that ends at `offset` has reached enough regions to be
+    /// acknowledged. A strong account needs all regions, and other accounts need no other region.
     pub(super) fn is_replicated_enough(&self, offset: u64, ctx: &MemberContext) -> bool {
         ctx.one_log()
             .is_none_or(|log| log.level != ReadConsistency::Strong)

@@ -18,19 +18,22 @@ use super::{
     member_context::MemberContext,
     monitor::Monitor,
     regional::RegionalState,
+    stream::PrimaryProgress,
 };
 
 /// One process of a replica set.
 #[derive(Debug, Clone)]
 pub struct ReplicaSetMember {
+    /// The members of the set, including this one.
     pub(super) group: Arc<[NodeId]>,
-    // These outlive a crash.
+
+    // These fields survive a crash.
     pub(crate) role: MemberRole,
     /// The term of the primary that it is or follows, as far as it knows.
     pub(super) term: u64,
     pub(super) log: ReplicationLog,
-    /// The offset up to which a majority has the log, as far as this member knows; never beyond the log's end.
-    /// `None` after its data set was replaced.
+    /// The offset up to which a majority has the log, as far as this member knows. It never exceeds
+    /// the end of the log, and is `None` after the data set was replaced.
     pub(super) commit_point: Option<u64>,
     pub(super) lineage: EpochHistory,
     pub(super) identity: ReplicationIdPair,
@@ -45,22 +48,23 @@ pub struct ReplicaSetMember {
     pub(super) rolled_back_count: u64,
     /// The entries that it discarded last. Only the screen reads them.
     pub(super) discarded: Option<Arc<DiscardedBranch>>,
-    // These count up and never repeat.
+
+    // These counters only grow, so their values never repeat.
     pub(super) leaderships: u16,
     pub(super) starts: u64,
     pub(super) sessions: ConnectionId,
     pub(super) cron_count: u64,
-    // A crash loses these.
+
+    // A crash resets these fields.
     pub(super) run_id: u64,
     pub(super) replicating_writes: OperationTable<ReplicatingWrite>,
     pub(super) followers: Vec<Follower>,
     pub(super) upstream: ConnectionState,
     /// Replicas that need all data, with their connections.
     pub(super) awaiting_full_resync: Vec<PeerLink>,
-    /// Replicas for which it copies all data, and since when.
-    pub(super) running_resyncs: Vec<(PeerLink, SimTime)>,
+    pub(super) running_resyncs: Vec<RunningResync>,
     pub(super) handover: Option<Box<Handover>>,
-    /// By index in the group: when its last message came.
+    /// When the last message came from each member, in the order of `group`.
     pub(super) last_heard: Vec<SimTime>,
 }
 
@@ -75,17 +79,31 @@ pub(super) struct DiskSnapshot {
 pub(super) struct ElectionState {
     /// The newest term in which it has voted. Outlives a crash.
     pub(super) voted_term: u64,
-    /// When it last heard from a primary, or voted.
+    /// When the member last received a message from a primary, or voted.
     pub(super) last_heard: SimTime,
-    /// Counts how often it has asked for pre-votes.
+    /// The number of times that it has asked for pre-votes.
     pub(super) pre_vote_round: u32,
-    /// The members that would elect it, and the term in which it asked them.
-    pub(super) pre_votes: Option<(u64, Vec<NodeId>)>,
-    /// The members that voted for it, and the term.
-    pub(super) votes: Option<(u64, Vec<NodeId>)>,
+    /// The members that would elect it.
+    pub(super) pre_votes: Option<Ballot>,
+    /// The members that voted for it.
+    pub(super) votes: Option<Ballot>,
 }
 
-/// The primary hands over to `to`: writes wait until that one has the whole log.
+/// The votes that a candidate has collected in one term.
+#[derive(Debug, Clone)]
+pub(super) struct Ballot {
+    pub(super) term: u64,
+    pub(super) voters: Vec<NodeId>,
+}
+
+/// A copy of all data that a primary is making for a replica.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct RunningResync {
+    pub(super) link: PeerLink,
+    pub(super) since: SimTime,
+}
+
+/// A planned change of primary. Writes wait until the successor `to` has the whole log.
 #[derive(Debug, Clone)]
 pub(super) struct Handover {
     pub(super) to: NodeId,
@@ -101,8 +119,8 @@ pub(super) struct ReplicatingWrite {
 }
 
 impl ReplicaSetMember {
-    /// A member at the start of a run: all hold the same data, and every replica is connected to the primary.
-    pub fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
+    /// Creates a member at the start of a run, when all hold the same data and are connected.
+    pub(in crate::protocol) fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
         let group = &policy.groups[policy.group_index(me)];
         let primary = group.initial_primary;
         let members = Arc::<[NodeId]>::from(group.members.as_slice());
@@ -163,23 +181,23 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Starts the periodic work, each kind at a phase of its own.
+    /// Starts the periodic work, each kind at its own random phase.
     pub(super) fn start(&mut self, ctx: &mut MemberContext) {
         if matches!(ctx.policy.durability, Durability::Snapshot { .. }) && self.disk.is_none() {
             self.disk = Some(self.snapshot(ctx));
         }
         self.last_heard.fill(ctx.now());
+
         let phase = |kind: u64, period: SimDuration| {
-            SimDuration(
-                ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind)
-                    .below(period.0),
-            )
+            let mut draws = ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind);
+            SimDuration(draws.below(period.0))
         };
         let cron = phase(0, ctx.policy.ack_every);
         let monitor_phase = ctx
             .policy
             .monitors()
             .map(|monitors| phase(1, monitors.period()));
+
         ctx.set_timer(MemberTimer::Cron, cron);
         if let (Some(monitor), Some(phase)) = (&mut self.monitor, monitor_phase) {
             monitor.start(ctx.now());
@@ -200,7 +218,7 @@ impl ReplicaSetMember {
         self.restore_from_disk(ctx);
     }
 
-    /// Loses its disk: holds an empty data set with a new id.
+    /// Replaces the data by an empty data set with a new id, because the disk is lost.
     pub(super) fn wipe(&mut self, ctx: &mut MemberContext) {
         let (actor, replid) = self.next_leadership(ctx);
         self.log.reset_to(0);
@@ -214,8 +232,8 @@ impl ReplicaSetMember {
         self.disk = None;
     }
 
-    /// The process is up again. If members elect their primary, it returns as a replica; otherwise its
-    /// configuration file says which role it had.
+    /// Restarts the process. If members elect their primary, it returns as a replica. Otherwise it
+    /// resumes the role in its configuration file.
     pub(super) fn restart(&mut self, ctx: &mut MemberContext) {
         self.starts += 1;
         self.run_id = run_id(ctx.inputs.seed, ctx.me, self.starts);
@@ -282,7 +300,12 @@ impl ReplicaSetMember {
                 commit_point,
                 ..
             } => {
-                self.on_ping(from, *session, (*term, *offset, *commit_point), ctx);
+                let progress = PrimaryProgress {
+                    term: *term,
+                    offset: *offset,
+                    commit_point: *commit_point,
+                };
+                self.on_ping(from, *session, progress, ctx);
             }
             Message::Reset { session } => self.on_reset(link(session), ctx),
             Message::NotPrimary { term, primary, .. } => {
@@ -295,23 +318,14 @@ impl ReplicaSetMember {
                 ctx.reply(*op, answer.clone());
             }
             Message::Probe { round } => {
-                let role = self.role;
-                let term = self.term;
-                let offset = self.log.end();
-                let run_id = self.run_id;
                 let report = MemberReport {
-                    role,
-                    term,
-                    offset,
-                    run_id,
+                    role: self.role,
+                    term: self.term,
+                    offset: self.log.end(),
+                    run_id: self.run_id,
                 };
-                ctx.send(
-                    from,
-                    Message::Report {
-                        round: *round,
-                        report,
-                    },
-                );
+                let round = *round;
+                ctx.send(from, Message::Report { round, report });
             }
             Message::Promote { term } => self.on_promote(*term, ctx),
             Message::Follow { term, primary, .. } => self.on_follow(*term, *primary, ctx),
@@ -337,7 +351,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The member becomes primary, and writes under a new actor.
+    /// Makes this member the primary of `term`, writing under a new actor.
     pub(super) fn become_primary(
         &mut self,
         term: u64,
@@ -365,7 +379,7 @@ impl ReplicaSetMember {
         self.start_leading_region(ctx);
     }
 
-    /// The member follows `of` from now on; `None`: it knows no primary.
+    /// Makes this member a replica of `of`, or of nobody if it knows no primary.
     pub(super) fn follow(&mut self, of: Option<NodeId>, term: u64, ctx: &mut MemberContext) {
         self.term = self.term.max(term);
         if self.role == (MemberRole::Replica { of }) {
@@ -386,8 +400,8 @@ impl ReplicaSetMember {
         self.upstream = ConnectionState::Down;
     }
 
-    /// A new actor, and the id of the data set that begins with it. Each leadership has its own: if its last
-    /// writes are discarded, a later one must not use their dots again.
+    /// Returns a new actor, and the id of the data set that begins with it. Each leadership has its
+    /// own actor, so that it never reuses the dots of discarded writes.
     pub(super) fn next_leadership(&mut self, ctx: &MemberContext) -> (NodeId, ReplicationId) {
         let actor = actor(ctx.me, ctx.inputs.placement.nodes, self.leaderships);
         self.leaderships = self.leaderships.saturating_add(1);

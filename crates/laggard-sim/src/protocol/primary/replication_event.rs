@@ -12,36 +12,36 @@ use super::ReplicationId;
 /// An event of a member, or of the monitor beside it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplicationEvent {
-    /// The member leads from `offset` on, with the new data set `replid`.
+    /// The member became the primary.
     BecamePrimary {
         term: u64,
         replid: ReplicationId,
         offset: u64,
         how: PromotionCause,
     },
-    /// The member follows `of`; `None`: it knows no primary.
+    /// The member became a replica, or changed its primary.
     BecameReplica { of: Option<NodeId>, term: u64 },
     /// The primary begins to copy all its data for `replica`. Reported only if that takes time.
     StartedFullResync {
         replica: NodeId,
         duration: SimDuration,
     },
-    /// The member is connected to its primary again, and holds data set `replid` up to `offset`.
+    /// The member is connected to its primary again, and has caught up.
     Resynced {
         from: NodeId,
         how: Resync,
         replid: ReplicationId,
         offset: u64,
     },
-    /// The member's region takes the writes of another region again. It has the log of `from` up to `offset`.
+    /// The member's region receives the writes of another region again.
     RegionResynced {
         from: NodeId,
         how: Resync,
         offset: u64,
     },
-    /// The monitor believes `node` down, as it has been silent for too long.
+    /// The monitor believes a member down, because it has been silent for too long.
     Suspected { node: NodeId },
-    /// The monitor hears from `node` again.
+    /// The monitor believes a member up again.
     Trusted { node: NodeId },
     /// Enough monitors agree that the primary is down.
     AgreedDown { node: NodeId, agreeing: u16 },
@@ -69,14 +69,14 @@ pub enum PromotionCause {
     TookOver,
     /// The members elected it.
     Elected,
-    /// It was primary before it crashed, and has heard of no other since.
+    /// It was primary before it crashed, and knows of no later one.
     Restarted,
 }
 
 /// How a replica was brought up to date.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Resync {
-    /// It received only the part that it had missed, in bytes.
+    /// It received only the part of the log that it had missed.
     Partial { missed: u64 },
     /// It replaced all its data.
     Full,
@@ -88,21 +88,24 @@ pub enum Resync {
 pub enum DiscardReason {
     /// The log of its primary lacks the write (a full resynchronisation).
     Resynced,
-    /// The same, but the member went back only to where the logs part, and keeps the discarded writes in a
-    /// file (MongoDB's rollback files).
+    /// The primary's log lacks the write, so the member went back to where the logs diverge. It
+    /// keeps the discarded writes in a file (MongoDB's rollback files).
     RolledBack,
-    /// A crash: the write was only in memory.
+    /// The write was only in memory when the replica crashed.
     Crashed,
 }
 
+/// The role that a member of a replica set believes it has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberRole {
+    /// The member accepts writes.
     Primary,
+    /// The member copies the writes of a primary.
     Replica { of: Option<NodeId> },
 }
 
 impl MemberRole {
-    /// The primary in the eyes of the member `me` that has this role.
+    /// Returns the member that `me`, which has this role, believes to be the primary.
     pub(super) fn primary(self, me: NodeId) -> Option<NodeId> {
         if let Self::Replica { of } = self {
             of

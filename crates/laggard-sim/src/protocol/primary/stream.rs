@@ -1,8 +1,9 @@
 //! The connection between a replica and its primary.
 //!
-//! As long as a connection stands, the network delivers its messages in order and without loss. A partition
-//! or a crashed process can swallow messages and leave a hole. The replica notices it at the next write or
-//! ping, as its offset is beyond the replica's own, and resynchronises. So the log never has a gap.
+//! While a connection is open, the network delivers its messages in order and without loss. A
+//! partition or a crash can still drop messages and leave a gap. The replica notices the gap when
+//! the next write or ping has an offset beyond its own, and resynchronises. So the log itself never
+//! has a gap.
 
 use std::sync::Arc;
 
@@ -19,8 +20,18 @@ use super::{
     member_context::MemberContext,
 };
 
+/// The state that a primary reports in each ping.
+#[derive(Clone, Copy)]
+pub(super) struct PrimaryProgress {
+    pub(super) term: u64,
+    /// The end of the primary's log.
+    pub(super) offset: u64,
+    pub(super) commit_point: Option<u64>,
+}
+
 impl ReplicaSetMember {
-    /// The periodic run, every `ack_every`.
+    /// Does the periodic work, every `ack_every`: a primary pings, and a replica acknowledges or
+    /// reconnects.
     pub(super) fn cron(&mut self, ctx: &mut MemberContext) {
         ctx.set_timer(MemberTimer::Cron, ctx.policy.ack_every);
         self.cron_count += 1;
@@ -42,16 +53,12 @@ impl ReplicaSetMember {
                 ConnectionState::Down => self.connect(ctx),
                 ConnectionState::Connecting { session } => self.send_psync(primary, session, ctx),
                 ConnectionState::Up { session } => {
-                    let offset = self.log.end();
-                    let round = Some(self.cron_count);
-                    ctx.send(
-                        primary,
-                        Message::Ack {
-                            session,
-                            offset,
-                            round,
-                        },
-                    );
+                    let ack = Message::Ack {
+                        session,
+                        offset: self.log.end(),
+                        round: Some(self.cron_count),
+                    };
+                    ctx.send(primary, ack);
                 }
             },
         }
@@ -68,21 +75,18 @@ impl ReplicaSetMember {
             .is_some_and(|timeout| silent > timeout)
     }
 
-    /// True if a MongoDB primary must step down: it has not heard from a majority within the election
-    /// timeout.
+    /// Returns true if a MongoDB primary must step down, because no majority has been in contact
+    /// within the election timeout.
     fn has_lost_its_majority(&self, ctx: &MemberContext) -> bool {
         let FailoverMode::Members { timeout } = ctx.policy.failover else {
             return false;
         };
         let now = ctx.now();
-        let alive =
-            |(node, heard): &(&NodeId, &SimTime)| **node == ctx.me || now.since(**heard) < timeout;
-        self.group
-            .iter()
-            .zip(&self.last_heard)
-            .filter(alive)
-            .count()
-            < majority(self.group.len())
+        let is_in_contact = |(node, last_heard): &(&NodeId, &SimTime)| {
+            **node == ctx.me || now.since(**last_heard) < timeout
+        };
+        let members = self.group.iter().zip(&self.last_heard);
+        members.filter(is_in_contact).count() < majority(self.group.len())
     }
 
     /// Tells the followers that the primary is alive. Without monitors it tells every other member, too.
@@ -93,19 +97,14 @@ impl ReplicaSetMember {
             let follower = self.followers.iter().find(|follower| follower.node == to);
             let session = follower.map(|follower| follower.session);
             if (session.is_some() || pings_all) && ctx.is_believed_up(to) {
-                let term = self.term;
-                let offset = self.log.end();
-                let round = self.cron_count;
-                ctx.send(
-                    to,
-                    Message::Ping {
-                        session,
-                        term,
-                        offset,
-                        commit_point: self.commit_point,
-                        round,
-                    },
-                );
+                let ping = Message::Ping {
+                    session,
+                    term: self.term,
+                    offset: self.log.end(),
+                    commit_point: self.commit_point,
+                    round: self.cron_count,
+                };
+                ctx.send(to, ping);
             }
         }
     }
@@ -141,16 +140,15 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn data_set(&self) -> DataSetInfo {
-        let lineage = self.lineage.clone();
         DataSetInfo {
             identity: self.identity,
-            lineage,
+            lineage: self.lineage.clone(),
             term: self.term,
             offset: self.log.end(),
         }
     }
 
-    /// A replica asks for the writes that it lacks.
+    /// Answers a replica's request for the writes that it lacks, with a partial or a full resync.
     pub(super) fn on_psync(
         &mut self,
         link: PeerLink,
@@ -164,54 +162,60 @@ impl ReplicaSetMember {
         if theirs.term > self.term && self.is_primary() {
             self.on_newer_term(theirs.term, None, ctx);
         }
-        let redirect = match self.role {
-            MemberRole::Replica { of } => Some(of),
-            // With monitors a primary may not know yet that a later one exists. It refuses.
-            MemberRole::Primary => (theirs.term > self.term).then_some(None),
-        };
-        if let Some(primary) = redirect {
-            return ctx.send(
-                from,
-                Message::NotPrimary {
-                    session,
-                    term: self.term,
-                    primary,
-                },
-            );
+        // With monitors, a primary stays in its role even if the replica knows a later term.
+        if !self.is_primary() || theirs.term > self.term {
+            let primary = match self.role {
+                MemberRole::Replica { of } => of,
+                MemberRole::Primary => None,
+            };
+            let refusal = Message::NotPrimary {
+                session,
+                term: self.term,
+                primary,
+            };
+            return ctx.send(from, refusal);
         }
+
+        // A new connection aborts the copy that was begun for an old one.
         self.running_resyncs
-            .retain(|(running, _)| running.node != from || *running == link);
-        // The backlog contains the bytes after the first offset, up to the second.
+            .retain(|resync| resync.link.node != from || resync.link == link);
+
+        if let Some(start) = self.resume_offset(theirs, ctx)
+            && let Some(versions) = self.log.since(start)
+        {
+            let missed = self.log.end() - start;
+            let answer = ResyncAnswer {
+                how: Resync::Partial { missed },
+                data: self.data_set(),
+                versions,
+            };
+            ctx.send(from, Message::Resync { session, answer });
+            self.add_follower(link, start, ctx);
+        } else {
+            self.request_full_resync(link, ctx);
+        }
+    }
+
+    /// Returns the offset at which a replica that holds `theirs` can resume from the backlog.
+    fn resume_offset(&self, theirs: &DataSetInfo, ctx: &MemberContext) -> Option<u64> {
         let end = self.log.end();
-        let backlog = (
-            self.log.start().max(end.saturating_sub(ctx.policy.backlog)),
-            end,
-        );
-        let resume_at = if let FailoverMode::Members { .. } = ctx.policy.failover {
-            // MongoDB: back to where the logs part, and on from there, as far as the oplog reaches.
+        let backlog_start = self.log.start().max(end.saturating_sub(ctx.policy.backlog));
+
+        if let FailoverMode::Members { .. } = ctx.policy.failover {
+            // MongoDB resumes where the logs diverge, if the oplog reaches back that far.
             let common = theirs
                 .lineage
                 .common_offset(theirs.offset, &self.lineage, end);
-            (common >= backlog.0).then_some(common)
+            (common >= backlog_start).then_some(common)
         } else {
-            let wanted = (theirs.identity.replid, theirs.offset + 1);
-            let can_resume =
-                !theirs.identity.has_unshared_offset && self.identity.can_resume(wanted, backlog);
+            let can_resume = !theirs.identity.has_unshared_offset
+                && self.identity.can_resume(
+                    theirs.identity.replid,
+                    theirs.offset,
+                    backlog_start..end,
+                );
             can_resume.then_some(theirs.offset)
-        };
-        let Some((start, versions)) = resume_at.and_then(|at| Some((at, self.log.since(at)?)))
-        else {
-            return self.request_full_resync(link, ctx);
-        };
-        let answer = ResyncAnswer {
-            how: Resync::Partial {
-                missed: end - start,
-            },
-            data: self.data_set(),
-            versions,
-        };
-        ctx.send(from, Message::Resync { session, answer });
-        self.add_follower(link, start, ctx);
+        }
     }
 
     pub(super) fn add_follower(&mut self, link: PeerLink, acked: u64, ctx: &MemberContext) {
@@ -227,7 +231,8 @@ impl ReplicaSetMember {
         self.followers.sort_by_key(|follower| follower.node);
     }
 
-    /// True if the message belongs to the connection to the primary; otherwise answers it by a reset.
+    /// Returns true if a message belongs to the connection to the primary. Otherwise answers it
+    /// with a reset.
     pub(super) fn accepts(&mut self, link: PeerLink, term: u64, ctx: &mut MemberContext) -> bool {
         let is_accepted = self.is_upstream(link) && term >= self.term;
         if is_accepted {
@@ -248,7 +253,8 @@ impl ReplicaSetMember {
         self.follows(link.node) && self.upstream.has_session(link.session)
     }
 
-    /// The answer to `Psync`. A repeated question may have two answers: ignores the second.
+    /// Handles the answer to `Psync`. A repeated request may get two answers, and the second is
+    /// ignored.
     pub(super) fn on_resync_answer(
         &mut self,
         link: PeerLink,
@@ -264,6 +270,7 @@ impl ReplicaSetMember {
         {
             return;
         }
+
         if let Resync::Partial { missed } = answer.how {
             let start = answer.data.offset - missed;
             if start > self.log.end() {
@@ -271,13 +278,13 @@ impl ReplicaSetMember {
             }
             self.discard_after(start, DiscardReason::RolledBack, ctx);
             self.adopt(&answer.data);
-            answer
-                .versions
-                .iter()
-                .for_each(|version| self.append(version, ctx));
+            for version in answer.versions.iter() {
+                self.append(version, ctx);
+            }
         } else {
             self.install_snapshot(answer, ctx);
         }
+
         self.upstream = ConnectionState::Up { session };
         let replid = self.identity.replid;
         let offset = self.log.end();
@@ -297,7 +304,7 @@ impl ReplicaSetMember {
         );
     }
 
-    /// The primary sent the write that follows `start`.
+    /// Handles the primary's write that follows offset `start`.
     pub(super) fn on_data(&mut self, start: u64, version: &Arc<Version>, ctx: &mut MemberContext) {
         if matches!(self.upstream, ConnectionState::Connecting { .. }) || start > self.log.end() {
             // The answer to `Psync` was lost, or there is a hole in the stream.
@@ -381,21 +388,23 @@ impl ReplicaSetMember {
         &mut self,
         from: NodeId,
         session: Option<ConnectionId>,
-        (term, offset, commit_point): (u64, u64, Option<u64>),
+        progress: PrimaryProgress,
         ctx: &mut MemberContext,
     ) {
+        let PrimaryProgress {
+            term,
+            offset,
+            commit_point,
+        } = progress;
         if term < self.term {
-            let (session, term, primary) =
-                (session.unwrap_or(0), self.term, self.role.primary(ctx.me));
-            return ctx.send(
-                from,
-                Message::NotPrimary {
-                    session,
-                    term,
-                    primary,
-                },
-            );
+            let refusal = Message::NotPrimary {
+                session: session.unwrap_or(0),
+                term: self.term,
+                primary: self.role.primary(ctx.me),
+            };
+            return ctx.send(from, refusal);
         }
+
         let is_newer = match self.role {
             // An administrator promoted two members in one term: the one with the lower number stays primary.
             MemberRole::Primary => term > self.term || from < ctx.me,
@@ -407,22 +416,24 @@ impl ReplicaSetMember {
         if self.follows(from) {
             self.note_primary_alive(ctx);
         }
+
         let Some(session) = session else { return };
-        if !self.is_upstream(PeerLink {
+        let link = PeerLink {
             node: from,
             session,
-        }) {
+        };
+        if !self.is_upstream(link) {
             ctx.send(from, Message::Reset { session });
         } else if self.upstream == (ConnectionState::Up { session }) {
             if offset > self.log.end() {
-                // The writes before this ping should have come before it: there is a hole.
+                // Writes arrive before the ping that follows them, so there is a gap.
                 return self.connect(ctx);
             }
             self.commit_point = self.commit_point.max(commit_point);
         }
     }
 
-    /// The other end does not know this connection.
+    /// Closes a connection that the other end does not know. A replica then reconnects.
     pub(super) fn on_reset(&mut self, link: PeerLink, ctx: &mut MemberContext) {
         self.followers.retain(|follower| follower.link() != link);
         if self.is_upstream(link) {
@@ -430,7 +441,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// `from` answers that it is not the primary, or that the primary's term is over.
+    /// Handles the answer of `from` that it is not the primary, or that this primary's term is
+    /// over.
     pub(super) fn on_not_primary(
         &mut self,
         from: NodeId,

@@ -1,9 +1,9 @@
-//! Clients' requests: the primary executes them, other members forward or refuse them. And waiting for
-//! replicas.
+//! Clients' requests in a replica set. The primary executes them and waits for replicas. Other
+//! members forward or refuse them.
 //!
-//! WAIT (Redis) and a write concern (MongoDB) wait for the same event: enough replicas have acknowledged the
-//! offset of the write. After its time-out WAIT answers with the number of replicas so far; a write concern
-//! lets the client run into its own time-out. Neither undoes the write.
+//! `WAIT` (Redis) and a write concern (MongoDB) both wait until enough replicas have acknowledged
+//! the offset of the write. After its timeout, `WAIT` answers with the number of replicas so far,
+//! while a write concern lets the client time out. Neither undoes the write.
 
 use std::{mem, sync::Arc};
 
@@ -22,7 +22,8 @@ use super::{
     member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
 };
 
-/// After this time the client of a forwarded write has certainly given up. Nobody tells the primary when.
+/// The time after which a primary forgets a forwarded write. It does not learn when the client
+/// gives up, so this is longer than any client waits.
 const FORWARDED_WAIT_LIMIT: SimDuration = SimDuration::secs(3_600);
 
 impl ReplicaSetMember {
@@ -50,7 +51,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A request that another member has forwarded.
+    /// Handles a request that another member has forwarded.
     pub(super) fn on_forward(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         match self.role {
             MemberRole::Primary => match self.remote_writer(ctx) {
@@ -80,22 +81,21 @@ impl ReplicaSetMember {
         }
     }
 
+    /// Executes a client's write as the primary, unless too few replicas or regions keep up.
     fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         let op = request.op;
         let required = ctx.policy.min_replicas;
         if required > 0 {
             let good = self.good_replicas(ctx.policy.max_lag, ctx);
             if good < required {
-                return reply(
-                    request,
-                    OperationOutcome::NoReplicas { good, required },
-                    ctx,
-                );
+                let answer = OperationOutcome::NoReplicas { good, required };
+                return reply(request, answer, ctx);
             }
         }
         if let Some(region) = self.throttled_by(ctx) {
             return reply(request, OperationOutcome::Throttled { region }, ctx);
         }
+
         let Some(version) = self.new_version(request, ctx) else {
             return;
         };
@@ -105,6 +105,7 @@ impl ReplicaSetMember {
         }
         self.append_and_stream(&version, ctx);
         self.track_unreplicated(ctx);
+
         let offset = self.log.end();
         let request = Arc::clone(request);
         let write = ReplicatingWrite {
@@ -116,9 +117,10 @@ impl ReplicaSetMember {
             write.answer(0, ctx);
             return self.advance_commit(ctx);
         }
+
         let timeout = match write.request.wait {
             Some(wait) => wait.timeout,
-            // A client here gives up by itself.
+            // If the client asked this member, the member learns when it gives up.
             None if write.request.client == ctx.me => SimDuration::ZERO,
             None => FORWARDED_WAIT_LIMIT,
         };
@@ -139,12 +141,13 @@ impl ReplicaSetMember {
             self.leaderships.saturating_sub(1),
         );
         if ctx.uses_timestamps() {
-            // A write that lost to one of another region is in the past of this leader all the same.
+            // The leader's previous write precedes this one, even if it lost to another region's.
             version
                 .context
                 .raise(version.dot.node, version.dot.counter - 1);
-            // The other regions would ignore a write that is older than the one it replaces. The service does
-            // not say what it does if a clock is behind; here the leader stamps later than what it holds.
+            // The other regions would ignore a write that is older than the one it replaces. The
+            // service does not document what it does if a clock is behind. Here the leader uses a
+            // later timestamp than that of the stored version.
             let has_own_stamp =
                 matches!(*request.action, KeyOperation::Write { stamp: Some(_), .. });
             if !has_own_stamp && let Some(last) = ctx.store.held(request.key).versions().first() {
@@ -154,7 +157,7 @@ impl ReplicaSetMember {
         Some(version)
     }
 
-    /// Replicas have acknowledged more: answers the clients that waited for that.
+    /// Answers the clients whose writes enough replicas have now acknowledged.
     pub(super) fn answer_acknowledged(&mut self, ctx: &mut MemberContext) {
         let done = self.replicating_writes.ids(|write| {
             self.acknowledged(write.offset) >= write.required_replicas()
@@ -167,7 +170,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The time-out of a write: WAIT answers with the number of replicas so far.
+    /// Stops waiting for replicas after a write's timeout. `WAIT` answers with the number of
+    /// replicas so far.
     pub(super) fn on_wait_timeout(&mut self, op: OperationId, ctx: &mut MemberContext) {
         let Some(write) = self.replicating_writes.remove(op) else {
             return;
@@ -177,8 +181,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The member is primary no longer: closes the connections of clients in WAIT. A write concern gets no
-    /// answer.
+    /// Closes the connections of clients in `WAIT`, because the member is no longer primary. A
+    /// client with a write concern gets no answer.
     pub(super) fn disconnect_waiting(&mut self, ctx: &mut MemberContext) {
         for (_, write) in mem::take(&mut self.replicating_writes).iter() {
             if write.request.wait.is_some() {

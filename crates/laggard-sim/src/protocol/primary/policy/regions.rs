@@ -19,7 +19,7 @@ use crate::base::SimDuration;
 /// region.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RegionPolicy {
-    /// By replica set: the name of its region.
+    /// The name of each replica set's region.
     pub names: Vec<Arc<str>>,
     /// One region takes the writes, and the others apply its log in its order (Cosmos DB). `None`: every region
     /// takes writes, and the last writer of an item wins (DynamoDB global tables).
@@ -29,10 +29,12 @@ pub struct RegionPolicy {
 /// A table with one write region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SingleWriteRegion {
-    /// The region that takes the writes.
+    /// The index of the region that accepts the writes.
     pub write_region: usize,
-    /// The level of the account. Writes pay for it, and it is the default of reads.
+    /// The consistency level of the account. It decides what writes wait for, and is the default
+    /// for reads.
     pub level: ReadConsistency,
+    /// How far other regions may fall behind under bounded staleness.
     pub bound: StalenessBound,
 }
 
@@ -48,7 +50,7 @@ pub struct StalenessBound {
 }
 
 /// How fresh a read is, the strongest first.
-// DynamoDB knows the first and the last.
+// DynamoDB has only the first and the last.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
 )]
@@ -58,7 +60,7 @@ pub struct StalenessBound {
 pub enum ReadConsistency {
     /// It misses no write that was acknowledged before it began: in its own region under `async`, anywhere
     /// under `one_log`.
-    // DynamoDB has the one, Cosmos DB the other.
+    // DynamoDB has the first meaning, and Cosmos DB the second.
     Strong,
     /// It is at most as far behind as the bound says.
     #[serde(rename = "bounded_staleness")]
@@ -80,6 +82,7 @@ impl ReadConsistency {
         self.into()
     }
 
+    /// All levels, the strongest first.
     pub const ALL: [Self; 5] = [
         Self::Strong,
         Self::Bounded,
@@ -88,12 +91,14 @@ impl ReadConsistency {
         Self::Eventual,
     ];
 
+    /// Returns the level with this name in presets, or `None` if there is none.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|level| level.name() == text)
     }
 
-    /// How many of a region's `members` a read asks. For levels that promise anything about other clients'
-    /// writes, one of them must belong to any majority (Cosmos DB: 2 of 4). Otherwise one is enough.
+    /// Returns how many of a region's `members` a read asks. A level that covers other clients'
+    /// writes must overlap every majority (Cosmos DB: 2 of 4). For the others, one member is
+    /// enough.
     pub fn replicas_to_read(self, members: usize) -> usize {
         match self {
             Self::Strong | Self::Bounded => members + 1 - majority(members),
@@ -109,8 +114,9 @@ impl fmt::Display for ReadConsistency {
 }
 
 impl Default for StalenessBound {
-    /// Cosmos DB's defaults (`maxStalenessPrefix` 100, `maxIntervalInSeconds` 5). It requires at least
-    /// 100,000 versions and 300 s of an account with several regions, which is more than a person can watch.
+    /// Returns Cosmos DB's defaults (`maxStalenessPrefix` 100, `maxIntervalInSeconds` 5). The real
+    /// service requires at least 100,000 versions and 300 s with several regions, which is too long
+    /// to watch.
     fn default() -> Self {
         Self {
             versions: 100,
@@ -146,7 +152,7 @@ impl RegionPolicy {
     }
 }
 
-/// More than half of `members`.
+/// Returns the smallest number that is more than half of `members`.
 pub fn majority(members: usize) -> usize {
     members / 2 + 1
 }

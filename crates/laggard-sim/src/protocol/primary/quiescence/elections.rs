@@ -1,5 +1,5 @@
-//! Elections that chance decides. The next one may end differently than all before it, so no bounded look-ahead can
-//! rule it out.
+//! Whether a future election may still move data. Elections depend on random draws, so the next one
+//! may end differently from all before it, and no bounded look-ahead can rule that out.
 
 use crate::{
     action::{FailoverMode, PrimaryPolicy, majority},
@@ -15,15 +15,15 @@ impl Simulation {
         };
         let members_elect = matches!(policy.failover, FailoverMode::Members { .. });
         let may_recur = self.may_suspect_wrongly()
-            || members_elect
+            || (members_elect
                 && self
                     .node_ids()
-                    .any(|node| self.keeps_standing(node, policy));
+                    .any(|node| self.keeps_standing(node, policy)));
         let takes_data = |receiver, source| {
             self.can_talk(receiver, source)
                 && self.differ(receiver, source)
                 && (self.group(source).contains(&receiver)
-                    || policy.regions.is_some() && self.may_lead(receiver, policy))
+                    || (policy.regions.is_some() && self.may_lead(receiver, policy)))
         };
         let mut sources = self
             .node_ids()
@@ -40,7 +40,8 @@ impl Simulation {
         self.can_reach(a, b) && self.can_reach(b, a)
     }
 
-    /// True if a link may lose messages, or delay one in a million, until its silence starts a failover.
+    /// Returns true if a link may be silent for long enough to start a failover, because it loses
+    /// messages or delays one in a million that long.
     pub(crate) fn may_suspect_wrongly(&self) -> bool {
         let Some(policy) = self.settings().primary() else {
             return false;
@@ -64,7 +65,8 @@ impl Simulation {
         })
     }
 
-    /// True if this member hears no primary, and others hear it ask for votes.
+    /// Returns true if this member receives nothing from a primary, and its requests for votes
+    /// reach others.
     fn keeps_standing(&self, node: NodeId, policy: &PrimaryPolicy) -> bool {
         let is_heard = |primary| {
             primary == node || self.follows(node) == Some(primary) && self.can_reach(primary, node)
@@ -77,8 +79,9 @@ impl Simulation {
                 .any(|other| *other != node && self.can_reach(node, *other))
     }
 
-    /// True if this member is primary, or may become so without a command. A short log does not exclude it: it may
-    /// come to follow a primary with a later term, which counts for more than the writes of others.
+    /// Returns true if this member is primary, or may become primary without a command. A short log
+    /// does not exclude it, because it may first follow a primary with a later term, and votes
+    /// compare terms before offsets.
     fn may_lead(&self, node: NodeId, policy: &PrimaryPolicy) -> bool {
         let group = self.group(node);
         let has_voters = if let Some(monitors) = policy.monitors() {
@@ -92,6 +95,6 @@ impl Simulation {
                 .filter(|voter| **voter == node || self.can_talk(node, **voter));
             voters.count() >= majority(group.len())
         };
-        policy.priority(node) > 0 && has_voters || self.primaries().any(|primary| primary == node)
+        (policy.priority(node) > 0 && has_voters) || self.primaries().any(|primary| primary == node)
     }
 }

@@ -3,7 +3,7 @@
 //! ```text
 //! leader of eu                 leader of us
 //!    │ ── Resync ───────────────► │   I have your writes up to this position
-//!    │ ◄─────── Writes, Writes … ─│   the writes that a majority of us has, in the order of its log
+//!    │ ◄─────── Writes, Writes … ─│   the writes that a majority in us has, in log order
 //!    │ ◄──────────────── Ping ─── │   every second
 //!    │ ── Ack ──────────────────► │   every second, and at once if a write waits for it
 //! ```
@@ -13,7 +13,7 @@ use std::sync::Arc;
 use crate::{
     base::{KeyId, NodeId, OperationId, WriteId},
     data::{KeyState, Version},
-    protocol::{MessageHeader, MessageKind},
+    protocol::{MessageHeader, MessageKind, message_info::channel},
 };
 
 use super::super::ConnectionId;
@@ -22,11 +22,12 @@ use super::super::ConnectionId;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct LogPosition {
     pub offset: u64,
-    /// `None` at the beginning of the log.
+    /// The write that ends at `offset`, or `None` at the beginning of the log.
     pub write: Option<WriteId>,
 }
 
-/// The writes after offset `start`, up to `end`. Without a start: all data at `end`.
+/// The writes after offset `start`, up to `end`. A batch without a start contains all data as of
+/// `end`.
 #[derive(Debug, Clone)]
 pub struct WriteBatch {
     pub start: Option<u64>,
@@ -34,9 +35,11 @@ pub struct WriteBatch {
     pub writes: Arc<[Arc<Version>]>,
 }
 
+/// A message between regions, or between the members of a region for a read.
 #[derive(Debug, Clone)]
 pub enum RegionMessage {
-    /// The leader of a region asks for another region's writes after `have`; `None`: for everything.
+    /// The leader of a region asks for another region's writes after `have`, or for all data if
+    /// `have` is `None`.
     Resync {
         session: ConnectionId,
         have: Option<LogPosition>,
@@ -71,7 +74,8 @@ pub enum RegionMessage {
         key: KeyId,
         attempt: u32,
     },
-    /// The sender's data, the end of its log, and how far it knows that every region has the log.
+    /// The answer to `Read`. `offset` is the end of the sender's log, and `everywhere` is the
+    /// offset that it knows every region to have.
     ReadReply {
         op: OperationId,
         held: KeyState,

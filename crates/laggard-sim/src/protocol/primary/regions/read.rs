@@ -1,4 +1,4 @@
-//! Reads in a region: the members that are asked, and what must be known before the answer.
+//! Reads in a region: which members are asked at each level, and when the client is answered.
 //!
 //! ```text
 //! eventual, consistent prefix   one member of the region, at random
@@ -8,9 +8,9 @@
 //! strong (DynamoDB)             the leader, once a majority confirms that it still leads
 //! ```
 //!
-//! DynamoDB's leader holds a lease. Here it asks, which promises the same and costs a round trip. In Cosmos
-//! DB's one log every member holds a prefix of the log. So `eventual` shows nothing that `consistent_prefix`
-//! would not; it just does not promise so.
+//! DynamoDB's leader holds a lease. Here it asks a majority instead, which gives the same guarantee
+//! and costs a round trip. In Cosmos DB every member holds a prefix of the shared log, so
+//! `eventual` behaves like `consistent_prefix` without guaranteeing it.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ use crate::{
 use super::super::{
     MemberTimer, ReplicaSetMember,
     member_context::MemberContext,
-    regional::{RegionalRead, StrongRead},
+    regional::{MemberData, RegionalRead, StrongRead},
     write::reply,
 };
 use super::RegionMessage;
@@ -33,6 +33,7 @@ use super::RegionMessage;
 const RETRY_AFTER: SimDuration = SimDuration::secs(1);
 
 impl ReplicaSetMember {
+    /// Starts a client's read by asking as many members of the region as its level needs.
     pub(in super::super) fn read_regional(
         &mut self,
         request: &Arc<ClientRequest>,
@@ -46,19 +47,20 @@ impl ReplicaSetMember {
         if level == ReadConsistency::Strong && regions.one_log.is_none() {
             return self.send_to_writer(request, ctx);
         }
+
+        // Shuffles the candidates (Fisher–Yates).
         let mut candidates = self.available_members(ctx);
-        let mut stream = ctx.draws(RandomPurpose::ReadReplica, request.cause);
+        let mut draws = ctx.draws(RandomPurpose::ReadReplica, request.cause);
         for last in (1..candidates.len()).rev() {
-            candidates.swap(last, stream.index(last + 1));
+            candidates.swap(last, draws.index(last + 1));
         }
+
         let required = level.replicas_to_read(self.group.len());
-        let request = Arc::clone(request);
-        let answered = Vec::new();
         let read = RegionalRead {
-            request,
+            request: Arc::clone(request),
             level,
             candidates,
-            answered,
+            answered: Vec::new(),
             required,
             attempt: 0,
             best: None,
@@ -91,7 +93,7 @@ impl ReplicaSetMember {
         match read.candidates.pop() {
             Some(to) if to == ctx.me => {
                 let held = ctx.store.held(key).clone();
-                self.on_read_reply(to, op, (&held, self.log.end()), ctx);
+                self.on_read_reply(to, op, &held, self.log.end(), ctx);
             }
             Some(to) => ctx.send_to_region(to, RegionMessage::Read { op, key, attempt }),
             None if read.level == ReadConsistency::Session => {
@@ -105,12 +107,13 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A member of the region answers: `held` is its data, `offset` the end of its log.
+    /// Handles a member's answer to a read. `held` is its data, and `offset` is the end of its log.
     pub(super) fn on_read_reply(
         &mut self,
         from: NodeId,
         op: OperationId,
-        (held, offset): (&KeyState, u64),
+        held: &KeyState,
+        offset: u64,
         ctx: &mut MemberContext,
     ) {
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
@@ -129,8 +132,11 @@ impl ReplicaSetMember {
             }
             ReadConsistency::Bounded | ReadConsistency::Strong => {
                 read.answered.push(from);
-                if read.best.as_ref().is_none_or(|(best, _)| *best < offset) {
-                    read.best = Some((offset, held.clone()));
+                if read.best.as_ref().is_none_or(|best| best.offset < offset) {
+                    read.best = Some(MemberData {
+                        held: held.clone(),
+                        offset,
+                    });
                 }
                 self.answer_if_ready(op, ctx);
             }
@@ -142,13 +148,14 @@ impl ReplicaSetMember {
         ctx.reply(op, OperationOutcome::Found(found));
     }
 
-    /// Answers if enough members have, and if every region has the result where the level demands it.
+    /// Answers the client once enough members have answered. A strong read also waits until every
+    /// region has the result.
     fn answer_if_ready(&mut self, op: OperationId, ctx: &mut MemberContext) {
         let global_offset = self.regional.global_offset;
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
             return;
         };
-        let Some((offset, held)) = &read.best else {
+        let Some(MemberData { held, offset }) = &read.best else {
             return;
         };
         let is_everywhere = read.level != ReadConsistency::Strong || *offset <= global_offset;
@@ -165,7 +172,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Too few members have answered: asks all others of the region.
+    /// Asks all remaining members of the region, because too few have answered in time.
     pub(in super::super) fn retry_read(&mut self, op: OperationId, ctx: &mut MemberContext) {
         let mut candidates = self.available_members(ctx);
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
@@ -175,7 +182,8 @@ impl ReplicaSetMember {
         };
         read.attempt += 1;
         if read.answered.len() >= read.required {
-            // The answers are there. Asks again whether every region has the data by now.
+            // Enough members have answered, so they are asked again whether every region has the
+            // data by now.
             read.answered.clear();
         }
         candidates.retain(|node| !read.answered.contains(node));
@@ -187,7 +195,7 @@ impl ReplicaSetMember {
         ctx.set_timer(MemberTimer::RetryRead(op), RETRY_AFTER);
     }
 
-    /// A leader asks the other members whether it still leads, before it answers a strong read.
+    /// Starts a strong read at a leader by asking the other members whether they still follow it.
     pub(in super::super) fn confirm_read(
         &mut self,
         request: &Arc<ClientRequest>,
@@ -198,6 +206,7 @@ impl ReplicaSetMember {
         for to in self.others(ctx.me) {
             ctx.send_to_region(to, RegionMessage::ConfirmLeader { op, term });
         }
+
         let held = ctx.store.held(request.key).clone();
         let offset = self.log.end();
         let is_committed = offset <= self.regional.committed;
@@ -208,6 +217,7 @@ impl ReplicaSetMember {
             confirmed_by: Vec::new(),
         };
         self.regional.unconfirmed_reads.insert(op, read);
+
         if !is_committed {
             // No client waits for writes of other regions, so the leader has not asked for acknowledgements
             // of them.
@@ -234,7 +244,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Answers the strong reads that a majority has confirmed, if it also has their data.
+    /// Answers the strong reads for which a majority has confirmed the leader and holds the data.
     pub(super) fn answer_confirmed_reads(&mut self, ctx: &mut MemberContext) {
         let needed = majority(self.group.len()) - 1;
         let committed = self.regional.committed;

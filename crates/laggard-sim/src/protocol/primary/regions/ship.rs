@@ -1,8 +1,9 @@
 //! Replication between regions: the leader of a region takes the writes of other regions, and sends its own.
 //!
-//! Only writes that a majority of the region has leave it. So no election in the region takes back a write
-//! that another region has seen. A new leader takes all data, and so does one that is too far behind for the
-//! other's log. Under last-write-wins it merges them; with one log they replace its own.
+//! A write leaves its region only once a majority of the region has it, so no election there can
+//! undo a write that another region has seen. A new leader fetches all data of the other regions,
+//! and so does a leader that is too far behind for their logs. Under last-write-wins it merges that
+//! data. With one log it replaces its own data.
 
 use std::sync::Arc;
 
@@ -34,7 +35,7 @@ enum EmptyBatch {
 }
 
 impl ReplicaSetMember {
-    /// The member has become the leader of its region, and connects to the other regions.
+    /// Connects to the other regions, because the member has become the leader of its own.
     pub(in super::super) fn start_leading_region(&mut self, ctx: &mut MemberContext) {
         self.regional.reset_connections();
         self.regional.committed = 0;
@@ -49,10 +50,16 @@ impl ReplicaSetMember {
         self.regional.unconfirmed_reads = OperationTable::default();
     }
 
-    /// The periodic run of a region's leader: pings and acknowledges, and replaces silent connections.
+    /// Does the periodic work of a region's leader.
     pub(in super::super) fn regions_cron(&mut self, ctx: &mut MemberContext) {
         self.advance_commit(ctx);
-        let now = ctx.now();
+        self.ping_downstream_regions(ctx);
+        self.reconnect_silent_regions(ctx);
+        self.acknowledge_regions(Some(self.cron_count), ctx);
+    }
+
+    /// Pings the leaders that receive this region's writes, and forgets those that are down.
+    fn ping_downstream_regions(&mut self, ctx: &mut MemberContext) {
         let round = self.cron_count;
         for downstream in &mut self.regional.downstreams {
             let Some(DownstreamRegion {
@@ -77,6 +84,11 @@ impl ReplicaSetMember {
                 *downstream = None;
             }
         }
+    }
+
+    /// Tries another member of each region whose connection is not up or has gone silent.
+    fn reconnect_silent_regions(&mut self, ctx: &mut MemberContext) {
+        let now = ctx.now();
         let timeout = SimDuration(ctx.policy.ack_every.0 * MAX_SILENT_PERIODS);
         let mut lost = Vec::new();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
@@ -96,20 +108,16 @@ impl ReplicaSetMember {
         for region in lost {
             self.connect_region(region, ctx);
         }
-        self.acknowledge_regions(Some(round), ctx);
     }
 
     /// Asks the presumed leader of `region` for the writes that this region lacks.
     fn connect_region(&mut self, region: usize, ctx: &mut MemberContext) {
         let have = self.position_in(region, ctx);
-        if !ctx
-            .policy
-            .regions
-            .as_ref()
-            .is_some_and(|regions| regions.feeds(region, self.regional.home))
-        {
+        let regions = ctx.policy.regions.as_ref();
+        if !regions.is_some_and(|regions| regions.feeds(region, self.regional.home)) {
             return;
         }
+
         let members = &ctx.policy.groups[region].members;
         let upstream = &mut self.regional.upstreams[region];
         let is_up = |i: &usize| ctx.is_believed_up(members[(upstream.contact + i) % members.len()]);
@@ -118,6 +126,7 @@ impl ReplicaSetMember {
             return;
         };
         upstream.contact = (upstream.contact + next) % members.len();
+
         self.sessions += 1;
         let session = self.sessions;
         upstream.link = ConnectionState::Connecting { session };
@@ -134,13 +143,11 @@ impl ReplicaSetMember {
         if ctx.one_log().is_none() {
             return self.regional.upstreams[region].position;
         }
-        let offset = self.log.end();
-        Some(LogPosition {
-            offset,
-            write: self.log.entry_at(offset)?,
-        })
+        self.log.position_at(self.log.end())
     }
 
+    /// Answers another region's request for the writes after `have`. If the log does not contain
+    /// that position, the answer is a copy of all data.
     pub(super) fn on_resync(
         &mut self,
         link: PeerLink,
@@ -154,8 +161,9 @@ impl ReplicaSetMember {
         if let MemberRole::Replica { of: leader } = self.role {
             return ctx.send_to_region(from, RegionMessage::NotLeader { session, leader });
         }
+
         let region = ctx.policy.group_index(from);
-        let known = have.filter(|have| self.log.entry_at(have.offset) == Some(have.write));
+        let known = have.filter(|have| self.log.position_at(have.offset) == Some(*have));
         if let Some(have) = known {
             // A write that has left the region was on a majority of it.
             self.regional.committed = self.regional.committed.max(have.offset);
@@ -168,19 +176,15 @@ impl ReplicaSetMember {
             scanned,
             announced: scanned,
         });
+
         if known.is_some() {
             // The other leader waits for an answer even if there are no new writes.
             self.send_writes(region, EmptyBatch::Send, ctx);
         } else {
-            let writes = self.contents_at(committed, ctx);
-            let end = LogPosition {
-                offset: committed,
-                write: self.log.entry_at(committed).flatten(),
-            };
             let batch = WriteBatch {
                 start: None,
-                end,
-                writes,
+                end: self.log.position_or_offset(committed),
+                writes: self.contents_at(committed, ctx),
             };
             ctx.send_to_region(from, RegionMessage::Writes { session, batch });
         }
@@ -209,6 +213,7 @@ impl ReplicaSetMember {
         if committed <= downstream.scanned && empty == EmptyBatch::Skip {
             return;
         }
+
         let Some(new) = self.log.since(downstream.scanned) else {
             return;
         };
@@ -222,13 +227,10 @@ impl ReplicaSetMember {
         if writes.is_empty() && empty == EmptyBatch::Skip {
             return;
         }
-        let end = LogPosition {
-            offset,
-            write: self.log.entry_at(offset).flatten(),
-        };
+
         let batch = WriteBatch {
             start: Some(downstream.announced),
-            end,
+            end: self.log.position_or_offset(offset),
             writes,
         };
         downstream.announced = offset;
@@ -257,8 +259,8 @@ impl ReplicaSetMember {
         self.answer_confirmed_reads(ctx);
     }
 
-    /// Tells other regions how far a majority of this one has their writes. Without a `round`, only if that
-    /// is new and a write may wait for it.
+    /// Tells other regions how many of their writes a majority of this region has. Outside a
+    /// periodic `round`, it does so only if the offset has grown and a write may wait for it.
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
         let has_one_log = ctx.one_log().is_some();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
@@ -271,8 +273,8 @@ impl ReplicaSetMember {
             } else {
                 position
             };
-            let is_news = has_one_log && offset > upstream.acknowledged;
-            if round.is_some() || is_news {
+            let is_awaited = has_one_log && offset > upstream.acknowledged;
+            if round.is_some() || is_awaited {
                 upstream.acknowledged = offset;
                 let to = ctx.policy.groups[region].members[upstream.contact];
                 ctx.send_to_region(
@@ -287,7 +289,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A majority of another region has the log up to `offset`.
+    /// Records that a majority of another region has the log up to `offset`.
     pub(super) fn on_region_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
         let region = ctx.policy.group_index(link.node);
         let downstream = self.regional.downstreams[region].as_ref();
@@ -299,8 +301,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The leader of the write region updates how much of the log every region has. If reads depend on it, it
-    /// tells the others.
+    /// Updates the offset that every region has, if this member leads the write region. In a strong
+    /// account it announces the offset, because reads wait for it.
     fn announce_global_offset(&mut self, ctx: &mut MemberContext) {
         let Some(log) = ctx
             .one_log()
@@ -308,6 +310,7 @@ impl ReplicaSetMember {
         else {
             return;
         };
+
         let offsets = self.regional.region_offsets.iter().enumerate();
         let others = offsets
             .filter(|(region, _)| *region != log.write_region)
@@ -316,10 +319,13 @@ impl ReplicaSetMember {
             .min()
             .unwrap_or(u64::MAX)
             .min(self.regional.committed);
-        self.regional.unreplicated.retain(|(end, _)| *end > offset);
+        self.regional
+            .unreplicated
+            .retain(|write| write.end > offset);
         if offset <= self.regional.global_offset {
             return;
         }
+
         self.regional.global_offset = offset;
         if log.level == ReadConsistency::Strong {
             let leaders = self
@@ -336,20 +342,23 @@ impl ReplicaSetMember {
         self.answer_ready_reads(ctx);
     }
 
-    /// Every region has the log up to `offset`.
+    /// Records that every region has the log up to `offset`. A leader passes this on to its
+    /// followers.
     pub(super) fn on_global_offset(&mut self, offset: u64, ctx: &mut MemberContext) {
         if offset <= self.regional.global_offset {
             return;
         }
         self.regional.global_offset = offset;
-        for follower in self.followers.iter().filter(|_| self.is_primary()) {
-            ctx.send_to_region(follower.node, RegionMessage::GlobalOffset { offset });
+        if self.is_primary() {
+            for follower in &self.followers {
+                ctx.send_to_region(follower.node, RegionMessage::GlobalOffset { offset });
+            }
         }
         self.answer_ready_reads(ctx);
     }
 
-    /// `from` does not lead its region: the next attempt goes to the leader that it knows, or to the next
-    /// member.
+    /// Handles the answer that a member does not lead its region. The next attempt goes to the
+    /// leader that it names, or else to the next member.
     pub(super) fn on_not_leader(
         &mut self,
         link: PeerLink,
@@ -359,11 +368,8 @@ impl ReplicaSetMember {
         let region = ctx.policy.group_index(link.node);
         let members = &ctx.policy.groups[region].members;
         let upstream = &mut self.regional.upstreams[region];
-        if upstream.link
-            == (ConnectionState::Connecting {
-                session: link.session,
-            })
-        {
+        let session = link.session;
+        if upstream.link == (ConnectionState::Connecting { session }) {
             upstream.link = ConnectionState::Down;
             let known =
                 leader.and_then(|leader| members.iter().position(|member| *member == leader));
@@ -371,39 +377,34 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The leader of another region is alive, and has sent its log up to `offset`.
+    /// Handles a ping from the leader of another region, which has sent its log up to `offset`.
     pub(super) fn on_region_ping(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
         let region = ctx.policy.group_index(link.node);
         let position = self.position_in(region, ctx);
         let upstream = &mut self.regional.upstreams[region];
-        if upstream.link
-            != (ConnectionState::Up {
-                session: link.session,
-            })
-        {
+        let session = link.session;
+        if upstream.link != (ConnectionState::Up { session }) {
             return;
         }
         upstream.last_heard = ctx.now();
-        // The writes before this ping should have come before it: there is a hole.
+        // Writes arrive before the ping that follows them, so a larger offset shows a gap.
         if position.is_none_or(|position| position.offset < offset) {
             self.connect_region(region, ctx);
         }
     }
 
-    /// Another region sent writes.
+    /// Handles a batch of writes from another region.
     pub(super) fn on_region_writes(
         &mut self,
         link: PeerLink,
         batch: &WriteBatch,
         ctx: &mut MemberContext,
     ) {
-        let (
-            PeerLink {
-                node: from,
-                session,
-            },
-            WriteBatch { start, end, writes },
-        ) = (link, batch);
+        let PeerLink {
+            node: from,
+            session,
+        } = link;
+        let WriteBatch { start, end, .. } = batch;
         let region = ctx.policy.group_index(from);
         let have = self
             .position_in(region, ctx)
@@ -418,33 +419,21 @@ impl ReplicaSetMember {
             // There is a hole in the stream, or the answer to `Resync` was lost.
             return self.connect_region(region, ctx);
         }
+
         let was_connecting = matches!(upstream.link, ConnectionState::Connecting { .. });
         upstream.link = ConnectionState::Up { session };
         if end.offset > upstream.position.map_or(0, |position| position.offset) || start.is_none() {
             upstream.position = Some(*end);
         }
-        match *start {
-            _ if ctx.one_log().is_none() => {
-                for version in writes.iter() {
-                    self.merge_foreign(version, ctx);
-                }
-            }
-            Some(start) => {
-                let known = usize::try_from((have - start) / ENTRY_BYTES).unwrap_or(usize::MAX);
-                for version in writes.iter().skip(known) {
-                    self.append_and_stream(version, ctx);
-                }
-                if writes.len() > known {
-                    self.request_acks(ctx);
-                }
-            }
-            None => self.replace_log(end.offset, writes, ctx),
-        }
+        self.apply_batch(batch, have, ctx);
+
         if was_connecting {
-            let missed = |start| Resync::Partial {
-                missed: end.offset.saturating_sub(start),
+            let how = match *start {
+                Some(start) => Resync::Partial {
+                    missed: end.offset.saturating_sub(start),
+                },
+                None => Resync::Full,
             };
-            let how = start.map_or(Resync::Full, missed);
             ctx.emit(ReplicationEvent::RegionResynced {
                 from,
                 how,
@@ -455,8 +444,29 @@ impl ReplicaSetMember {
         self.advance_commit(ctx);
     }
 
-    /// Under last-write-wins: appends a write of another region to the own log, unless the stored version
-    /// wins.
+    /// Adds the writes of another region to the log. This region has that region's log up to `have`.
+    fn apply_batch(&mut self, batch: &WriteBatch, have: u64, ctx: &mut MemberContext) {
+        if ctx.one_log().is_none() {
+            for version in batch.writes.iter() {
+                self.merge_foreign(version, ctx);
+            }
+            return;
+        }
+        let Some(start) = batch.start else {
+            return self.replace_log(batch.end.offset, &batch.writes, ctx);
+        };
+
+        let known = usize::try_from((have - start) / ENTRY_BYTES).unwrap_or(usize::MAX);
+        for version in batch.writes.iter().skip(known) {
+            self.append_and_stream(version, ctx);
+        }
+        if batch.writes.len() > known {
+            self.request_acks(ctx);
+        }
+    }
+
+    /// Appends a write of another region to the log, unless the stored version wins under
+    /// last-write-wins.
     fn merge_foreign(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
         let held = ctx.store.held(version.key).versions().first();
         let is_known =
@@ -466,8 +476,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The own log is no prefix of the write region's: replaces all data. The other members of this region
-    /// must resynchronise.
+    /// Replaces all data, because this log is not a prefix of the write region's. The other members
+    /// of this region must then resynchronise.
     fn replace_log(&mut self, offset: u64, contents: &[Arc<Version>], ctx: &mut MemberContext) {
         let held_before = ctx.store.digest();
         replace_all(contents, DiscardReason::Resynced, ctx);
