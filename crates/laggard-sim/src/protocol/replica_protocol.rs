@@ -1,4 +1,5 @@
-//! The trait that each protocol implements for one replica, and what a replica has at hand while it acts.
+//! The trait that each protocol implements for one replica, and the context that its handlers
+//! receive.
 
 use std::sync::Arc;
 
@@ -14,7 +15,7 @@ use super::{
     sql::policy::AdminOrder,
 };
 
-/// What a replica has at hand while it acts.
+/// The store, clock, inputs and outputs of a replica while it handles one event.
 pub(super) struct ReplicaContext<'d, 'a> {
     pub(super) me: NodeId,
     pub(super) store: &'d mut Store,
@@ -64,12 +65,13 @@ impl ReplicaContext<'_, '_> {
         self.out.push(ReplicaOutput::SetTimer { timer, after });
     }
 
-    /// By the monotonic clock.
+    /// Returns the time by the monotonic clock.
     pub(super) fn now(&self) -> SimTime {
         SimTime(self.inputs.monotonic.0)
     }
 
-    /// This replica's draws for the thing with this number.
+    /// Returns this replica's random stream for `purpose`. Each `number` gives an independent
+    /// stream.
     pub(super) fn draws(&self, purpose: RandomPurpose, number: u64) -> RandomStream {
         self.inputs
             .seed
@@ -90,7 +92,8 @@ impl ReplicaContext<'_, '_> {
         node == self.me || self.inputs.believed_up[node.index()]
     }
 
-    /// The next write of `key` here, with an empty context. Without a `stamp` the replica's clock gives one.
+    /// Creates this replica's next version of `key`, with an empty context. Without a `stamp`, the
+    /// replica's clock gives one.
     pub(super) fn new_version(
         &mut self,
         key: KeyId,
@@ -104,13 +107,13 @@ impl ReplicaContext<'_, '_> {
             inputs,
             ..
         } = self;
-        let dot = store.next_dot((*me, inputs.placement.nodes), key);
+        let dot = store.next_dot(*me, inputs.placement.nodes, key);
         let stamp =
             stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
         let id = *inputs.next_write;
         inputs.next_write.0 += 1;
-        let name = inputs.version_counts.count_next(key);
-        Version::new(id, name, value, stamp, dot)
+        let number = inputs.version_counts.count_next(key);
+        Version::new(id, number, value, stamp, dot)
     }
 }
 
@@ -123,43 +126,46 @@ pub enum AdminCommand {
     Repair,
     /// Become the primary.
     Promote(PromotionMethod),
+    /// Perform an administrator's task on a SQL server.
     Sql(AdminOrder),
     /// The settings of a SQL server have changed.
     Reload,
 }
 
-/// One replica under one protocol. Its store and clock outlive the protocol's state and come with the
-/// context.
+/// The behaviour of one replica under one protocol. The store and the clock are not part of the
+/// protocol's state, and come with the context.
 pub(super) trait ReplicaProtocol {
-    /// The run begins: sets the timers.
+    /// Sets the timers at the start of a run.
     fn start(&mut self, ctx: &mut ReplicaContext);
 
     fn on_request(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext);
 
-    /// Ignores messages of other protocols.
+    /// Handles another replica's message, and ignores those of other protocols.
     fn on_message(&mut self, from: NodeId, body: &ProtocolMessage, ctx: &mut ReplicaContext);
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut ReplicaContext);
 
-    /// Ignores commands that mean nothing under this protocol.
+    /// Carries out an order, and ignores those that mean nothing under this protocol.
     fn on_admin(&mut self, _order: AdminCommand, _ctx: &mut ReplicaContext) {}
 
-    /// A clean shutdown begins: saves to disk, and tells the replicas that would otherwise wait for this one.
+    /// Begins a clean shutdown: saves to disk, and tells the replicas that would otherwise wait for
+    /// this one.
     fn shut_down(&mut self, ctx: &mut ReplicaContext);
 
     /// Loses all that was in memory only.
     fn crash(&mut self, ctx: &mut ReplicaContext);
 
-    /// After [`Self::crash`]: loses the disk as well.
+    /// Loses the disk as well. This is called after [`Self::crash`].
     fn lose_disk(&mut self, ctx: &mut ReplicaContext);
 
-    /// The process is up again after a crash.
+    /// Starts the process again after a crash.
     fn restart(&mut self, ctx: &mut ReplicaContext);
 
-    /// Forgets an operation after its client has given up. Returns how many answers had come that count.
+    /// Forgets an operation after its client has given up. Returns the number of answers that
+    /// counted towards its level.
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16;
 
-    /// `None` where all replicas are equals.
+    /// Returns the role that the replica believes it has, or `None` if all replicas are equals.
     fn current_role(
         &self,
         me: NodeId,

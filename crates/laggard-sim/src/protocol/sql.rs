@@ -8,18 +8,21 @@
 //! ```
 //!
 //! ```text
-//! handlers         the trait `ReplicaProtocol`
-//! replica          the state of one server; `context`: what it has at hand
-//! commit           clients' requests: row locks, commits that wait, reads that wait
+//! handlers         the implementation of `ReplicaProtocol`
+//! replica          the state of one server
+//! context          the context that a server's handlers receive
+//! commit           clients' requests: row locks, and commits and reads that wait
 //! sender           a primary's connections to its standbys, with TCP's retransmissions
 //! receiver         a standby's connection to its primary
-//! apply            a standby applies what it has received, or cannot
-//! lifecycle        start, stop, promotion, rewind; `admin`: the tasks of an administrator
-//! patroni          managed failover; `lock_store`: etcd
-//! log, message     the log; the messages between servers
+//! apply            storing and applying received entries on a standby
+//! lifecycle        start, stop, promotion and rewind
+//! admin            the tasks of an administrator
+//! patroni          managed failover
+//! lock_store       Patroni's etcd
+//! log, message     the log, and the messages between servers
 //! event            events, errors and timers
-//! policy           the rules during a run; `preset_config`: in a preset
-//! quiescence       the servers seen from outside
+//! policy           the settings
+//! quiescence       views of the servers, and whether a message brings new data
 //! ```
 //!
 //! The load balancer is `sim/clients/balancer.rs`.
@@ -41,7 +44,9 @@ mod receiver;
 pub(super) mod replica;
 mod sender;
 
-pub use event::{DemotionCause, ReplicationFault, ServerPool, SqlError, SqlEvent, SqlTimer};
+pub(crate) use event::SqlTimer;
+pub use event::{DemotionCause, ReplicationFault, ServerPool, SqlError, SqlEvent};
 pub use lock_store::LockStore;
-pub use message::SqlMessage;
-pub use replica::{ApplyState, ProcessState, ReceiverState, SqlRole, SqlServer};
+use message::SqlMessage;
+pub(crate) use replica::SqlServer;
+pub use replica::{ApplyState, ProcessState, ReceiverState, SqlRole};

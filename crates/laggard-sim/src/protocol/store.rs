@@ -1,4 +1,4 @@
-//! The durable half of a replica: one slot per key.
+//! The data of a replica, with one slot for each key.
 
 use std::sync::Arc;
 
@@ -7,13 +7,14 @@ use crate::{
     data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
 };
 
-/// The actor that stands for a replica's disk in version vectors: on the first disk `node` itself, on each
-/// later one a number beyond all `nodes`.
+/// Returns the actor that stands for a replica's `disk` in version vectors. For the first disk this
+/// is `node` itself, and for each later one a number beyond all `nodes`.
 pub fn actor(node: NodeId, nodes: u16, disk: u16) -> NodeId {
     NodeId(node.0.saturating_add(nodes.saturating_mul(disk)))
 }
 
-/// The inverse of [`actor`]: the replica, and the number of its disk from 0.
+/// Returns the replica and the number of its disk, counted from 0. This is the inverse of
+/// [`actor`].
 pub fn replica_of(actor: NodeId, nodes: u16) -> (NodeId, u16) {
     (NodeId(actor.0 % nodes.max(1)), actor.0 / nodes.max(1))
 }
@@ -27,6 +28,7 @@ struct KeySlot {
     purged_tombstone: Option<Arc<Version>>,
 }
 
+/// The state of every key at one replica.
 #[derive(Debug, Clone)]
 pub struct Store {
     pub(super) me: NodeId,
@@ -108,6 +110,7 @@ impl Store {
             .collect()
     }
 
+    /// Returns the share of one key in the digest of the store, given the digest of its state.
     pub(super) fn key_digest(key: KeyId, content: u64) -> u64 {
         if content == 0 {
             0
@@ -116,9 +119,10 @@ impl Store {
         }
     }
 
-    /// The next dot of `key` at `node`, one of `nodes`. Each disk has its own actor, so that no dot names two
-    /// writes and no context claims to include lost ones (Riak: actor epochs).
-    pub(super) fn next_dot(&mut self, (node, nodes): (NodeId, u16), key: KeyId) -> Dot {
+    /// Returns the next dot of `key` at `node`, in a cluster of `nodes`. Each disk has its own
+    /// actor, so that no dot names two writes and no context claims to include lost ones (Riak:
+    /// actor epochs).
+    pub(super) fn next_dot(&mut self, node: NodeId, nodes: u16, key: KeyId) -> Dot {
         let node = actor(node, nodes, self.disks_lost);
         let slot = self.slot(key);
         slot.counter += 1;
@@ -128,7 +132,7 @@ impl Store {
         }
     }
 
-    /// The first `count` dots of `key` at this replica are taken.
+    /// Marks the first `count` dots of `key` at this replica as used.
     pub(super) fn skip_dots(&mut self, key: KeyId, count: u32) {
         self.slot(key).counter = count;
     }
@@ -156,7 +160,7 @@ impl Store {
     pub(super) fn adopt_counters(&mut self, other: &Self) {
         if self.disks_lost != other.disks_lost {
             self.disks_lost = other.disks_lost;
-            self.slots.iter_mut().for_each(|slot| slot.counter = 0);
+            self.reset_counters();
         }
         for (slot, old) in self.slots.iter_mut().zip(&other.slots) {
             slot.counter = slot.counter.max(old.counter);
@@ -166,7 +170,13 @@ impl Store {
     /// Begins a new actor, as on a new disk. Call this after losing some of the replica's own writes.
     pub(super) fn start_actor_epoch(&mut self) {
         self.disks_lost += 1;
-        self.slots.iter_mut().for_each(|slot| slot.counter = 0);
+        self.reset_counters();
+    }
+
+    fn reset_counters(&mut self) {
+        for slot in &mut self.slots {
+            slot.counter = 0;
+        }
     }
 
     /// Replaces the disk by an empty one.
@@ -182,7 +192,8 @@ impl Store {
         u8::try_from(self.slots.len().next_power_of_two().trailing_zeros()).unwrap_or(u8::MAX)
     }
 
-    /// The keys that are not empty. Most rounds of gossip send the same list as the one before.
+    /// Returns the keys that are not empty, with their states. The list is cached, because most
+    /// rounds of gossip send the same one as the round before.
     pub(super) fn shared_contents(&mut self) -> Arc<[(KeyId, KeyState)]> {
         let shared = self.shared.take().unwrap_or_else(|| {
             let held = self.contents().filter(|(_, held)| !held.is_empty());

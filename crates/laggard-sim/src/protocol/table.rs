@@ -1,16 +1,18 @@
-//! The protocols. Code that must work with any of them builds its `match` from this table.
+//! The table of protocols. Code that must work with any of them builds its `match` from this table.
 
-/// One row for each protocol: its name, its folder, and the types that the folder defines.
+/// Calls the macro `$make` with one row for each protocol: its name, its module, and the types that
+/// the module defines.
 ///
 /// ```text
-/// row       file                trait                floor
-/// policy    policy.rs           ProtocolPolicy       1       its rules during a run
-/// message   message.rs          MessageInfo          2       the messages between its replicas
-/// replica   replica.rs          ReplicaProtocol      2       one replica; `new(me, &policy, seed)`
+/// column    file          trait              purpose
+/// policy    policy.rs     ProtocolPolicy     the settings
+/// message   message.rs    MessageInfo        the messages between replicas
+/// replica   replica.rs    ReplicaProtocol    one replica, made by `new(me, &policy, seed)`
 /// ```
 ///
-/// Besides, `quiescence.rs` (floor 3) has the function `brings_new_data`. If a folder lacks any of this, the program
-/// does not compile. The sections of a preset that choose a protocol are listed in `laggard-preset`.
+/// Each module also has the function `quiescence::brings_new_data`. The crate does not compile if
+/// any of this is missing. The sections of a preset that choose a protocol are listed in
+/// `laggard-preset`.
 macro_rules! each_protocol {
     ($make:ident) => {
         $make! {
@@ -38,7 +40,8 @@ macro_rules! each_protocol {
     };
 }
 
-/// The type that a row names, in the file with this path. `boxed` keeps the enum small that contains it.
+/// Expands to the type that a row names, in the module with this path. A `boxed` type keeps the
+/// enum that contains it small.
 macro_rules! type_in {
     ($($file:ident)::+, boxed $name:ident) => { Box<$($file)::+::$name> };
     ($($file:ident)::+, $name:ident) => { $($file)::+::$name };

@@ -2,7 +2,7 @@
 
 use super::{
     ApplyState, ProcessState, ReceiverState, SqlError, SqlEvent, SqlRole, SqlServer,
-    context::SqlContext,
+    context::{DurationRange, SqlContext},
     log::LogRecord,
     message::SqlMessageBody,
     policy::{AdminOrder, AdminTask as Task},
@@ -10,11 +10,11 @@ use super::{
 };
 use crate::base::{NodeId, SimDuration};
 
-/// Patroni has looked at the lock 7 to 12 s after its start (Patroni rule 4).
-const PATRONI_START: (SimDuration, SimDuration) = (SimDuration::secs(7), SimDuration::secs(12));
+/// The time from Patroni's start until it first checks the lock (Patroni rule 4).
+const PATRONI_START: DurationRange = DurationRange::millis(7_000, 12_000);
 
 impl SqlServer {
-    /// Why the server `me` cannot carry out this order now.
+    /// Returns the reason why the server `me` cannot carry out this order now, or `None` if it can.
     pub(crate) fn order_error(
         &self,
         me: NodeId,
@@ -66,11 +66,14 @@ impl SqlServer {
         }
     }
 
-    /// Why an administrator cannot promote this server now.
+    /// Returns the reason why this server cannot be promoted now, or `None` if it can.
     pub(crate) fn promotion_error(&self) -> Option<&'static str> {
-        match self.role {
-            SqlRole::Promoting(_) => Some("its promotion has begun already"),
-            _ => (!self.is_running()).then_some("its database does not run"),
+        if matches!(self.role, SqlRole::Promoting(_)) {
+            Some("its promotion has begun already")
+        } else if !self.is_running() {
+            Some("its database does not run")
+        } else {
+            None
         }
     }
 
@@ -116,6 +119,7 @@ impl SqlServer {
         }
     }
 
+    /// Sends `body` to every other server. `number` takes the place of a connection's number.
     pub(super) fn broadcast(&mut self, number: u64, body: &SqlMessageBody, ctx: &mut SqlContext) {
         for peer in ctx.peers() {
             self.send(peer, number, body.clone(), ctx);

@@ -1,8 +1,9 @@
-//! A standby receives entries at once, stores them soon, and applies them later. Only then do its readers see them.
+//! Applying the log on a standby. It receives entries at once, stores them soon, and applies them
+//! later. Only then do its readers see them.
 
 use super::{
     ApplyState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
-    context::SqlContext,
+    context::{DurationRange, SqlContext},
     log::{LogRecord, RowChange, SqlEntry, SqlPosition},
     policy::BinlogFormat,
     replica::ReceivedBatch,
@@ -12,32 +13,38 @@ use crate::{
     protocol::in_order::{has_value, put},
 };
 
-/// A PostgreSQL standby's disk has an entry after 0.2 to 0.6 ms (PostgreSQL rule 1).
-const DISK_FLUSH: (SimDuration, SimDuration) = (SimDuration::micros(200), SimDuration::micros(400));
-/// A shorter wait between receiving and applying is no event.
+/// The time until a PostgreSQL standby has an entry on disk (PostgreSQL rule 1).
+const DISK_FLUSH: DurationRange = DurationRange {
+    shortest: SimDuration::micros(200),
+    longest: SimDuration::micros(600),
+};
+/// The shortest wait between receiving and applying a write that is reported as an event.
 const NOTICEABLE_DELAY: SimDuration = SimDuration::millis(50);
 
 impl SqlServer {
-    /// The log has grown beyond `from`: decides when the standby stores and applies the new entries.
+    /// Decides when the standby stores and applies the new entries after `from`.
     pub(super) fn queue_for_apply(&mut self, from: SqlPosition, ctx: &mut SqlContext) {
         let end = self.log.end();
         let now = ctx.now;
         let mut draws = ctx.draws(RandomPurpose::ApplyDelay, end.writes);
-        let flush = SimDuration(DISK_FLUSH.0.0 + draws.below(DISK_FLUSH.1.0));
+        let flush = DISK_FLUSH.sample(&mut draws);
         let mut stored_at = if ctx.policy.is_postgres() {
             now + flush
         } else {
             now
         };
+
         let newest = self
             .log
             .between(from, end)
             .filter_map(SqlEntry::version)
             .last()
-            .map(|it| it.id);
-        // Only commits take time.
-        let delay = newest.map(|_| ctx.policy.apply[ctx.me.index()].sample(&mut draws));
-        let mut applied_at = stored_at + delay.unwrap_or(SimDuration::ZERO);
+            .map(|version| version.id);
+        // Only commits take time to apply.
+        let mut applied_at = stored_at;
+        if newest.is_some() {
+            applied_at = stored_at + ctx.policy.apply[ctx.me.index()].sample(&mut draws);
+        }
         if let Some(last) = self.replay.backlog.back() {
             stored_at = stored_at.max(last.stored_at);
             applied_at = applied_at.max(last.applied_at);
@@ -48,11 +55,13 @@ impl SqlServer {
             stored_at,
             applied_at,
         });
+
         let is_slow =
             applied_at.since(now) >= NOTICEABLE_DELAY || self.replay.state != ApplyState::Running;
-        if let Some(write) = newest.filter(|_| is_slow) {
+        if is_slow && let Some(write) = newest {
             ctx.emit(SqlEvent::Received { write });
         }
+
         if stored_at > now {
             ctx.wake_at(stored_at, SqlTimer::Apply);
         } else {
@@ -67,19 +76,14 @@ impl SqlServer {
             return;
         }
         let before = (self.stored, self.replay.applied);
-        let stored = self
-            .replay
-            .backlog
-            .iter()
-            .rev()
-            .find(|batch| batch.stored_at <= ctx.now);
-        self.stored = stored.map_or(self.stored, |batch| batch.end.max(self.stored));
+        let mut newest_first = self.replay.backlog.iter().rev();
+        if let Some(batch) = newest_first.find(|batch| batch.stored_at <= ctx.now) {
+            self.stored = self.stored.max(batch.end);
+        }
+
         let mut written_at = None;
-        while let Some(&batch) = self
-            .replay
-            .backlog
-            .front()
-            .filter(|batch| batch.applied_at <= ctx.now)
+        while let Some(&batch) = self.replay.backlog.front()
+            && batch.applied_at <= ctx.now
             && let Some(entry) = self.log.next(self.replay.applied).cloned()
             && self.apply_entry(&entry, batch.received_at, ctx)
         {
@@ -92,6 +96,7 @@ impl SqlServer {
                 self.replay.backlog.pop_front();
             }
         }
+
         if before != (self.stored, self.replay.applied) {
             if ctx.policy.is_postgres() {
                 self.send_status(written_at, ctx);
@@ -101,7 +106,7 @@ impl SqlServer {
         }
     }
 
-    /// Returns false if the standby cannot apply this entry now.
+    /// Applies one entry. Returns false if the standby cannot apply it now.
     fn apply_entry(
         &mut self,
         entry: &SqlEntry,
@@ -118,7 +123,8 @@ impl SqlServer {
                 self.resolve_conflict(received_at, ctx)
             }
             (_, LogRecord::Write(version, change)) => {
-                // Only a write on a MariaDB replica makes these differ from the primary (MariaDB rules 26 to 28).
+                // These checks fail only after a client has written on a MariaDB replica (MariaDB
+                // rules 26 to 28).
                 match (change, has_value(ctx.store.held(version.key))) {
                     (RowChange::Insert, true) => {
                         return self.fail(ReplicationFault::DuplicateKey, ctx);
@@ -136,14 +142,16 @@ impl SqlServer {
         }
     }
 
+    /// Stops applying the log because of `fault`. Returns false, as the result for `apply_entry`.
     fn fail(&mut self, fault: ReplicationFault, ctx: &mut SqlContext) -> bool {
         self.replay.state = ApplyState::Failed(fault);
         ctx.emit(SqlEvent::Failed(fault));
         false
     }
 
-    /// Waits for a long query, then cancels it. The time counts from the receipt of the entry, not from the start of the
-    /// query (PostgreSQL rules 33 and 34). Returns true if no query is in the way any more.
+    /// Waits for a long query, then cancels it. The time counts from the receipt of the entry, not
+    /// from the start of the query (PostgreSQL rules 33 and 34). Returns true once no query blocks
+    /// the entry.
     fn resolve_conflict(&mut self, received_at: SimTime, ctx: &mut SqlContext) -> bool {
         let query_until = self.replay.query_until;
         let deadline = received_at + ctx.policy.postgres.max_standby_delay;
@@ -167,14 +175,10 @@ impl SqlServer {
     /// Sets the timers of the backlog again, after a start.
     pub(super) fn resume_apply(&mut self, ctx: &mut SqlContext) {
         self.apply_due(ctx);
-        let now = ctx.now;
-        for batch in self
-            .replay
-            .backlog
-            .iter()
-            .filter(|batch| batch.applied_at > now)
-        {
-            ctx.wake_at(batch.applied_at, SqlTimer::Apply);
+        for batch in &self.replay.backlog {
+            if batch.applied_at > ctx.now {
+                ctx.wake_at(batch.applied_at, SqlTimer::Apply);
+            }
         }
     }
 }

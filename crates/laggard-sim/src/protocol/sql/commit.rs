@@ -1,4 +1,5 @@
-//! Clients' requests. A commit is in the log at once, but its client may have to wait for standbys.
+//! Clients' requests on a SQL server. A commit is in the log at once, but its client may have to
+//! wait for standbys.
 
 use std::{mem, sync::Arc};
 
@@ -10,7 +11,7 @@ use super::{
         AwaitedPosition, PatroniSyncMode, SemiSyncMode, SqlPolicy, StandbySelection,
         SynchronousCommit,
     },
-    replica::{CommitStage, PendingCommit, StandbyLink},
+    replica::{CommitStage, PendingCommit, StandbyLink, UnflushedWrite},
 };
 use crate::{
     base::{OperationId, RandomPurpose, Seed, SimDuration},
@@ -33,9 +34,10 @@ const WRITER_SLEEPS_AFTER: SimDuration = SimDuration::secs(10);
 const COMMITS_PER_BOUNDARY: u64 = 667;
 
 impl SqlServer {
+    /// Executes a client's request, defers it, or answers with an error.
     pub(super) fn serve(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
         let is_writable = self.role == SqlRole::Primary
-            || !ctx.policy.is_postgres() && !ctx.policy.mariadb.read_only;
+            || (!ctx.policy.is_postgres() && !ctx.policy.mariadb.read_only);
         let error = match self.process {
             ProcessState::Stopped | ProcessState::Killed => {
                 return ctx.reply(request.op, OperationOutcome::CoordinatorDown);
@@ -51,12 +53,14 @@ impl SqlServer {
         ctx.reply(request.op, OperationOutcome::Sql(error));
     }
 
+    /// Returns true if a write must wait for a row lock, or a read for a table lock or a log
+    /// position.
     fn must_wait(&self, request: &ClientRequest, ctx: &SqlContext) -> bool {
         if !request.is_read() {
-            let locks = |it: &PendingCommit| {
-                it.version.key == request.key && it.stage != CommitStage::Shown
+            let holds_row_lock = |commit: &PendingCommit| {
+                commit.version.key == request.key && commit.stage != CommitStage::Shown
             };
-            return self.commits.pending.iter().any(locks);
+            return self.commits.pending.iter().any(holds_row_lock);
         }
         let next = self
             .log
@@ -67,36 +71,29 @@ impl SqlServer {
         is_table_locked || self.lacks_position(request, ctx)
     }
 
-    /// Only the numbers are compared, whoever wrote the entries (MariaDB rule 29). MariaDB counts only what a server
-    /// has applied as a replica (MariaDB rule 30).
+    /// Returns true if the server has not applied the log position that a read demands. Only the
+    /// numbers are compared, whoever wrote the entries (MariaDB rule 29). MariaDB counts only what
+    /// a server has applied as a replica (MariaDB rule 30).
     fn lacks_position(&self, request: &ClientRequest, ctx: &SqlContext) -> bool {
         let is_exempt = self.role == SqlRole::Primary && ctx.policy.is_postgres();
         !is_exempt && self.replay.applied.entries < request.min_position
     }
 
+    /// Queues a request that must wait, and sets the timers that limit its wait.
     fn defer(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
         let policy = ctx.policy;
-        let is_read = request.is_read();
-        let awaits_position = is_read && self.lacks_position(request, ctx);
-        let limits = [
-            (
-                Some(request.timeout).filter(|_| awaits_position),
-                SqlError::PositionNotReached,
-            ),
-            // It ends no commit that waits for a standby (PostgreSQL rule 18, MariaDB rule 24).
-            (
-                policy.statement_timeout.filter(|_| !awaits_position),
-                SqlError::StatementTimeout,
-            ),
-            (
-                policy.postgres.lock_timeout.filter(|_| !is_read),
-                SqlError::LockTimeout,
-            ),
-        ];
-        for (limit, error) in limits {
-            if let Some(limit) = limit {
-                ctx.wake_after(limit, SqlTimer::WaitTimeout(request.op, error));
-            }
+        let timer = |error| SqlTimer::WaitTimeout(request.op, error);
+        if request.is_read() && self.lacks_position(request, ctx) {
+            ctx.wake_after(request.timeout, timer(SqlError::PositionNotReached));
+        } else if let Some(limit) = policy.statement_timeout {
+            // This timeout ends no commit that waits for a standby (PostgreSQL rule 18, MariaDB
+            // rule 24).
+            ctx.wake_after(limit, timer(SqlError::StatementTimeout));
+        }
+        if !request.is_read()
+            && let Some(limit) = policy.postgres.lock_timeout
+        {
+            ctx.wake_after(limit, timer(SqlError::LockTimeout));
         }
         self.waiting.push(request.clone());
     }
@@ -136,7 +133,11 @@ impl SqlServer {
                 .stream(RandomPurpose::PageBoundary, [end.writes, 0])
                 .below(COMMITS_PER_BOUNDARY)
                 == 0;
-        end.entries + u64::from(is_beyond)
+        if is_beyond {
+            end.entries + 1
+        } else {
+            end.entries
+        }
     }
 
     fn execute(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
@@ -148,22 +149,26 @@ impl SqlServer {
         let Some(mut version) = next_version(request, ctx) else {
             return ctx.reply(op, OperationOutcome::Found(held));
         };
+
         if version.context.get(version.dot.node) + 1 != version.dot.counter {
             // The server has lost writes of its own. This one must not claim to follow them.
-            let me = (ctx.me, ctx.inputs.placement.nodes);
             ctx.store.start_actor_epoch();
-            version.dot = ctx.store.next_dot(me, request.key);
+            let nodes = ctx.inputs.placement.nodes;
+            let me = ctx.me;
+            version.dot = ctx.store.next_dot(me, nodes, request.key);
         }
+
         let version = ctx.accept(op, version);
         if self.role == SqlRole::Primary {
             self.commit(op, version, held, ctx);
         } else {
-            // A write on a replica by mistake stays there (MariaDB rule 25).
+            // A write that reaches a replica by mistake stays only there (MariaDB rule 25).
             put(&version, ctx);
             ctx.reply(op, OperationOutcome::Written(version.id));
         }
     }
 
+    /// Appends a client's write to the primary's log, and answers once the settings allow it.
     fn commit(
         &mut self,
         op: OperationId,
@@ -182,20 +187,35 @@ impl SqlServer {
             self.append(LogRecord::Cleanup, ctx);
         }
         self.append(LogRecord::Write(Arc::clone(&version), change), ctx);
-        let position = self.log.end();
+
         if policy.is_postgres() && policy.synchronous_commit == SynchronousCommit::Off {
             put(&version, ctx);
             ctx.reply(op, OperationOutcome::Written(version.id));
             if was_idle {
-                return self.flush(ctx);
-            } else if self.commits.unflushed.is_empty() {
-                let delay = ctx
-                    .draws(RandomPurpose::DiskFlush, position.writes)
-                    .below(LAZY_FLUSH.0);
-                ctx.wake_after(SimDuration(delay), SqlTimer::FlushOwnLog);
+                self.flush(ctx);
+            } else {
+                self.flush_later(UnflushedWrite { version, replaced }, ctx);
             }
-            return self.commits.unflushed.push((version, replaced));
+        } else {
+            self.await_standbys(op, version, ctx);
         }
+    }
+
+    /// Leaves the newest write in memory until the log writer's next turn.
+    fn flush_later(&mut self, write: UnflushedWrite, ctx: &mut SqlContext) {
+        if self.commits.unflushed.is_empty() {
+            let delay = ctx
+                .draws(RandomPurpose::DiskFlush, self.log.end().writes)
+                .below(LAZY_FLUSH.0);
+            ctx.wake_after(SimDuration(delay), SqlTimer::FlushOwnLog);
+        }
+        self.commits.unflushed.push(write);
+    }
+
+    /// Flushes the newest write, and keeps its commit pending until enough standbys confirm it.
+    fn await_standbys(&mut self, op: OperationId, version: Arc<Version>, ctx: &mut SqlContext) {
+        let policy = ctx.policy;
+        let position = self.log.end();
         let is_semi_sync =
             policy.semi_sync != SemiSyncMode::Off && !self.commits.is_semi_sync_suspended;
         if is_semi_sync {
@@ -204,6 +224,7 @@ impl SqlServer {
                 SqlTimer::SemiSyncTimeout(op),
             );
         }
+
         let mut stage = CommitStage::Hidden;
         if is_semi_sync && policy.semi_sync == SemiSyncMode::AfterCommit {
             stage = CommitStage::Shown;
@@ -221,12 +242,11 @@ impl SqlServer {
 
     /// Appends a record to the primary's log, in memory.
     pub(super) fn append(&mut self, record: LogRecord, ctx: &SqlContext) {
-        let SqlPosition { entries, writes } = self.log.end();
-        let writes = writes + u64::from(matches!(record, LogRecord::Write(..)));
-        let end = SqlPosition {
-            entries: entries + 1,
-            writes,
-        };
+        let mut end = self.log.end();
+        end.entries += 1;
+        if matches!(record, LogRecord::Write(..)) {
+            end.writes += 1;
+        }
         self.commits.appended_at = ctx.now;
         self.log.push(SqlEntry {
             timeline: self.timeline,
@@ -257,16 +277,15 @@ impl SqlServer {
     pub(super) fn recycle_log(&mut self, limit: SqlPosition, policy: &SqlPolicy) {
         let rules = &policy.postgres;
         if let Some(size) = rules.max_wal_size {
-            self.log.remove_old(
-                (size.saturating_add(rules.wal_keep_size) / rules.write_size).max(1),
-                limit,
-            );
+            let kept_writes = size.saturating_add(rules.wal_keep_size) / rules.write_size;
+            self.log.remove_old(kept_writes.max(1), limit);
         }
     }
 
-    /// A crash loses the commits that were only in memory.
+    /// Discards the commits that were only in memory, as a crash does.
     pub(super) fn lose_unflushed(&mut self, ctx: &mut SqlContext) {
-        for (version, replaced) in mem::take(&mut self.commits.unflushed).into_iter().rev() {
+        let unflushed = mem::take(&mut self.commits.unflushed);
+        for UnflushedWrite { version, replaced } in unflushed.into_iter().rev() {
             ctx.store.set(version.key, replaced);
             discard(&version, DiscardReason::Crashed, ctx);
         }
@@ -279,28 +298,36 @@ impl SqlServer {
         if policy.synchronous_standbys() == 0 || self.commits.is_semi_sync_suspended {
             true
         } else if policy.is_postgres() {
-            let (links, required) = self.synchronous_links(policy);
-            links.into_iter().filter(|link| confirms(link)).count() >= required
+            let links = self.synchronous_links(policy);
+            links.into_iter().filter(|link| confirms(link)).count()
+                >= self.required_confirmations(policy)
         } else {
             self.links.iter().any(confirms)
         }
     }
 
-    /// PostgreSQL's standbys whose confirmation counts, and how many must confirm.
-    pub(super) fn synchronous_links(&self, policy: &SqlPolicy) -> (Vec<&StandbyLink>, usize) {
+    /// Returns how many of PostgreSQL's synchronous standbys must confirm a commit.
+    fn required_confirmations(&self, policy: &SqlPolicy) -> usize {
+        let Some(rules) = policy.patroni else {
+            return usize::from(policy.postgres.standby_names.count);
+        };
+        let waits =
+            !self.patroni.standbys.is_empty() || rules.synchronous_mode == PatroniSyncMode::Strict;
+        usize::from(waits)
+    }
+
+    /// Returns the connections of the PostgreSQL standbys whose confirmation counts.
+    pub(super) fn synchronous_links(&self, policy: &SqlPolicy) -> Vec<&StandbyLink> {
         let streaming = self.links.iter().filter(|link| link.has_caught_up());
-        if let Some(rules) = policy.patroni {
+        if policy.patroni.is_some() {
             let chosen = &self.patroni.standbys;
-            let waits = !chosen.is_empty() || rules.synchronous_mode == PatroniSyncMode::Strict;
-            return (
-                streaming
-                    .filter(|link| chosen.contains(&link.standby))
-                    .collect(),
-                usize::from(waits),
-            );
+            return streaming
+                .filter(|link| chosen.contains(&link.standby))
+                .collect();
         }
+
         let names = &policy.postgres.standby_names;
-        let required = policy.postgres.standby_names.count.into();
+        let required = usize::from(names.count);
         let mut links: Vec<_> = streaming
             .filter(|link| required > 0 && names.rank(link.standby).is_some())
             .collect();
@@ -308,7 +335,7 @@ impl SqlServer {
             links.sort_by_key(|link| names.rank(link.standby));
             links.truncate(required);
         }
-        (links, required)
+        links
     }
 
     /// Completes the commits that enough standbys have confirmed.
@@ -319,7 +346,7 @@ impl SqlServer {
                 .commits
                 .pending
                 .iter()
-                .position(|it| it.stage != CommitStage::Confirmed)
+                .position(|commit| commit.stage != CommitStage::Confirmed)
         {
             let PendingCommit {
                 op,
@@ -342,7 +369,8 @@ impl SqlServer {
         }
     }
 
-    /// Shows the row of a pending commit, and answers its client: with `failure`, or with OK.
+    /// Makes the row of a pending commit visible, and answers its client with `failure` or with
+    /// success.
     pub(super) fn complete(
         &mut self,
         op: OperationId,
@@ -361,10 +389,11 @@ impl SqlServer {
         if stage != CommitStage::Shown {
             put(&version, ctx);
         }
-        ctx.reply(
-            op,
-            failure.map_or(OperationOutcome::Written(version.id), OperationOutcome::Sql),
-        );
+        let answer = match failure {
+            Some(error) => OperationOutcome::Sql(error),
+            None => OperationOutcome::Written(version.id),
+        };
+        ctx.reply(op, answer);
     }
 
     /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL rule 18, MariaDB rule 24).
@@ -379,7 +408,8 @@ impl SqlServer {
         }
     }
 
-    /// All waiting commits get OK together, and later ones do not wait (MariaDB rules 17 and 18).
+    /// Suspends semi-synchronous replication if this commit still waits. All waiting commits are
+    /// then acknowledged together, and later ones do not wait (MariaDB rules 17 and 18).
     pub(super) fn on_semi_sync_timeout(&mut self, op: OperationId, ctx: &mut SqlContext) {
         if self.is_running() && self.commits.pending.iter().any(|commit| commit.op == op) {
             self.commits.is_semi_sync_suspended = true;

@@ -1,18 +1,39 @@
-//! What a SQL server has at hand while it acts.
+//! The context that the handlers of a SQL server receive.
 
 use std::ops::{Deref, DerefMut};
 
 use super::{SqlEvent, SqlTimer, policy::SqlPolicy};
 use crate::{
-    base::{NodeId, RandomPurpose, SimDuration, SimTime},
+    base::{NodeId, RandomPurpose, RandomStream, SimDuration, SimTime},
     protocol::{EventKind, Timer, primary::ReplicationEvent, replica_protocol::ReplicaContext},
 };
 
-/// The context of every replica, and the rules of SQL servers.
+/// The measured range of the time that a task takes.
+#[derive(Clone, Copy)]
+pub(super) struct DurationRange {
+    pub(super) shortest: SimDuration,
+    pub(super) longest: SimDuration,
+}
+
+impl DurationRange {
+    pub(super) const fn millis(shortest: u64, longest: u64) -> Self {
+        Self {
+            shortest: SimDuration::millis(shortest),
+            longest: SimDuration::millis(longest),
+        }
+    }
+
+    /// Draws a duration uniformly from the range.
+    pub(super) fn sample(self, draws: &mut RandomStream) -> SimDuration {
+        SimDuration(self.shortest.0 + draws.below(self.longest.0 - self.shortest.0))
+    }
+}
+
+/// A [`ReplicaContext`] together with the settings of SQL servers.
 pub(super) struct SqlContext<'c, 'd, 'a> {
     replica: &'c mut ReplicaContext<'d, 'a>,
     pub(super) policy: &'a SqlPolicy,
-    /// By the monotonic clock.
+    /// The time by the monotonic clock.
     pub(super) now: SimTime,
 }
 
@@ -31,7 +52,7 @@ impl DerefMut for SqlContext<'_, '_, '_> {
 }
 
 impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
-    /// `None` under another protocol.
+    /// Wraps the context of a replica. Returns `None` under another protocol.
     pub(super) fn new(replica: &'c mut ReplicaContext<'d, 'a>) -> Option<Self> {
         Some(Self {
             policy: replica.inputs.settings.sql()?,
@@ -40,7 +61,7 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
         })
     }
 
-    /// Sets a timer, and returns when it runs out.
+    /// Sets a timer, and returns the time at which it fires.
     pub(super) fn wake_after(&mut self, after: SimDuration, timer: SqlTimer) -> SimTime {
         self.replica.set_timer(Timer::Sql(timer), after);
         self.now + after
@@ -56,14 +77,9 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
         self.report(EventKind::Replication { node, news });
     }
 
-    /// The time of a task that begins now, drawn from its measured range.
-    pub(super) fn task_duration(&self, (least, most): (SimDuration, SimDuration)) -> SimDuration {
-        SimDuration(
-            least.0
-                + self
-                    .draws(RandomPurpose::TaskDuration, self.now.0)
-                    .below(most.0 - least.0),
-        )
+    /// Draws the duration of a task that begins now.
+    pub(super) fn task_duration(&self, range: DurationRange) -> SimDuration {
+        range.sample(&mut self.draws(RandomPurpose::TaskDuration, self.now.0))
     }
 
     /// The other servers.

@@ -13,23 +13,24 @@ use crate::base::{NodeId, OperationId, WriteId};
 pub enum SqlEvent {
     /// An administrator gave this order.
     Ordered(AdminOrder),
-    /// The server takes writes from now on.
+    /// The server became a primary, and accepts writes.
     Promoted { timeline: u32 },
-    /// Patroni or a moved address made the standby follow `primary`.
+    /// Patroni or a moved address made the standby follow another primary.
     Repointed { primary: NodeId },
-    /// The standby is connected, and lacks `missed` writes.
+    /// The standby connected to its primary.
     Connected { primary: NodeId, missed: u64 },
-    /// The standby heard nothing for too long, and gave its connection up.
+    /// The standby gave up its connection after a long silence.
     TimedOut { primary: NodeId },
     /// The other end closed the standby's connection.
     Disconnected { primary: NodeId },
-    /// The primary heard nothing for too long, and gave its connection to `standby` up.
+    /// The primary gave up its connection to a standby after a long silence.
     DroppedStandby { standby: NodeId },
-    /// The standby has received writes up to `write`, and will need a noticeable time to apply them.
+    /// The standby received writes, and will need a noticeable time to apply them.
     Received { write: WriteId },
-    /// Replication stands still.
+    /// Replication stopped because of this fault.
     Failed(ReplicationFault),
-    /// The waiting commit of `write` was cancelled. Its client gets OK, though no standby has confirmed it.
+    /// A waiting commit was cancelled. Its client sees success, although no standby has confirmed
+    /// the write.
     CommitCancelled { write: WriteId },
     /// No replica acknowledged in time. Commits no longer wait.
     SemiSyncSuspended,
@@ -41,17 +42,17 @@ pub enum SqlEvent {
     QueryCancelled,
     /// The database accepts connections again.
     Ready,
-    /// The database has stopped, while its host goes on.
+    /// The database has stopped, while its host keeps running.
     DatabaseStopped,
     /// The standby does not start, as its log has diverged from its primary's.
     StartRefused,
-    /// `pg_rewind` made the server's data equal to that of `from`.
+    /// `pg_rewind` made the server's data equal to that of another server.
     Rewound { from: NodeId },
     /// `pg_rewind` found no fork between the two logs, and changed nothing.
     RewindNeedless,
     /// `pg_rewind` failed: the server's log no longer reaches back to the last common checkpoint.
     RewindFailed,
-    /// A new copy of `from` replaced the server's data.
+    /// A new copy of another server replaced the server's data.
     Copied { from: NodeId },
     /// Patroni took the leader lock.
     TookLock,
@@ -61,9 +62,9 @@ pub enum SqlEvent {
     Demoted(DemotionCause),
     /// The lock is free, but this standby is too far behind to take it.
     TooFarBehind,
-    /// Patroni gave a switchover to `candidate` up.
+    /// Patroni abandoned a switchover.
     SwitchoverRefused { candidate: NodeId },
-    /// Patroni chose the standbys that confirm commits: `count` of them, `first` among them.
+    /// Patroni chose the standbys that confirm commits.
     ChoseStandbys { first: Option<NodeId>, count: u16 },
     /// The balancer added the server to a pool.
     Offered(ServerPool),
@@ -72,7 +73,7 @@ pub enum SqlEvent {
 }
 
 impl SqlEvent {
-    /// As exports spell it.
+    /// Returns the name of the event in exported files.
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -82,7 +83,9 @@ impl SqlEvent {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ServerPool {
+    /// The servers that receive writes (`/primary`).
     Primary,
+    /// The servers that receive reads (`/replica`).
     Replica,
 }
 
@@ -90,12 +93,15 @@ pub enum ServerPool {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DemotionCause {
+    /// Patroni cannot renew the leader lock.
     EtcdUnreachable,
+    /// Another member holds the leader lock.
     LockTaken,
+    /// An administrator asked for a switchover.
     Switchover,
 }
 
-/// Why a standby gets no further. Its readers notice none of these.
+/// The reason why a standby has stopped replicating. Its readers get no error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReplicationFault {
@@ -112,7 +118,7 @@ pub enum ReplicationFault {
 }
 
 impl ReplicationFault {
-    /// MariaDB's error number. PostgreSQL only writes a line to its log.
+    /// Returns MariaDB's error number. PostgreSQL only writes a line to its log.
     pub fn mariadb_code(self) -> u16 {
         match self {
             Self::Diverged | Self::LogRemoved => 1236,
@@ -130,7 +136,9 @@ impl ReplicationFault {
 pub enum SqlError {
     /// A write reached a standby.
     ReadOnly,
+    /// The database is starting, and accepts no connections yet.
     StartingUp,
+    /// The database is shutting down.
     ShuttingDown,
     /// The server ended the session while its commit waited. The row stays.
     SessionTerminated,
@@ -145,7 +153,7 @@ pub enum SqlError {
 }
 
 impl SqlError {
-    /// As exports spell it.
+    /// Returns the name of the error in exported files.
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -181,7 +189,7 @@ pub enum SqlTimer {
     FlushOwnLog,
     /// The standby stores or applies the entries that are due.
     Apply,
-    /// The primary writes a note of its own, if it has been active.
+    /// The primary appends a record that changes no row, if it has been active.
     Note,
     /// The process of this commit runs again.
     WakeWriter(OperationId),
@@ -193,13 +201,14 @@ pub enum SqlTimer {
     Transition,
     /// The virtual address has reached this server.
     AddressMoved(NodeId),
+    /// Patroni runs its next round.
     PatroniRound,
     /// Patroni stops waiting for the answers of the other members.
     PollTimeout,
 }
 
 impl SqlTimer {
-    /// See [`crate::protocol::Timer::continues_work`].
+    /// Returns true if the timer continues work that has begun and may move data.
     pub(in crate::protocol) fn continues_work(self) -> bool {
         matches!(
             self,

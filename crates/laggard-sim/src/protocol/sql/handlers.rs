@@ -1,10 +1,11 @@
-//! The trait [`ReplicaProtocol`] for a SQL server.
+//! The implementation of [`ReplicaProtocol`] for a SQL server.
 
 use super::{
     ProcessState, ReceiverState, SqlEvent, SqlRole, SqlServer, SqlTimer,
-    context::SqlContext,
+    context::{DurationRange, SqlContext},
     log::LogRecord,
     message::{SqlMessage, SqlMessageBody as Body},
+    replica::StandbyLink,
 };
 use crate::{
     action::ClusterSettings,
@@ -17,11 +18,12 @@ use crate::{
     },
 };
 
-/// An active PostgreSQL primary writes a note of its own at this interval (PostgreSQL rules 3 and 29).
+/// The interval at which an active PostgreSQL primary appends a record that changes no row
+/// (PostgreSQL rules 3 and 29).
 const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
-/// Standbys notice that a virtual address has moved. They follow its new holder after 2.5 to 3.2 s (PostgreSQL
-/// rule 28).
-const ADDRESS_MOVE: (SimDuration, SimDuration) = (SimDuration::millis(2_400), SimDuration::secs(3));
+/// The time until standbys notice that a virtual address has moved. With the reload, they follow
+/// its new holder after 2.5 to 3.2 s (PostgreSQL rule 28).
+const ADDRESS_MOVE: DurationRange = DurationRange::millis(2_400, 3_000);
 
 impl SqlServer {
     /// Runs `action`, then everything that waited for its effect.
@@ -35,7 +37,8 @@ impl SqlServer {
         self.resume_requests(ctx);
     }
 
-    /// Sets the periodic timers of the host, each at a phase of its own.
+    /// Sets the periodic timers of the host, each at its own random phase. Patroni's first round
+    /// comes within `first_round`.
     fn start_host(&mut self, first_round: SimDuration, ctx: &mut SqlContext) {
         let mut phases = ctx.draws(RandomPurpose::CronPhase, ctx.now.0);
         if ctx.policy.is_postgres() {
@@ -47,33 +50,34 @@ impl SqlServer {
     }
 
     fn receive(&mut self, from: NodeId, message: &SqlMessage, ctx: &mut SqlContext) {
-        let link = (from, message.connection);
+        let connection = message.connection;
+        let is_from_upstream = self.is_upstream(from, connection);
         match &message.body {
-            Body::Connect(log) => self.on_connect(from, message.connection, log, ctx),
-            Body::RequestCopy => self.on_copy_request(link, ctx),
-            Body::Status { packet, report } => self.on_status(link, (*packet, *report), ctx),
+            Body::Connect(log) => self.on_connect(from, connection, log, ctx),
+            Body::RequestCopy => self.on_copy_request(from, connection, ctx),
+            Body::Status { packet, report } => {
+                self.on_status(from, connection, *packet, *report, ctx)
+            }
             Body::CloseByStandby => {
-                if let Some(index) = self
-                    .links
-                    .iter()
-                    .position(|it| (it.standby, it.connection) == link)
-                {
+                let is_closed =
+                    |link: &StandbyLink| link.standby == from && link.connection == connection;
+                if let Some(index) = self.links.iter().position(is_closed) {
                     self.end_link(index, ctx);
                 }
             }
             Body::AddressMoves => {
-                ctx.wake_after(
-                    ctx.task_duration(ADDRESS_MOVE),
-                    SqlTimer::AddressMoved(from),
-                );
+                let delay = ctx.task_duration(ADDRESS_MOVE);
+                ctx.wake_after(delay, SqlTimer::AddressMoved(from));
             }
             Body::EtcdChanged => self.on_etcd_change(ctx),
-            Body::Poll => self.on_poll(link, ctx),
-            Body::PollReply(answer) => self.on_poll_reply(link, *answer, ctx),
-            Body::Entries { .. } | Body::Accept { .. } if !self.is_upstream(link) => {
-                self.send(from, message.connection, Body::CloseByStandby, ctx);
+            Body::Poll => self.on_poll(from, connection, ctx),
+            Body::PollReply(answer) => self.on_poll_reply(from, connection, *answer, ctx),
+
+            // The remaining messages count only on the current connection to the primary.
+            Body::Entries { .. } | Body::Accept { .. } if !is_from_upstream => {
+                self.send(from, connection, Body::CloseByStandby, ctx);
             }
-            _ if !self.is_upstream(link) => {}
+            _ if !is_from_upstream => {}
             Body::Accept {
                 from: start,
                 missed,
@@ -122,14 +126,15 @@ impl SqlServer {
 impl ReplicaProtocol for SqlServer {
     fn start(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |server, ctx| {
-            server.start_host(
-                ctx.policy
-                    .patroni
-                    .map_or(SimDuration::ZERO, |rules| rules.loop_wait),
-                ctx,
-            );
-            server.date_keys(ctx);
-            (0..server.links.len()).for_each(|index| server.schedule_link_check(index, ctx));
+            let loop_wait = ctx
+                .policy
+                .patroni
+                .map_or(SimDuration::ZERO, |rules| rules.loop_wait);
+            server.start_host(loop_wait, ctx);
+            server.set_initial_key_expiry(ctx);
+            for index in 0..server.links.len() {
+                server.schedule_link_check(index, ctx);
+            }
             if server.upstream.state == ReceiverState::Streaming {
                 server.schedule_upstream_check(ctx);
             }
@@ -157,7 +162,8 @@ impl ReplicaProtocol for SqlServer {
             (AdminCommand::Sql(order), _) => server.carry_out(order, ctx),
             (AdminCommand::Promote(_), Some(rules)) => server.request_switchover(&rules, ctx),
             (AdminCommand::Promote(_), None) => server.promote(ctx),
-            // `act` lets commits go that new settings no longer hold back.
+            // After a reload, `act` completes the commits that the new settings no longer hold
+            // back.
             (AdminCommand::Reload | AdminCommand::Exchange(_) | AdminCommand::Repair, _) => {}
         });
     }
@@ -171,7 +177,8 @@ impl ReplicaProtocol for SqlServer {
         });
     }
 
-    /// Under Patroni the whole host is gone, and nobody closes its connections.
+    /// Kills the database and Patroni. Under Patroni the whole host fails, so nobody closes its
+    /// connections.
     fn crash(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |server, ctx| {
             server.kill(ctx);
@@ -187,7 +194,7 @@ impl ReplicaProtocol for SqlServer {
         self.lose_data();
     }
 
-    /// Patroni starts the database itself.
+    /// Starts the host, and the database unless Patroni will do so.
     fn restart(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |server, ctx| {
             server.start_host(SimDuration::secs(1), ctx);
@@ -197,7 +204,8 @@ impl ReplicaProtocol for SqlServer {
         });
     }
 
-    /// A commit goes on waiting without its client.
+    /// Forgets a waiting request. A pending commit keeps waiting without its client, and counts as
+    /// one answer.
     fn abandon(&mut self, op: OperationId, _: Placement) -> u16 {
         self.waiting.retain(|request| request.op != op);
         u16::from(self.commits.pending.iter().any(|commit| commit.op == op))

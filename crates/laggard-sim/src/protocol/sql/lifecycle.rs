@@ -1,11 +1,11 @@
-//! A database starts, stops, is promoted, follows another primary, or gets new data.
+//! The life cycle of a database: start, stop, promotion, change of primary, and copying data.
 
 use std::mem;
 
 use super::{
     ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlError, SqlEvent, SqlRole,
     SqlServer, SqlTimer,
-    context::SqlContext,
+    context::{DurationRange, SqlContext},
     log::{LogRecord, SqlLog, SqlPosition, TimelineId},
     message::DataCopy,
     replica::{CommitState, CopyKind, ReplayState},
@@ -17,29 +17,30 @@ use crate::{
 
 /// The time that PostgreSQL needs to start after a clean stop (PostgreSQL rule 8).
 const CLEAN_START: SimDuration = SimDuration::millis(100);
-const CRASH_RECOVERY: (SimDuration, SimDuration) =
-    (SimDuration::millis(200), SimDuration::millis(500));
+/// The time that a database needs to start after a crash.
+const CRASH_RECOVERY: DurationRange = DurationRange::millis(200, 500);
 /// The duration of a promotion by hand (PostgreSQL rule 27).
 const PROMOTION: SimDuration = SimDuration::millis(150);
 /// The duration of a promotion by Patroni (Patroni rule 1).
 const PATRONI_PROMOTION: SimDuration = SimDuration::millis(300);
-/// A running standby connects to a new primary after a reload (PostgreSQL rule 28).
-const RELOAD: (SimDuration, SimDuration) = (SimDuration::millis(100), SimDuration::millis(200));
-/// MariaDB stops its threads for that, and starts them again. Real ones mostly took this long.
-const CHANGE_MASTER: (SimDuration, SimDuration) =
-    (SimDuration::millis(100), SimDuration::millis(400));
-/// A rewind took 1.3 to 2.0 s (PostgreSQL rule 32), and mostly 0.7 to 2.4 s under `laggard-real`. A copy of a small
-/// database takes as long here.
-const COPY_TIME: (SimDuration, SimDuration) =
-    (SimDuration::millis(700), SimDuration::millis(2_400));
+/// The time that a running standby needs to reload and connect to a new primary (PostgreSQL
+/// rule 28).
+const RELOAD: DurationRange = DurationRange::millis(100, 200);
+/// The time that MariaDB needs to restart its replication threads for a new primary, as measured.
+const CHANGE_MASTER: DurationRange = DurationRange::millis(100, 400);
+/// The time of a rewind, or of a copy of a small database. A rewind took 1.3 to 2.0 s (PostgreSQL
+/// rule 32), and mostly 0.7 to 2.4 s under `laggard-real`.
+const COPY_TIME: DurationRange = DurationRange::millis(700, 2_400);
 /// A rewind by Patroni takes up to this much longer than its shortest time (Patroni rule 11).
 const PATRONI_REWIND_SPREAD: SimDuration = SimDuration::secs(2);
 /// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL
 /// rule 32).
 const REWIND_REACH: u64 = 80_000_000;
-/// A primary is under load if it has written this many entries in this time.
-const HIGH_LOAD: (u64, SimDuration) = (20, SimDuration::millis(100));
-/// A primary that was killed under load had log that no standby had in 14 of 20 runs (PostgreSQL rule 31).
+/// A primary is under load if it has written this many entries within [`HIGH_LOAD_WINDOW`].
+const HIGH_LOAD_ENTRIES: u64 = 20;
+const HIGH_LOAD_WINDOW: SimDuration = SimDuration::millis(100);
+/// The chance that a primary killed under load has entries that no standby has. It was so in 14 of
+/// 20 runs (PostgreSQL rule 31).
 const UNSENT_LOG_PERCENT: u32 = 70;
 
 impl SqlServer {
@@ -51,16 +52,10 @@ impl SqlServer {
             self.begin_copy(ctx);
         } else if is_stranded && ctx.policy.patroni.is_none() {
             ctx.emit(SqlEvent::StartRefused);
+        } else if self.process == ProcessState::Stopped {
+            self.boot(CLEAN_START, ctx);
         } else {
-            let is_clean = self.process == ProcessState::Stopped;
-            self.boot(
-                if is_clean {
-                    CLEAN_START
-                } else {
-                    ctx.task_duration(CRASH_RECOVERY)
-                },
-                ctx,
-            );
+            self.boot(ctx.task_duration(CRASH_RECOVERY), ctx);
         }
     }
 
@@ -76,7 +71,8 @@ impl SqlServer {
         }
     }
 
-    /// A clean stop begins. It ends after `duration`, or later when the standbys have the log (PostgreSQL rule 23).
+    /// Begins a clean stop. It ends after `duration`, or later when the standbys have the log
+    /// (PostgreSQL rule 23).
     pub(super) fn begin_stop(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
         self.process = ProcessState::Stopping(ctx.wake_after(duration, SqlTimer::Transition));
         self.away_since = ctx.now;
@@ -102,6 +98,7 @@ impl SqlServer {
         }
     }
 
+    /// Kills the database process. Its waiting clients lose their connections.
     pub(super) fn kill(&mut self, ctx: &mut SqlContext) {
         if self.is_down() {
             return self.disconnect(ctx);
@@ -113,6 +110,7 @@ impl SqlServer {
         for op in waiting.chain(self.commits.pending.iter().map(|commit| commit.op)) {
             ctx.reply(op, OperationOutcome::CoordinatorCrashed);
         }
+
         if self.role == SqlRole::Primary {
             let has_unsent_log = ctx.policy.is_postgres() && self.has_unsent_log(ctx);
             self.lose_unflushed(ctx);
@@ -123,31 +121,34 @@ impl SqlServer {
         self.halt(ProcessState::Killed, ctx);
     }
 
-    /// True if the primary dies between writing a record and sending it. That happens only under load.
+    /// Returns true if the primary is killed between writing a record and sending it. That happens
+    /// only under load.
     fn has_unsent_log(&self, ctx: &SqlContext) -> bool {
-        let ((count, span), end) = (HIGH_LOAD, self.log.end());
-        let earlier = end
-            .entries
-            .checked_sub(count)
-            .and_then(|entries| self.log.next(SqlPosition { entries, ..end }));
-        earlier.is_some_and(|entry| ctx.now.since(entry.written_at) <= span)
+        let end = self.log.end();
+        let Some(entries) = end.entries.checked_sub(HIGH_LOAD_ENTRIES) else {
+            return false;
+        };
+        let earlier = self.log.next(SqlPosition { entries, ..end });
+        earlier.is_some_and(|entry| ctx.now.since(entry.written_at) <= HIGH_LOAD_WINDOW)
             && ctx
                 .draws(RandomPurpose::UnsentLog, end.writes)
                 .hits(Probability::percent(UNSENT_LOG_PERCENT))
     }
 
-    /// The process ends, and with it all its connections and pauses.
+    /// Ends the process, and with it all its connections and pauses.
     fn halt(&mut self, state: ProcessState, ctx: &mut SqlContext) {
         self.process = state;
         self.close_links(ctx);
         self.disconnect(ctx);
         self.upstream.state = ReceiverState::Idle;
+
         if !ctx.policy.is_postgres() && self.role != SqlRole::Primary {
             // A replica with GTIDs drops its relay log when it starts, even the writes that it has acknowledged (seen on
             // MariaDB 10.11.19).
             self.truncate_log(self.replay.applied, ctx.now);
             self.replay.backlog.clear();
         }
+
         self.stored = self.log.end();
         self.commits.is_semi_sync_suspended = false;
         self.replay.query_until = ctx.now;
@@ -191,12 +192,13 @@ impl SqlServer {
         }
     }
 
-    /// A promotion begins. The standby first applies all that it has received.
+    /// Begins a promotion. The standby first applies all that it has received.
     pub(super) fn promote(&mut self, ctx: &mut SqlContext) {
         self.disconnect(ctx);
         self.upstream.primary = None;
         self.upstream.state = ReceiverState::Idle;
         self.upstream.fault = None;
+
         let duration = if ctx.policy.patroni.is_some() {
             PATRONI_PROMOTION
         } else {
@@ -219,6 +221,7 @@ impl SqlServer {
             applied,
             ..ReplayState::default()
         };
+
         let number = self.log.history().last_timeline().number + 1;
         self.timeline = TimelineId {
             number,
@@ -249,7 +252,7 @@ impl SqlServer {
         self.upstream.fault = None;
     }
 
-    /// The server follows `primary` from now on. A database that is down stays down.
+    /// Makes the server follow `primary`. A database that is down stays down.
     pub(super) fn follow(&mut self, primary: NodeId, ctx: &mut SqlContext) {
         let was_up = !self.is_down();
         self.demote(ctx);
@@ -271,30 +274,30 @@ impl SqlServer {
     pub(super) fn request_copy(&mut self, primary: NodeId, kind: CopyKind, ctx: &mut SqlContext) {
         self.stop_now(ctx);
         self.follow(primary, ctx);
-        self.upstream.needs = self
-            .upstream
-            .needs
-            .filter(|it| *it == CopyKind::Full)
-            .or(Some(kind));
+        if self.upstream.needs != Some(CopyKind::Full) {
+            self.upstream.needs = Some(kind);
+        }
         self.begin_copy(ctx);
     }
 
-    /// The files take their time. The server has the data of the end of it.
+    /// Waits as long as copying the files takes. The data is requested only afterwards, so the
+    /// server gets the state at the end of the copy.
     pub(super) fn begin_copy(&mut self, ctx: &mut SqlContext) {
-        let is_rewind = self.upstream.needs == Some(CopyKind::Rewind);
-        let managed = ctx
-            .policy
-            .patroni
-            .and_then(|rules| rules.rewind_time)
-            .filter(|_| is_rewind);
-        let range = managed.map_or(COPY_TIME, |least| {
-            (least, SimDuration(least.0 + PATRONI_REWIND_SPREAD.0))
-        });
-        if self.upstream.primary.is_some() {
-            self.rest_for(SimDuration(ctx.task_duration(range).0 - CLEAN_START.0), ctx);
+        if self.upstream.primary.is_none() {
+            return;
         }
+        let patroni_rewind = ctx.policy.patroni.and_then(|rules| rules.rewind_time);
+        let range = match (self.upstream.needs, patroni_rewind) {
+            (Some(CopyKind::Rewind), Some(shortest)) => DurationRange {
+                shortest,
+                longest: SimDuration(shortest.0 + PATRONI_REWIND_SPREAD.0),
+            },
+            _ => COPY_TIME,
+        };
+        self.rest_for(SimDuration(ctx.task_duration(range).0 - CLEAN_START.0), ctx);
     }
 
+    /// Replaces the server's data by the copy that it asked for, and starts the database.
     pub(super) fn on_copy(&mut self, from: NodeId, copy: &DataCopy, ctx: &mut SqlContext) {
         let Some(kind) = self.upstream.needs.take() else {
             return;
@@ -305,6 +308,7 @@ impl SqlServer {
             CopyKind::Rewind if self.try_rewind(copy, ctx) => ctx.emit(SqlEvent::Rewound { from }),
             CopyKind::Rewind => return,
         }
+
         let fork = self.log.history().common_prefix(copy.log.history());
         self.remember_discarded(fork, ctx.now);
         replace_all(&copy.rows, DiscardReason::Resynced, ctx);
@@ -315,7 +319,7 @@ impl SqlServer {
         self.boot(CLEAN_START, ctx);
     }
 
-    /// Returns false if `pg_rewind` leaves the data as it is.
+    /// Returns true if `pg_rewind` can and must replace the data. Otherwise reports why not.
     fn try_rewind(&mut self, copy: &DataCopy, ctx: &mut SqlContext) -> bool {
         let rules = &ctx.policy.postgres;
         let fork = self.log.history().common_prefix(copy.log.history());
@@ -345,7 +349,8 @@ impl SqlServer {
         };
     }
 
-    /// Without its disk the server is a standby that needs a copy. An old primary knows nobody to ask.
+    /// Makes the server a standby that needs a full copy, because its disk is lost. A former
+    /// primary has no server to ask for one.
     pub(super) fn lose_data(&mut self) {
         self.reset_data(SqlLog::new(self.timeline), SqlPosition::default());
         self.role = SqlRole::Standby;

@@ -6,18 +6,25 @@ use super::{
 };
 use crate::base::{NodeId, SimTime};
 
-/// Empty without Patroni.
+/// The leader lock in etcd.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct LeaderLock {
+    pub(super) holder: NodeId,
+    pub(super) expires: SimTime,
+}
+
+/// The contents of Patroni's etcd. Without Patroni it is empty.
 #[derive(Debug, Clone, Default)]
 pub struct LockStore {
-    /// The holder of the leader lock, and when the lock runs out.
-    pub(super) lock: Option<(NodeId, SimTime)>,
+    /// The lock as it was last taken or renewed. It may have expired since.
+    pub(super) lock: Option<LeaderLock>,
     /// The end of the leader's log at its last round.
     pub(super) leader_position: SqlPosition,
-    /// By node: when the member's own key runs out.
+    /// The time at which each member's own key expires.
     pub(super) member_keys: Vec<SimTime>,
     /// The last leader, then its synchronous standbys. In a synchronous mode only these may take the lock.
     pub(super) synchronous: Vec<NodeId>,
-    /// An administrator wants this member to lead.
+    /// The member that an administrator wants to lead.
     pub(super) candidate: Option<NodeId>,
     /// The end of the log of the leader that has stopped for this candidate.
     pub(super) handed_over: Option<SqlPosition>,
@@ -27,14 +34,20 @@ pub struct LockStore {
 
 impl LockStore {
     pub(crate) fn new(policy: Option<&SqlPolicy>) -> Self {
-        let Some((policy, rules)) = policy.and_then(|policy| Some((policy, policy.patroni?)))
-        else {
+        let Some(policy) = policy else {
             return Self::default();
         };
+        let Some(rules) = policy.patroni else {
+            return Self::default();
+        };
+
         let leader = policy.servers.initial_primary;
         let expires = SimTime::ZERO + rules.ttl;
         Self {
-            lock: Some((leader, expires)),
+            lock: Some(LeaderLock {
+                holder: leader,
+                expires,
+            }),
             member_keys: vec![expires; policy.servers.members.len()],
             synchronous: [leader]
                 .into_iter()
@@ -44,10 +57,14 @@ impl LockStore {
         }
     }
 
+    /// Returns the holder of the lock, unless it has expired.
     pub(super) fn leader(&self, now: SimTime) -> Option<NodeId> {
-        self.lock
-            .filter(|(_, expires)| *expires > now)
-            .map(|(leader, _)| leader)
+        self.valid_lock(now).map(|lock| lock.holder)
+    }
+
+    /// Returns the lock, unless it has expired.
+    pub(super) fn valid_lock(&self, now: SimTime) -> Option<LeaderLock> {
+        self.lock.filter(|lock| lock.expires > now)
     }
 
     pub(super) fn is_member(&self, node: NodeId, now: SimTime) -> bool {

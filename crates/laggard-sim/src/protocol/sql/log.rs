@@ -10,14 +10,15 @@ use crate::{
 /// The number of entries in a chunk. Clones of a log share chunks.
 const CHUNK: usize = 64;
 
-/// A place in the log: the number of entries before it, and of the writes among them.
+/// A position in the log: the number of entries before it, and the number of writes among them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct SqlPosition {
     pub(super) entries: u64,
     pub(super) writes: u64,
 }
 
-/// The time of one primary. Two promotions can have the same number, but never the same id.
+/// The id of the period in which one primary writes. Two promotions can have the same number, but
+/// never the same id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct TimelineId {
     pub(super) number: u32,
@@ -64,7 +65,7 @@ impl SqlEntry {
     }
 }
 
-/// The shape of a log without its entries: enough to tell where two logs part.
+/// The shape of a log without its entries, which is enough to find where two logs diverge.
 #[derive(Debug, Clone)]
 pub(super) struct LogHistory {
     /// Each timeline with the position before its first entry. Never empty.
@@ -96,7 +97,7 @@ impl LogHistory {
 
 #[derive(Debug, Clone)]
 pub(super) struct SqlLog {
-    /// Only the last chunk is ever short.
+    /// The entries. Only the last chunk is ever short.
     chunks: VecDeque<Arc<Vec<SqlEntry>>>,
     /// The number of entries before the first chunk.
     dropped: u64,
@@ -192,7 +193,9 @@ impl SqlLog {
         }
         let kept = usize::try_from(end.entries - self.dropped).unwrap_or(usize::MAX);
         self.chunks.truncate(kept.div_ceil(CHUNK));
-        if let Some(last) = self.chunks.back_mut().filter(|_| kept % CHUNK > 0) {
+        if kept % CHUNK > 0
+            && let Some(last) = self.chunks.back_mut()
+        {
             Arc::make_mut(last).truncate(kept % CHUNK);
         }
         let timelines = self

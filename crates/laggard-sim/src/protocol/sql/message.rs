@@ -11,14 +11,15 @@ use crate::{
     action::NodeStatus,
     base::SimTime,
     data::Version,
-    protocol::{MessageHeader, MessageInfo, MessageKind},
+    protocol::{MessageHeader, MessageInfo, MessageKind, message_info::channel},
 };
 
+/// A message between two SQL servers.
 #[derive(Debug, Clone)]
 pub struct SqlMessage {
     /// The seed key of the message.
     pub(super) cause: u64,
-    /// The standby numbers its connections, and Patroni its polls.
+    /// The number of the standby's connection, or of Patroni's poll.
     pub(super) connection: u64,
     pub(super) body: SqlMessageBody,
 }
@@ -135,8 +136,8 @@ impl SqlMessage {
         entries.iter().filter_map(SqlEntry::version).chain(rows)
     }
 
-    /// The answer of the receiver's kernel while its process does not run: it refuses the connection of a dead process,
-    /// and acknowledges packets for a frozen one.
+    /// Returns the answer of the receiver's kernel while its process does not run. The kernel
+    /// refuses connections to a dead process, and acknowledges packets for a frozen one.
     pub(crate) fn kernel_reply(&self, receiver: NodeStatus) -> Option<Self> {
         use SqlMessageBody as Body;
         let body = match (receiver, &self.body) {

@@ -1,8 +1,8 @@
-//! Patroni: beside each PostgreSQL a process that keeps the leader lock in etcd, or competes for it
-//! (`docs/rules.md#patroni`).
+//! Patroni, the process beside each PostgreSQL server that keeps the leader lock in etcd or
+//! competes for it (`docs/rules.md#patroni`).
 //!
 //! ```text
-//! every round ─┬─ no word from etcd ── the leader stops its database after `retry_timeout`
+//! every round ─┬─ etcd unreachable ─── the leader stops its database after `retry_timeout`
 //!              ├─ the lock is mine ─── renew it, run a primary, choose synchronous standbys
 //!              ├─ it is another's ──── follow that member; rewind if necessary
 //!              └─ it is free ───────── ask the others; take it if none has more of the log
@@ -11,7 +11,8 @@
 use super::{
     DemotionCause, ProcessState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer,
     SqlTimer,
-    context::SqlContext,
+    context::{DurationRange, SqlContext},
+    lock_store::LeaderLock,
     log::SqlPosition,
     message::{MemberAnswer, SqlMessageBody as Body},
     policy::{EtcdReach, PatroniRules, PatroniSyncMode, SqlPolicy},
@@ -23,24 +24,25 @@ use crate::base::{NodeId, SimDuration};
 const POLL_TIMEOUT: SimDuration = SimDuration::secs(2);
 /// The pause between a primary's attempts to reach etcd, and before the round that follows an action.
 const SHORT_PAUSE: SimDuration = SimDuration::secs(1);
-/// The pause between a standby's attempts to reach etcd. Real ones needed up to 2.5 s after its return.
-const ETCD_RETRY: (SimDuration, SimDuration) = (SHORT_PAUSE, SimDuration::millis(2_400));
+/// The pause between a standby's attempts to reach etcd. Real standbys needed up to 2.5 s after
+/// etcd returned.
+const ETCD_RETRY: DurationRange = DurationRange::millis(1_000, 2_400);
 /// After a freeze, Patroni needs this long to look at the lock (Patroni rule 5).
 const WAKE_UP: SimDuration = SimDuration::millis(300);
 /// A clean stop takes at least this long (Patroni rule 16).
 const CLEAN_STOP: SimDuration = SimDuration::millis(2_600);
-/// Patroni has a dead database running again no sooner than this (Patroni rules 3 and 16).
+/// The shortest time until Patroni starts a stopped database again (Patroni rules 3 and 16).
 const RESTART_DELAY: SimDuration = SimDuration::secs(7);
 
 fn reaches_etcd(rules: &PatroniRules, ctx: &SqlContext) -> bool {
     let me = ctx.me;
     let partitions = ctx.inputs.partitions;
-    let side = 1 + ctx
+    let side_size = 1 + ctx
         .peers()
         .filter(|peer| !partitions.blocks(me, *peer) && !partitions.blocks(*peer, me))
         .count();
     !ctx.inputs.etcd.unreachable_from.contains(&me)
-        && (rules.etcd == EtcdReach::Everywhere || 2 * side > ctx.policy.servers.members.len())
+        && (rules.etcd == EtcdReach::Everywhere || 2 * side_size > ctx.policy.servers.members.len())
 }
 
 /// The bytes of log from `position` to `end`.
@@ -55,8 +57,9 @@ impl SqlServer {
         self.patroni.round_at = Some(ctx.wake_after(after, SqlTimer::PatroniRound));
     }
 
-    /// The run begins between two rounds. The member's key and its lock date from the earlier one.
-    pub(super) fn date_keys(&self, ctx: &mut SqlContext) {
+    /// Sets the expiry of the member's key and lock as if it had renewed them one round before its
+    /// first, because the run begins between two rounds.
+    pub(super) fn set_initial_key_expiry(&self, ctx: &mut SqlContext) {
         let Some((rules, next_round)) = ctx.policy.patroni.zip(self.patroni.round_at) else {
             return;
         };
@@ -64,7 +67,10 @@ impl SqlServer {
         let expires = next_round + SimDuration(rules.ttl.0.saturating_sub(rules.loop_wait.0));
         ctx.inputs.etcd.member_keys[me.index()] = expires;
         if self.patroni.holds_lock {
-            ctx.inputs.etcd.lock = Some((me, expires));
+            ctx.inputs.etcd.lock = Some(LeaderLock {
+                holder: me,
+                expires,
+            });
         }
     }
 
@@ -76,21 +82,20 @@ impl SqlServer {
         agent.poll = None;
     }
 
-    /// Patroni shuts down cleanly, and gives its lock back.
+    /// Gives up the leader lock, and tells the other members if this one held it.
     pub(super) fn release_lock(&mut self, ctx: &mut SqlContext) {
         let is_mine = ctx.inputs.etcd.leader(ctx.now) == Some(ctx.me);
         self.patroni.holds_lock = false;
         if is_mine
-            && ctx
-                .policy
-                .patroni
-                .is_some_and(|rules| reaches_etcd(&rules, ctx))
+            && let Some(rules) = ctx.policy.patroni
+            && reaches_etcd(&rules, ctx)
         {
             ctx.inputs.etcd.lock = None;
             self.broadcast(0, &Body::EtcdChanged, ctx);
         }
     }
 
+    /// Runs the round that is due. A round that a freeze has delayed runs a moment later.
     pub(super) fn on_round_timer(&mut self, ctx: &mut SqlContext) {
         match self.patroni.round_at {
             Some(at) if at == ctx.now => self.run_round(ctx),
@@ -105,7 +110,8 @@ impl SqlServer {
         }
     }
 
-    /// `patronictl switchover`, or `failover` while the lock is free.
+    /// Asks for this member to lead, as `patronictl switchover` does, or `failover` while the lock
+    /// is free.
     pub(super) fn request_switchover(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         if self.patroni.round_at.is_none() || !reaches_etcd(rules, ctx) {
             return ctx.emit(SqlEvent::SwitchoverRefused { candidate: ctx.me });
@@ -121,6 +127,7 @@ impl SqlServer {
         };
         let me = ctx.me;
         let now = ctx.now;
+
         if !reaches_etcd(&rules, ctx) {
             let pause = if self.role == SqlRole::Standby {
                 ctx.task_duration(ETCD_RETRY)
@@ -130,6 +137,7 @@ impl SqlServer {
             self.schedule_round(pause, ctx);
             return self.act_without_etcd(&rules, ctx);
         }
+
         ctx.inputs.etcd.member_keys[me.index()] = now + rules.ttl;
         let etcd = &*ctx.inputs.etcd;
         self.patroni.etcd_lost_at = None;
@@ -138,16 +146,15 @@ impl SqlServer {
             .peers()
             .filter(|peer| etcd.is_member(*peer, now))
             .collect();
-        // Every member watches the lock, and wakes when it runs out.
-        let expiry = etcd
-            .lock
-            .map(|(_, expires)| expires.since(now))
-            .filter(|left| *left > SimDuration::ZERO);
+
         let leader = etcd.leader(now);
-        let pause = expiry
-            .filter(|_| leader != Some(me))
-            .map_or(rules.loop_wait, |it| it.min(rules.loop_wait));
+        let pause = match etcd.valid_lock(now) {
+            // A member watches another's lock, and wakes when it expires.
+            Some(lock) if lock.holder != me => lock.expires.since(now).min(rules.loop_wait),
+            _ => rules.loop_wait,
+        };
         self.schedule_round(pause, ctx);
+
         match leader {
             Some(leader) if leader != me => self.follow_leader(leader, &rules, ctx),
             _ if self.upstream.needs.is_some() => self.release_lock(ctx),
@@ -188,7 +195,7 @@ impl SqlServer {
         }
     }
 
-    /// A primary that has stepped down gives its lock back once it has stopped.
+    /// Releases the lock of a primary that has stepped down, now that its database has stopped.
     pub(super) fn on_database_stopped(&mut self, ctx: &mut SqlContext) {
         if self.patroni.round_at.is_some()
             && !self.patroni.holds_lock
@@ -209,7 +216,7 @@ impl SqlServer {
         }
     }
 
-    /// Takes or renews the lock.
+    /// Takes or renews the lock, and makes sure that the database runs as a primary.
     fn lead(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         let me = ctx.me;
         let now = ctx.now;
@@ -218,16 +225,21 @@ impl SqlServer {
             ctx.inputs.etcd.handed_over = None;
             self.broadcast(0, &Body::EtcdChanged, ctx);
         }
-        ctx.inputs.etcd.lock = Some((me, now + rules.ttl));
+        ctx.inputs.etcd.lock = Some(LeaderLock {
+            holder: me,
+            expires: now + rules.ttl,
+        });
         if matches!(self.process, ProcessState::Stopping(_)) {
             return;
         }
+
         self.patroni.holds_lock = true;
         self.patroni.poll = None;
         self.restart_database(ctx);
         if !self.is_running() {
             return;
         }
+
         ctx.inputs.etcd.leader_position = self.log.end();
         if self.role == SqlRole::Standby {
             self.promote(ctx);
@@ -237,20 +249,31 @@ impl SqlServer {
         }
         self.choose_standbys(rules.synchronous_mode, ctx);
         if let Some(candidate) = ctx.inputs.etcd.candidate {
-            let is_well = |link: &StandbyLink| link.standby == candidate && link.retries == 0;
-            let may_lead = rules.synchronous_mode == PatroniSyncMode::Off
-                || self.patroni.standbys.contains(&candidate);
-            if may_lead && self.links.iter().any(is_well) {
-                return self.step_down(DemotionCause::Switchover, ctx);
-            }
-            ctx.inputs.etcd.candidate = None;
-            if candidate != me {
-                ctx.emit(SqlEvent::SwitchoverRefused { candidate });
-            }
+            self.consider_switchover(candidate, rules, ctx);
         }
     }
 
-    /// A standby counts while it is connected and has its key in etcd (Patroni rule 12).
+    /// Steps down for `candidate` if it is healthy and may lead, and refuses the switchover otherwise.
+    fn consider_switchover(
+        &mut self,
+        candidate: NodeId,
+        rules: &PatroniRules,
+        ctx: &mut SqlContext,
+    ) {
+        let is_healthy = |link: &StandbyLink| link.standby == candidate && link.retries == 0;
+        let may_lead = rules.synchronous_mode == PatroniSyncMode::Off
+            || self.patroni.standbys.contains(&candidate);
+        if may_lead && self.links.iter().any(is_healthy) {
+            return self.step_down(DemotionCause::Switchover, ctx);
+        }
+        ctx.inputs.etcd.candidate = None;
+        if candidate != ctx.me {
+            ctx.emit(SqlEvent::SwitchoverRefused { candidate });
+        }
+    }
+
+    /// Chooses the synchronous standbys among those that are connected and have their key in etcd
+    /// (Patroni rule 12).
     fn choose_standbys(&mut self, mode: PatroniSyncMode, ctx: &mut SqlContext) {
         if mode == PatroniSyncMode::Off {
             return;
@@ -264,13 +287,11 @@ impl SqlServer {
             .filter(is_healthy)
             .map(|link| link.standby)
             .collect();
-        chosen.sort_by_key(|node| {
-            (
-                mode != PatroniSyncMode::Quorum && !self.patroni.standbys.contains(node),
-                *node,
-            )
-        });
-        if mode != PatroniSyncMode::Quorum {
+        if mode == PatroniSyncMode::Quorum {
+            chosen.sort_unstable();
+        } else {
+            // One standby is enough, and the current one is preferred.
+            chosen.sort_by_key(|node| (!self.patroni.standbys.contains(node), *node));
             chosen.truncate(1);
         }
         if chosen != self.patroni.standbys {
@@ -282,20 +303,18 @@ impl SqlServer {
             self.patroni.standbys = chosen;
             self.patroni.standbys_since = self.log.end();
         }
+
         // Standbys may take over only once they have the commits that others confirmed before them.
         let has_all = |node: &NodeId| {
             self.links.iter().any(|link| {
                 link.standby == *node && link.report.stored >= self.patroni.standbys_since
             })
         };
-        let may_take_over = self.patroni.standbys.iter().all(has_all);
-        let standbys = self
-            .patroni
-            .standbys
-            .iter()
-            .copied()
-            .filter(|_| may_take_over);
-        ctx.inputs.etcd.synchronous = [ctx.me].into_iter().chain(standbys).collect();
+        let mut synchronous = vec![ctx.me];
+        if self.patroni.standbys.iter().all(has_all) {
+            synchronous.extend(&self.patroni.standbys);
+        }
+        ctx.inputs.etcd.synchronous = synchronous;
     }
 
     fn stop_deposed_primary(&mut self, ctx: &mut SqlContext) {
@@ -313,6 +332,7 @@ impl SqlServer {
         if matches!(self.process, ProcessState::Stopping(_)) {
             return;
         }
+
         if self.upstream.primary != Some(leader) {
             self.follow(leader, ctx);
             ctx.emit(SqlEvent::Repointed { primary: leader });
@@ -327,7 +347,7 @@ impl SqlServer {
         self.restart_database(ctx);
     }
 
-    /// The lock is free (Patroni rules 10 and 11).
+    /// Runs a round in which the lock is free (Patroni rules 10 and 11).
     fn compete(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         self.patroni.holds_lock = false;
         if self.role == SqlRole::Primary {
@@ -338,6 +358,7 @@ impl SqlServer {
             self.restart_database(ctx);
             return self.schedule_round(SHORT_PAUSE, ctx);
         }
+
         let me = ctx.me;
         let now = ctx.now;
         let etcd = &mut *ctx.inputs.etcd;
@@ -346,8 +367,10 @@ impl SqlServer {
         if !self.is_running() || candidate.is_some_and(|candidate| candidate != me) {
             return;
         }
+
         if candidate.is_some() && etcd.handed_over.is_some_and(|end| self.log.end() != end) {
-            // A switchover loses nothing (Patroni rule 16). The members compete as after a failure.
+            // A switchover must lose nothing (Patroni rule 16), so the members compete as after a
+            // failure.
             etcd.candidate = None;
             ctx.emit(SqlEvent::SwitchoverRefused { candidate: me });
             self.broadcast(0, &Body::EtcdChanged, ctx);
@@ -377,7 +400,7 @@ impl SqlServer {
         }
     }
 
-    pub(super) fn on_poll(&mut self, (from, number): (NodeId, u64), ctx: &mut SqlContext) {
+    pub(super) fn on_poll(&mut self, from: NodeId, number: u64, ctx: &mut SqlContext) {
         let answer = match self.role {
             _ if self.patroni.round_at.is_none() => return,
             _ if !self.is_running() => MemberAnswer::DatabaseDown,
@@ -389,71 +412,81 @@ impl SqlServer {
 
     pub(super) fn on_poll_reply(
         &mut self,
-        (from, number): (NodeId, u64),
+        from: NodeId,
+        number: u64,
         answer: MemberAnswer,
         ctx: &mut SqlContext,
     ) {
-        if let Some(poll) = self
-            .patroni
-            .poll
-            .as_mut()
-            .filter(|_| number == self.patroni.polls_begun)
+        if number == self.patroni.polls_begun
+            && let Some(poll) = &mut self.patroni.poll
         {
             poll.answers.push((from, answer));
             self.end_poll(ctx);
         }
     }
 
-    /// Acts on the answers, if all have come or the time is over.
+    /// Acts on the answers to a poll, if all have arrived or the time is over.
     pub(super) fn end_poll(&mut self, ctx: &mut SqlContext) {
         let is_over = |poll: &mut MemberPoll| {
             poll.until <= ctx.now || poll.answers.len() == ctx.peers().count()
         };
-        let Some((rules, poll)) = ctx.policy.patroni.zip(self.patroni.poll.take_if(is_over)) else {
+        let Some(poll) = self.patroni.poll.take_if(is_over) else {
             return;
         };
-        let has_answered = |node: &NodeId| poll.answers.iter().any(|(from, _)| from == node);
-        if self.role != SqlRole::Standby {
-            if self.patroni.etcd_lost_at.is_some()
-                && !self.patroni.known_members.iter().all(has_answered)
-            {
-                self.step_down(DemotionCause::EtcdUnreachable, ctx);
+        let Some(rules) = ctx.policy.patroni else {
+            return;
+        };
+
+        if self.role == SqlRole::Standby {
+            if self.may_take_lock(&poll, &rules, ctx) {
+                self.lead(&rules, ctx);
             }
             return;
         }
+
+        // In failsafe mode a primary without etcd keeps its role only if every member answers.
+        let has_answered = |node: &NodeId| poll.answers.iter().any(|(from, _)| from == node);
+        if self.patroni.etcd_lost_at.is_some()
+            && !self.patroni.known_members.iter().all(has_answered)
+        {
+            self.step_down(DemotionCause::EtcdUnreachable, ctx);
+        }
+    }
+
+    /// Returns true if the lock is free, and the poll has found no better member than this standby.
+    fn may_take_lock(&self, poll: &MemberPoll, rules: &PatroniRules, ctx: &SqlContext) -> bool {
         let me = ctx.me;
         let synchronous = &ctx.inputs.etcd.synchronous;
-        let counts = |node: &NodeId| {
+        let is_eligible = |node: &NodeId| {
             rules.synchronous_mode == PatroniSyncMode::Off || synchronous.contains(node)
         };
         let is_better = |(node, answer): &(NodeId, MemberAnswer)| match answer {
             MemberAnswer::Primary => true,
-            MemberAnswer::Standby(position) => counts(node) && *position > self.log.end(),
+            MemberAnswer::Standby(position) => is_eligible(node) && *position > self.log.end(),
             MemberAnswer::DatabaseDown => false,
         };
-        // Any standby of a quorum may be the only one with the last commit.
-        let is_known = |node: &NodeId| {
+
+        // Any standby of a quorum may be the only one with the last commit, so all must report.
+        let has_reported = |node: &NodeId| {
+            let mut answers = poll.answers.iter();
             *node == me
-                || poll
-                    .answers
-                    .iter()
-                    .any(|(from, it)| from == node && *it != MemberAnswer::DatabaseDown)
+                || answers
+                    .any(|(from, answer)| from == node && *answer != MemberAnswer::DatabaseDown)
         };
         let knows_quorum = rules.synchronous_mode != PatroniSyncMode::Quorum
             || synchronous.first() == Some(&me)
-            || synchronous.iter().skip(1).all(is_known);
-        let is_free = reaches_etcd(&rules, ctx) && ctx.inputs.etcd.leader(ctx.now).is_none();
-        if is_free
+            || synchronous.iter().skip(1).all(has_reported);
+
+        let is_free = reaches_etcd(rules, ctx) && ctx.inputs.etcd.leader(ctx.now).is_none();
+        is_free
             && self.is_running()
-            && counts(&me)
+            && is_eligible(&me)
             && knows_quorum
             && !poll.answers.iter().any(is_better)
-        {
-            self.lead(&rules, ctx);
-        }
     }
 
-    /// The answers of Patroni's checks `/primary` and `/replica` (Patroni rules 3 and 9).
+    /// Returns whether Patroni's health checks `/primary` and `/replica` pass, in this order
+    /// (Patroni rules 3 and 9).
     pub(crate) fn health(&self, policy: &SqlPolicy) -> [bool; 2] {
         let bound = policy.patroni.and_then(|rules| rules.replica_lag);
         let is_near = bound.is_none_or(|bound| {

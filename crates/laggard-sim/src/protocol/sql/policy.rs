@@ -18,11 +18,14 @@ mod standby_names;
 pub use admin_task::{AdminOrder, AdminTask};
 pub use standby_names::{StandbyNames, StandbySelection};
 
+/// The settings of a SQL primary and its standbys.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SqlPolicy {
+    /// The database that runs.
     pub dialect: SqlDialect,
+    /// The servers, and the first primary.
     pub servers: ReplicaSet,
-    /// By node: the time from storing an entry of the log until readers see it.
+    /// For each node, the time from storing an entry of the log until readers see it.
     pub apply: Vec<LatencyDistribution>,
     /// A standby gives its connection up after this silence (`wal_receiver_timeout`, `slave_net_timeout`).
     pub receiver_timeout: SimDuration,
@@ -32,22 +35,30 @@ pub struct SqlPolicy {
     pub linear_syn_timeouts: u32,
     /// True if an attempt to connect across a partition fails at once.
     pub no_route_to_host: bool,
-    /// `statement_timeout`, `max_statement_time`; `None` is no limit.
+    /// The time limit of a statement, if there is one (`statement_timeout`, `max_statement_time`).
     pub statement_timeout: Option<SimDuration>,
+    /// What a PostgreSQL commit waits for.
     pub synchronous_commit: SynchronousCommit,
+    /// Whether a MariaDB commit waits for a replica.
     pub semi_sync: SemiSyncMode,
+    /// Which servers answer reads.
     pub reads_from: ReadPreference,
+    /// How the server of a read is chosen.
     pub routing: RoutingRules,
-    /// The defaults under MariaDB, which uses none of them.
+    /// The settings that only PostgreSQL has. MariaDB ignores them.
     pub postgres: PostgresRules,
-    /// The defaults under PostgreSQL, which uses none of them.
+    /// The settings that only MariaDB has. PostgreSQL ignores them.
     pub mariadb: MariadbRules,
+    /// The settings of Patroni, if it manages the servers.
     pub patroni: Option<PatroniRules>,
 }
 
+/// The database that a SQL server runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SqlDialect {
+    /// PostgreSQL with streaming replication.
     Postgres,
+    /// MariaDB with its binary log.
     Mariadb,
 }
 
@@ -62,24 +73,29 @@ pub struct RoutingRules {
     pub wait_for_own_write: bool,
 }
 
+/// The settings that only PostgreSQL has.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PostgresRules {
+    /// The standbys that must confirm a commit (`synchronous_standby_names`).
     pub standby_names: StandbyNames,
-    /// `wal_sender_timeout`.
+    /// The silence after which a primary gives up a standby (`wal_sender_timeout`).
     pub sender_timeout: SimDuration,
-    /// `max_standby_streaming_delay`.
+    /// How long a query may block a standby's log before it is cancelled
+    /// (`max_standby_streaming_delay`).
     pub max_standby_delay: SimDuration,
+    /// True if the primary keeps the old rows that queries on standbys still need.
     pub hot_standby_feedback: bool,
-    /// `None`: a writer waits for a row for ever.
+    /// How long a write waits for a row lock. With `None` it waits for ever.
     pub lock_timeout: Option<SimDuration>,
     /// `max_wal_size` in bytes; `None` with replication slots, which keep the whole log.
     pub max_wal_size: Option<u64>,
-    /// `wal_keep_size` in bytes.
+    /// The bytes of log that are kept in addition (`wal_keep_size`).
     pub wal_keep_size: u64,
     /// The bytes that one write adds to the log.
     pub write_size: u64,
     /// The time until a writer's process runs again after its commit. Only then does the primary show the row.
     pub show_after: Option<LatencyDistribution>,
+    /// The log position that a client waits for when it reads its own write.
     pub awaited_position: AwaitedPosition,
 }
 
@@ -109,13 +125,16 @@ impl Default for PostgresRules {
     }
 }
 
+/// The settings that only MariaDB has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MariadbRules {
-    /// `rpl_semi_sync_master_timeout`.
+    /// How long a commit waits for a replica (`rpl_semi_sync_master_timeout`).
     pub semi_sync_timeout: SimDuration,
     /// True if replicas refuse writes.
     pub read_only: bool,
+    /// What the binary log contains.
     pub binlog_format: BinlogFormat,
+    /// What happens to an old primary that returns with extra transactions.
     pub rejoin: RejoinMode,
 }
 
@@ -130,20 +149,26 @@ impl Default for MariadbRules {
     }
 }
 
+/// The settings of Patroni.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PatroniRules {
-    /// The life of the leader lock, and of each member's key.
+    /// The lifetime of the leader lock, and of each member's key.
     pub ttl: SimDuration,
+    /// The time between two rounds.
     pub loop_wait: SimDuration,
+    /// How long a leader tries to reach etcd before it stops its database.
     pub retry_timeout: SimDuration,
-    /// `maximum_lag_on_failover` in bytes.
+    /// The bytes by which a standby may lag and still be promoted (`maximum_lag_on_failover`).
     pub max_failover_lag: u64,
+    /// Whether Patroni chooses synchronous standbys.
     pub synchronous_mode: PatroniSyncMode,
+    /// True if a leader without etcd keeps its role as long as all members answer it.
     pub failsafe_mode: bool,
-    /// A rewind keeps a server away for at least this long; `None` without `use_pg_rewind`.
+    /// The shortest time that a rewind takes, or `None` without `use_pg_rewind`.
     pub rewind_time: Option<SimDuration>,
+    /// Which servers reach etcd during a partition.
     pub etcd: EtcdReach,
-    /// The balancer checks `/replica?lag=` with this many bytes.
+    /// The bytes by which a standby may lag and still pass the balancer's check (`/replica?lag=`).
     pub replica_lag: Option<u64>,
 }
 
@@ -230,6 +255,7 @@ pub enum EtcdReach {
 }
 
 impl SqlPolicy {
+    /// Returns true for PostgreSQL, and false for MariaDB.
     pub fn is_postgres(&self) -> bool {
         self.dialect == SqlDialect::Postgres
     }
@@ -245,13 +271,14 @@ impl SqlPolicy {
 
     /// Sets the apply delay of one standby, or of all.
     pub fn set_apply(&mut self, standby: Option<NodeId>, delay: &LatencyDistribution) {
-        let all = self.apply.iter_mut().enumerate();
-        for (_, own) in all.filter(|(index, _)| standby.is_none_or(|node| node.index() == *index)) {
-            own.clone_from(delay);
+        for (index, own) in self.apply.iter_mut().enumerate() {
+            if standby.is_none_or(|node| node.index() == index) {
+                own.clone_from(delay);
+            }
         }
     }
 
-    /// How many standbys must confirm a commit while all are well.
+    /// Returns how many standbys must confirm a commit while all are healthy.
     pub fn synchronous_standbys(&self) -> u16 {
         let managed = self
             .patroni
@@ -264,7 +291,8 @@ impl SqlPolicy {
         }
     }
 
-    /// Why `task` is impossible with these settings, and what to do instead.
+    /// Returns why `task` is impossible with these settings and what to do instead, or `None` if it
+    /// is possible.
     pub fn task_error(&self, task: AdminTask) -> Option<ErrorText> {
         use AdminTask as Task;
         match task {
@@ -352,23 +380,25 @@ impl ProtocolPolicy for SqlPolicy {
         true
     }
 
-    /// Both sides give a connection up, TCP backs off for its longest, and the standby tries again. Then Patroni's lock
-    /// runs out, and it acts in two rounds.
+    /// Returns the time in which both sides give up a connection, TCP backs off for its longest, and
+    /// the standby tries again. Under Patroni the lock must then expire, and two rounds must pass.
     fn reaction_time(&self) -> SimDuration {
-        let failover = self.patroni.map(|rules| {
-            [
+        let timeout = self.receiver_timeout.max(self.postgres.sender_timeout);
+        let reconnect = total(&[timeout, SimDuration::secs(120), self.connect_retry]);
+        match self.patroni {
+            Some(rules) => total(&[
+                reconnect,
                 rules.ttl,
                 rules.retry_timeout,
                 rules.loop_wait,
                 rules.loop_wait,
-            ]
-        });
-        let timeout = self.receiver_timeout.max(self.postgres.sender_timeout);
-        let spans = [timeout, SimDuration::secs(120), self.connect_retry].into_iter();
-        SimDuration(
-            spans
-                .chain(failover.into_iter().flatten())
-                .fold(0, |sum, it| sum.saturating_add(it.0)),
-        )
+            ]),
+            None => reconnect,
+        }
     }
+}
+
+/// Returns the sum of `spans`, or the longest duration if that overflows.
+fn total(spans: &[SimDuration]) -> SimDuration {
+    SimDuration(spans.iter().map(|span| span.0).fold(0, u64::saturating_add))
 }

@@ -1,4 +1,5 @@
-//! SQL servers seen from outside: their true state, what their monitoring says, and the writes that they still hide.
+//! Queries about SQL servers for the simulation: their true state, what their monitoring reports,
+//! and the writes that they still hide.
 
 use std::sync::Arc;
 
@@ -18,42 +19,47 @@ use crate::{
 /// One SQL server at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SqlServerView {
+    /// Its role.
     pub role: SqlRole,
+    /// The state of its database process.
     pub process: ProcessState,
     /// The server that it is configured to follow.
     pub follows: Option<NodeId>,
+    /// The state of its connection to the primary.
     pub receiver: ReceiverState,
+    /// Whether it applies its log.
     pub apply: ApplyState,
-    /// Why it gets no further.
+    /// The reason why it has stopped replicating.
     pub fault: Option<ReplicationFault>,
-    /// The number of writes in its log, and of those among them that its readers see.
+    /// The number of writes in its log.
     pub received: u64,
+    /// The number of writes that its readers see.
     pub applied: u64,
-    /// Writes that it has, and that its readers do not see yet; the oldest first, at most [`Self::MAX_HIDDEN`].
+    /// The oldest writes, at most 64, that it has and its readers do not see yet.
     pub hidden: Vec<(KeyId, WriteId)>,
-    /// Commits that wait for a standby.
+    /// The number of commits that wait for a standby.
     pub waiting_commits: usize,
     /// The standbys whose confirmation counts now.
     pub synchronous: Vec<NodeId>,
     /// True if MariaDB has fallen back to asynchronous commits.
     pub is_semi_sync_suspended: bool,
-    /// `None` on a primary.
+    /// Its lag as operators see it, or `None` on a primary.
     pub monitored_lag: Option<MonitoredLag>,
     /// PostgreSQL's `now() - pg_last_xact_replay_timestamp()` on a standby. It also grows while nobody writes. `None`
     /// before the standby has applied a write.
     pub last_commit_age: Option<SimDuration>,
-    /// `None` without Patroni.
+    /// The state of its Patroni, or `None` without Patroni.
     pub patroni: Option<PatroniStatus>,
 }
 
-impl SqlServerView {
-    pub const MAX_HIDDEN: usize = 64;
-}
+/// The largest number of writes in [`SqlServerView::hidden`].
+const MAX_HIDDEN: usize = 64;
 
 /// A standby's lag as operators see it: PostgreSQL's `replay_lag`, or MariaDB's `Seconds_Behind_Master`. Both are wrong
 /// during a partition (PostgreSQL rule 16, MariaDB rules 10 to 13).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MonitoredLag {
+    /// The monitoring reports this lag.
     Of(SimDuration),
     /// `replay_lag` is NULL, as the standby was current and idle at its last report.
     Idle,
@@ -61,8 +67,10 @@ pub enum MonitoredLag {
     Unknown,
 }
 
+/// The state of the Patroni beside a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PatroniStatus {
+    /// It does not run.
     Down,
     /// It does not believe that it holds the lock.
     Member,
@@ -75,20 +83,24 @@ pub enum PatroniStatus {
 /// True if `to` would add a write of this message to its log, or take its copy.
 pub(crate) fn brings_new_data(
     run: &Simulation,
-    (from, to): (NodeId, NodeId),
+    from: NodeId,
+    to: NodeId,
     message: &SqlMessage,
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
-    let receiver = run
-        .sql_server(to)
-        .filter(|server| server.is_upstream((from, message.connection)));
-    receiver.is_some_and(|server| match &message.body {
+    let Some(server) = run.sql_server(to) else {
+        return false;
+    };
+    if !server.is_upstream(from, message.connection) {
+        return false;
+    }
+    match &message.body {
         SqlMessageBody::Entries { entries, .. } => entries
             .last()
             .is_some_and(|last| last.end.writes > server.log.end().writes),
         SqlMessageBody::Copy(_) => server.upstream.needs.is_some(),
         _ => false,
-    })
+    }
 }
 
 fn standby_report(message: &NetworkMessage) -> Option<StandbyReport> {
@@ -103,7 +115,7 @@ fn standby_report(message: &NetworkMessage) -> Option<StandbyReport> {
 }
 
 impl Simulation {
-    /// `None` under another protocol.
+    /// Returns the SQL server on `node`, or `None` under another protocol.
     pub(crate) fn sql_server(&self, node: NodeId) -> Option<&SqlServer> {
         self.replica_at(node).sql()
     }
@@ -122,7 +134,7 @@ impl Simulation {
         (self.is_up(node) && server.is_running()).then_some(node)
     }
 
-    /// Why `node` cannot carry out this order now.
+    /// Returns the reason why `node` cannot carry out this order now, or `None` if it can.
     pub(crate) fn order_error(&self, node: NodeId, order: AdminOrder) -> Option<&'static str> {
         self.sql_server(node)?
             .order_error(node, order, &self.etcd.unreachable_from)
@@ -163,7 +175,7 @@ impl Simulation {
             .any(|node| self.is_up(node) && self.sql_server(node).is_some_and(applies))
     }
 
-    /// True if this report may let a waiting commit go.
+    /// Returns true if `message` is a standby's report that may complete a waiting commit.
     pub(crate) fn confirms_commit(&self, message: &NetworkMessage) -> bool {
         let Some((report, policy)) = standby_report(message).zip(self.settings().sql()) else {
             return false;
@@ -174,14 +186,16 @@ impl Simulation {
         oldest.is_some_and(|commit| report.confirmed(policy) >= commit.position)
     }
 
-    /// True while a standby's report is on its way that gives its primary a new `replay_lag`.
+    /// Returns true while a standby's report is in flight that gives its primary a new
+    /// `replay_lag`.
     pub fn has_lag_report_in_flight(&self) -> bool {
         let reports_lag =
             |message| standby_report(message).is_some_and(|report| report.lag_since.is_some());
         self.settings().sql().is_some() && self.arrivals().any(|(_, message)| reports_lag(message))
     }
 
-    /// `None` on a primary, and under another protocol.
+    /// Returns the lag of a standby as operators see it. The result is `None` for a primary, and
+    /// under another protocol.
     pub fn monitored_lag(&self, node: NodeId) -> Option<MonitoredLag> {
         let server = self
             .sql_server(node)
@@ -193,21 +207,24 @@ impl Simulation {
                 .and_then(|primary| self.sql_server(primary));
             let link =
                 primary.and_then(|primary| primary.links.iter().find(|link| link.standby == node));
-            let lag = link.map(|link| link.replay_lag.map_or(MonitoredLag::Idle, MonitoredLag::Of));
-            return Some(lag.unwrap_or(MonitoredLag::Unknown));
+            let Some(link) = link else {
+                return Some(MonitoredLag::Unknown);
+            };
+            return Some(link.replay_lag.map_or(MonitoredLag::Idle, MonitoredLag::Of));
         }
+
         let is_applying = matches!(server.replay.state, ApplyState::Running | ApplyState::Ahead);
         if server.upstream.state != ReceiverState::Streaming || !is_applying {
             return Some(MonitoredLag::Unknown);
         }
         let next = server.log.next(server.replay.applied);
         let age = next.map_or(0, |entry| self.position().at.since(entry.written_at).0);
-        Some(MonitoredLag::Of(SimDuration::secs(
-            age / SimDuration::secs(1).0,
-        )))
+        // `Seconds_Behind_Master` counts whole seconds.
+        let seconds = age / SimDuration::secs(1).0;
+        Some(MonitoredLag::Of(SimDuration::secs(seconds)))
     }
 
-    /// `None` under another protocol.
+    /// Returns the state of the SQL server on `node`, or `None` under another protocol.
     pub fn sql_view(&self, node: NodeId) -> Option<SqlServerView> {
         let server = self.sql_server(node)?;
         let policy = self.settings().sql()?;
@@ -217,23 +234,25 @@ impl Simulation {
             SqlRole::Primary => received - server.hidden_writes().count() as u64,
             SqlRole::Promoting(_) | SqlRole::Standby => server.replay.applied.writes,
         };
-        let hidden = server.hidden_writes().take(SqlServerView::MAX_HIDDEN);
+        let hidden = server.hidden_writes().take(MAX_HIDDEN);
         let is_synchronous =
             policy.is_postgres() && server.takes_writes() && policy.synchronous_standbys() > 0;
         let links = if is_synchronous {
-            server.synchronous_links(policy).0
+            server.synchronous_links(policy)
         } else {
             Vec::new()
         };
-        let last_commit_at = server
-            .replay
-            .last_commit_at
-            .filter(|_| policy.is_postgres());
+        let last_commit_at = if policy.is_postgres() {
+            server.replay.last_commit_at
+        } else {
+            None
+        };
         let apply_fault = if let ApplyState::Failed(fault) = server.replay.state {
             Some(fault)
         } else {
             None
         };
+
         Some(SqlServerView {
             role: server.role,
             process: server.process,
@@ -279,6 +298,7 @@ impl Simulation {
             .take(MAX_SHOWN_ENTRIES)
             .collect();
         entries.reverse();
+
         let applied = match server.role {
             SqlRole::Primary => length.saturating_sub(server.hidden_writes().count() as u64),
             SqlRole::Promoting(_) | SqlRole::Standby => server.replay.applied.writes,
@@ -293,6 +313,7 @@ impl Simulation {
         } else {
             None
         };
+
         Some(LogView {
             length,
             entries,
@@ -305,12 +326,13 @@ impl Simulation {
 
     /// Returns the holder of Patroni's leader lock in etcd, and the time at which the lock expires.
     pub fn leader_lock(&self) -> Option<(NodeId, SimTime)> {
-        let now = self.position().at;
-        self.etcd.lock.filter(|(_, expires)| *expires > now)
+        let lock = self.etcd.valid_lock(self.position().at)?;
+        Some((lock.holder, lock.expires))
     }
 }
 
-/// Returns the time at which a standby will apply its next write, if only time is in the way.
+/// Returns the time at which a standby will apply its next write, unless a pause or an error blocks
+/// it.
 fn applies_next_at(server: &SqlServer) -> Option<SimTime> {
     if server.is_down() || server.replay.state != ApplyState::Running {
         return None;

@@ -11,14 +11,15 @@ use crate::base::{NodeId, SimDuration, SimTime};
 
 /// Linux: `tcp_syn_retries`.
 const SYN_RETRIES: u32 = 6;
-/// Linux gives an attempt to connect up this many seconds after its linear timeouts: after 133 s by default, as measured.
-/// MariaDB does so after its `slave_net_timeout`.
+/// The seconds after its linear timeouts at which Linux gives up an attempt to connect. That makes
+/// 133 s by default, as measured. MariaDB gives up after its `slave_net_timeout` instead.
 const CONNECT_SECONDS: u64 = 129;
 /// PostgreSQL: `wal_receiver_status_interval`.
 const STATUS_INTERVAL: SimDuration = SimDuration::secs(10);
 
-/// When Linux next repeats a request to connect that began `elapsed` ago: after 1, 2, 3, 4, 5, 7, 11 … 67 s with four
-/// linear timeouts, after 1, 3, 7 … 63 s with none (PostgreSQL rule 4, MariaDB rule 3).
+/// Returns when Linux next repeats a request to connect that began `elapsed` ago, counted from its
+/// beginning. The times are 1, 2, 3, 4, 5, 7, 11 … 67 s with four linear timeouts, and 1, 3, 7 … 63
+/// s with none (PostgreSQL rule 4, MariaDB rule 3).
 fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
     let doubling = (1..=SYN_RETRIES).map(|retry| linear + (1 << retry) - 1);
     let seconds = elapsed.0 / SimDuration::secs(1).0;
@@ -29,8 +30,8 @@ fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
 }
 
 impl SqlServer {
-    /// True if a message on this connection is meant for the standby's present one.
-    pub(super) fn is_upstream(&self, (from, connection): (NodeId, u64)) -> bool {
+    /// Returns true if this is the standby's current connection to its primary.
+    pub(super) fn is_upstream(&self, from: NodeId, connection: u64) -> bool {
         self.upstream.primary == Some(from)
             && self.upstream.connection == connection
             && matches!(
@@ -42,10 +43,8 @@ impl SqlServer {
     /// Closes the connection to the primary. The receiver is idle afterwards, unless it is paused.
     pub(super) fn disconnect(&mut self, ctx: &mut SqlContext) {
         let connection = self.upstream.connection;
-        if let Some(primary) = self
-            .upstream
-            .primary
-            .filter(|primary| self.is_upstream((*primary, connection)))
+        if let Some(primary) = self.upstream.primary
+            && self.is_upstream(primary, connection)
         {
             self.send(primary, connection, Body::CloseByStandby, ctx);
         }
@@ -54,11 +53,11 @@ impl SqlServer {
         }
     }
 
-    /// Begins an attempt to connect, if the server is a standby that can.
+    /// Begins an attempt to connect, if the server is a running standby or needs a copy.
     pub(super) fn connect(&mut self, ctx: &mut SqlContext) {
         self.disconnect(ctx);
         let may_receive =
-            self.role == SqlRole::Standby && !self.is_down() || self.upstream.needs.is_some();
+            (self.role == SqlRole::Standby && !self.is_down()) || self.upstream.needs.is_some();
         if may_receive
             && self.upstream.primary.is_some()
             && self.upstream.state == ReceiverState::Idle
@@ -71,6 +70,7 @@ impl SqlServer {
         }
     }
 
+    /// Sends or repeats the request to connect, or gives up the attempt if it has taken too long.
     fn request_connection(&mut self, ctx: &mut SqlContext) {
         let policy = ctx.policy;
         let linear = u64::from(ctx.policy.linear_syn_timeouts);
@@ -80,13 +80,17 @@ impl SqlServer {
             policy.receiver_timeout
         };
         let elapsed = ctx.now.since(self.upstream.since);
-        let Some(primary) = self.upstream.primary.filter(|_| elapsed < limit) else {
+        let Some(primary) = self.upstream.primary else {
             return self.rest(ctx);
         };
+        if elapsed >= limit {
+            return self.rest(ctx);
+        }
         if policy.no_route_to_host && ctx.inputs.partitions.blocks(ctx.me, primary) {
             self.upstream.state = ReceiverState::Idle;
             return self.rest(ctx);
         }
+
         let body = match self.upstream.needs {
             Some(_) => Body::RequestCopy,
             None => Body::Connect(self.log.history().clone()),
@@ -102,20 +106,21 @@ impl SqlServer {
         self.rest_for(ctx.policy.connect_retry, ctx);
     }
 
+    /// Closes the connection, and tries again after `pause`.
     pub(super) fn rest_for(&mut self, pause: SimDuration, ctx: &mut SqlContext) {
         self.disconnect(ctx);
         self.upstream.state = ReceiverState::Resting;
         self.upstream.check_at = ctx.wake_after(pause, SqlTimer::CheckPrimary);
     }
 
+    /// Takes the next step on the connection to the primary, if its check is due.
     pub(super) fn check_upstream(&mut self, ctx: &mut SqlContext) {
-        let Some(primary) = self
-            .upstream
-            .primary
-            .filter(|_| self.upstream.check_at <= ctx.now)
-        else {
+        let Some(primary) = self.upstream.primary else {
             return;
         };
+        if ctx.now < self.upstream.check_at {
+            return;
+        }
         match self.upstream.state {
             ReceiverState::Idle | ReceiverState::Paused => {}
             ReceiverState::Connecting => self.request_connection(ctx),
@@ -138,16 +143,14 @@ impl SqlServer {
     pub(super) fn schedule_upstream_check(&mut self, ctx: &mut SqlContext) {
         let mut due = self.upstream.since + ctx.policy.receiver_timeout;
         if ctx.policy.is_postgres() {
-            due = due.min(
-                ctx.now
-                    + STATUS_INTERVAL.min(SimDuration(ctx.policy.postgres.sender_timeout.0 / 2)),
-            );
+            let half_timeout = SimDuration(ctx.policy.postgres.sender_timeout.0 / 2);
+            due = due.min(ctx.now + STATUS_INTERVAL.min(half_timeout));
         }
         self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
     }
 
-    /// Tells the primary how far the standby has the log. `applied` is when the primary wrote the entry that the standby
-    /// has just applied.
+    /// Tells the primary how much of the log the standby has. `applied` is the time at which the
+    /// primary wrote the entry that the standby has just applied.
     pub(super) fn send_status(&mut self, applied: Option<SimTime>, ctx: &mut SqlContext) {
         let Some(primary) = self.upstream.primary else {
             return;
@@ -167,6 +170,7 @@ impl SqlServer {
         }
     }
 
+    /// Handles the primary's answer that it will send its log after `start`.
     pub(super) fn on_accept(
         &mut self,
         from: NodeId,
@@ -180,6 +184,7 @@ impl SqlServer {
         self.upstream.state = ReceiverState::Streaming;
         self.upstream.since = ctx.now;
         self.upstream.fault = None;
+
         if start < self.log.end() {
             // An old primary of MariaDB keeps the rows of its extra transactions.
             self.close_links(ctx);
@@ -191,6 +196,7 @@ impl SqlServer {
                 self.replay.state = ApplyState::Ahead;
             }
         }
+
         ctx.emit(SqlEvent::Connected {
             primary: from,
             missed,
@@ -199,7 +205,8 @@ impl SqlServer {
         self.send_status(None, ctx);
     }
 
-    /// PostgreSQL tries again for ever; MariaDB's IO thread stops (PostgreSQL rules 30 and 36; MariaDB rule 9).
+    /// Handles the primary's refusal to send its log. PostgreSQL tries again for ever, while
+    /// MariaDB's IO thread stops (PostgreSQL rules 30 and 36; MariaDB rule 9).
     pub(super) fn on_refusal(&mut self, fault: ReplicationFault, ctx: &mut SqlContext) {
         if self.upstream.fault.replace(fault) != Some(fault) {
             ctx.emit(SqlEvent::Failed(fault));
@@ -211,9 +218,9 @@ impl SqlServer {
     }
 
     pub(super) fn on_close(&mut self, primary: NodeId, ctx: &mut SqlContext) {
-        if std::mem::replace(&mut self.upstream.state, ReceiverState::Idle)
-            == ReceiverState::Streaming
-        {
+        let was_streaming = self.upstream.state == ReceiverState::Streaming;
+        self.upstream.state = ReceiverState::Idle;
+        if was_streaming {
             ctx.emit(SqlEvent::Disconnected { primary });
             self.connect(ctx);
         } else {
@@ -221,6 +228,7 @@ impl SqlServer {
         }
     }
 
+    /// Handles a packet with the entries that follow the position `after`.
     pub(super) fn on_entries(
         &mut self,
         packet: u64,
@@ -234,13 +242,16 @@ impl SqlServer {
         }
         let end = self.log.end();
         if after > end {
-            // TCP delivers in order: the lost packet before this one comes again. An empty retransmission does not.
-            return if entries.is_empty() {
+            // An earlier packet was lost, and TCP will repeat it. An empty packet may instead mean
+            // that the primary no longer has the missing entries, so the standby reconnects.
+            if entries.is_empty() {
                 self.connect(ctx);
             } else {
                 self.send_status(None, ctx);
-            };
+            }
+            return;
         }
+
         self.upstream.since = ctx.now;
         self.upstream.last_packet = packet;
         for entry in entries.iter().filter(|entry| entry.end > end) {

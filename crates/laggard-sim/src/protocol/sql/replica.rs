@@ -26,7 +26,7 @@ pub struct SqlServer {
     /// The timeline on which it writes, or wrote last.
     pub(super) timeline: TimelineId,
     pub(super) log: SqlLog,
-    /// Its disk has the log up to here. It sends nothing beyond.
+    /// The position up to which the log is on disk. The server sends nothing beyond it.
     pub(super) stored: SqlPosition,
     pub(super) commits: CommitState,
     /// The connections of the standbys that follow it.
@@ -38,42 +38,56 @@ pub struct SqlServer {
     pub(super) patroni: PatroniAgent,
     /// The entries that it discarded last. Only the screen reads them.
     pub(super) discarded: Option<Arc<DiscardedBranch>>,
-    /// The seed key of its last message.
+    /// The number of messages sent, which is the seed key of the last one.
     messages_sent: u64,
 }
 
+/// The role of a SQL server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SqlRole {
+    /// The server accepts writes.
     Primary,
-    /// It becomes a primary at this time, or once it has applied its log.
+    /// The server becomes a primary at this time, or later once it has applied its log.
     Promoting(SimTime),
+    /// The server replicates another one.
     Standby,
 }
 
 /// The state of the database process. The host may run without it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProcessState {
+    /// It answers queries.
     Running,
     /// It answers from this time on.
     Starting(SimTime),
-    /// It stops at this time, or once its standbys have the log.
+    /// It stops at this time, or later once its standbys have the log.
     Stopping(SimTime),
+    /// It has stopped cleanly.
     Stopped,
+    /// It has crashed, and needs recovery when it starts.
     Killed,
 }
 
 /// The commits of a primary.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CommitState {
-    /// In the order of the log.
+    /// The commits that are not yet answered, in the order of the log.
     pub(super) pending: Vec<PendingCommit>,
-    /// Writes that are only in memory, each with the row that it replaced.
-    pub(super) unflushed: Vec<(Arc<Version>, KeyState)>,
-    /// The end of the log after the last note.
+    /// The writes that are only in memory, oldest first.
+    pub(super) unflushed: Vec<UnflushedWrite>,
+    /// The end of the log after the last record that changed no row.
     pub(super) noted: SqlPosition,
     /// When the log last got a record.
     pub(super) appended_at: SimTime,
     pub(super) is_semi_sync_suspended: bool,
+}
+
+/// An acknowledged write that a crash would lose.
+#[derive(Debug, Clone)]
+pub(super) struct UnflushedWrite {
+    pub(super) version: Arc<Version>,
+    /// The row before the write.
+    pub(super) replaced: KeyState,
 }
 
 /// A commit that is in the log, and not yet answered.
@@ -95,16 +109,16 @@ pub(super) enum CommitStage {
     Confirmed,
 }
 
-/// A connection, as the sending server knows it.
+/// The sending server's end of a connection to a standby.
 #[derive(Debug, Clone, Default)]
 pub(super) struct StandbyLink {
     pub(super) standby: NodeId,
     pub(super) connection: u64,
     pub(super) sent: SqlPosition,
     pub(super) packets_sent: u64,
-    /// Packets that TCP has not acknowledged: number, time, and the position before each.
-    pub(super) unacknowledged: VecDeque<(u64, SimTime, SqlPosition)>,
-    /// Retransmissions in vain. While there are any, TCP sends nothing new.
+    /// The packets that TCP has not acknowledged, oldest first.
+    pub(super) unacknowledged: VecDeque<SentPacket>,
+    /// The number of unanswered retransmissions. While there are any, TCP sends nothing new.
     pub(super) retries: u32,
     pub(super) retry_at: SimTime,
     pub(super) check_at: SimTime,
@@ -114,10 +128,27 @@ pub(super) struct StandbyLink {
     /// The standby counts as synchronous only once it has received the log up to here.
     pub(super) catch_up_to: SqlPosition,
     pub(super) replay_lag: Option<SimDuration>,
-    /// MariaDB: since when the send buffer is full.
+    /// The time since which MariaDB's send buffer is full.
     pub(super) blocked_since: Option<SimTime>,
-    /// MariaDB: the replica's new connection and its position. It gets nothing before this one has ended.
-    pub(super) successor: Option<(u64, SqlPosition)>,
+    /// The next connection of a MariaDB replica, which is served only once this one has ended.
+    pub(super) successor: Option<NewConnection>,
+}
+
+/// A TCP packet with a part of the log.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct SentPacket {
+    pub(super) number: u64,
+    pub(super) sent_at: SimTime,
+    /// The position before its first entry.
+    pub(super) after: SqlPosition,
+}
+
+/// A connection that a standby has opened.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct NewConnection {
+    pub(super) number: u64,
+    /// The position after which the standby needs the log.
+    pub(super) start: SqlPosition,
 }
 
 impl StandbyLink {
@@ -144,23 +175,24 @@ impl StandbyLink {
     }
 }
 
-/// A standby's connection, as it knows it itself.
+/// A standby's end of its connection to the primary.
 #[derive(Debug, Clone, Default)]
 pub(super) struct UpstreamLink {
     /// The server that it is configured to follow.
     pub(super) primary: Option<NodeId>,
     pub(super) connection: u64,
     pub(super) state: ReceiverState,
-    /// The last heard of the primary, or the start of the attempt to connect.
+    /// When the primary last sent anything, or when the attempt to connect began.
     pub(super) since: SimTime,
     pub(super) check_at: SimTime,
     pub(super) last_packet: u64,
-    /// The answer to its last attempt to connect.
+    /// The reason why the primary refused the last attempt to connect.
     pub(super) fault: Option<ReplicationFault>,
-    /// Set until it has got the copy that it needs. The database stays down so long.
+    /// The copy that the server waits for. Its database stays down until the copy arrives.
     pub(super) needs: Option<CopyKind>,
 }
 
+/// The state of a standby's connection to its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ReceiverState {
     /// It follows nobody, or has given up.
@@ -168,9 +200,11 @@ pub enum ReceiverState {
     Idle,
     /// An administrator has stopped it.
     Paused,
+    /// It has asked the primary, and waits for the answer.
     Connecting,
     /// It waits before its next attempt to connect.
     Resting,
+    /// It receives the primary's log.
     Streaming,
 }
 
@@ -183,7 +217,8 @@ pub(super) enum CopyKind {
 /// How far a standby has applied its log.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ReplayState {
-    /// On a primary: what it had applied as a standby.
+    /// The position up to which the log is applied. On a primary it stays where it was at the
+    /// promotion.
     pub(super) applied: SqlPosition,
     /// The rest of the log, oldest first.
     pub(super) backlog: VecDeque<ReceivedBatch>,
@@ -203,8 +238,10 @@ pub(super) struct ReceivedBatch {
     pub(super) applied_at: SimTime,
 }
 
+/// The state of the process that applies a standby's log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum ApplyState {
+    /// It applies each entry when that is due.
     #[default]
     Running,
     /// An administrator has stopped it.
@@ -213,6 +250,7 @@ pub enum ApplyState {
     BlockedByQuery,
     /// It runs, but will fail at the next entry with [`ReplicationFault::OutOfOrder`].
     Ahead,
+    /// This fault has stopped it.
     Failed(ReplicationFault),
 }
 
@@ -224,19 +262,21 @@ pub(super) struct PatroniAgent {
     /// True if it believes that it holds the leader lock.
     pub(super) holds_lock: bool,
     pub(super) etcd_lost_at: Option<SimTime>,
-    /// The leader's position and the other members, as last read from etcd.
+    /// The leader's position, as last read from etcd.
     pub(super) known_position: SqlPosition,
+    /// The other members, as last read from etcd.
     pub(super) known_members: Vec<NodeId>,
     pub(super) poll: Option<MemberPoll>,
     pub(super) polls_begun: u64,
-    /// The standbys of which one must confirm a commit, and the end of the log when Patroni chose them.
+    /// The standbys of which one must confirm a commit.
     pub(super) standbys: Vec<NodeId>,
+    /// The end of the log when Patroni chose `standbys`.
     pub(super) standbys_since: SqlPosition,
     /// The leader's position for which it has reported that it is too far behind.
     pub(super) reported_lag: Option<SqlPosition>,
 }
 
-/// Patroni asks the other members for their state.
+/// A poll in which Patroni asks the other members for their state.
 #[derive(Debug, Clone)]
 pub(super) struct MemberPoll {
     pub(super) until: SimTime,
@@ -244,7 +284,7 @@ pub(super) struct MemberPoll {
 }
 
 impl SqlServer {
-    /// All standbys are connected before the run begins.
+    /// Creates a server at the start of a run, when all standbys are connected.
     pub(in crate::protocol) fn new(me: NodeId, policy: &SqlPolicy, _: Seed) -> Self {
         let primary = policy.servers.initial_primary;
         let now = SimTime::ZERO;
@@ -254,49 +294,40 @@ impl SqlServer {
             primary,
             since: now,
         };
-        let is_primary = me == primary;
-        let others = || {
-            policy
-                .servers
-                .members
-                .iter()
-                .copied()
-                .filter(|node| *node != me)
-        };
-        let link = |node| StandbyLink::new(node, 0, start, now);
-        Self {
-            role: if is_primary {
-                SqlRole::Primary
-            } else {
-                SqlRole::Standby
-            },
+        let mut server = Self {
+            role: SqlRole::Standby,
             process: ProcessState::Running,
             away_since: now,
             timeline,
             log: SqlLog::new(timeline),
             stored: start,
             commits: CommitState::default(),
-            links: others().filter(|_| is_primary).map(link).collect(),
-            upstream: UpstreamLink {
-                primary: (!is_primary).then_some(primary),
-                state: if is_primary {
-                    ReceiverState::Idle
-                } else {
-                    ReceiverState::Streaming
-                },
-                ..UpstreamLink::default()
-            },
+            links: Vec::new(),
+            upstream: UpstreamLink::default(),
             replay: ReplayState::default(),
             waiting: Vec::new(),
-            patroni: PatroniAgent {
-                holds_lock: is_primary && policy.patroni.is_some(),
-                known_members: others().filter(|_| policy.patroni.is_some()).collect(),
-                standbys: initial_standbys(policy).filter(|_| is_primary).collect(),
-                ..PatroniAgent::default()
-            },
+            patroni: PatroniAgent::default(),
             discarded: None,
             messages_sent: 0,
+        };
+
+        let members = policy.servers.members.iter().copied();
+        let others = members.filter(|node| *node != me);
+        if policy.patroni.is_some() {
+            server.patroni.known_members = others.clone().collect();
         }
+        if me == primary {
+            server.role = SqlRole::Primary;
+            server.links = others
+                .map(|node| StandbyLink::new(node, 0, start, now))
+                .collect();
+            server.patroni.holds_lock = policy.patroni.is_some();
+            server.patroni.standbys = initial_standbys(policy).collect();
+        } else {
+            server.upstream.primary = Some(primary);
+            server.upstream.state = ReceiverState::Streaming;
+        }
+        server
     }
 
     pub(super) fn send(
@@ -307,14 +338,12 @@ impl SqlServer {
         ctx: &mut SqlContext,
     ) {
         self.messages_sent += 1;
-        ctx.send(
-            to,
-            Box::new(SqlMessage {
-                cause: self.messages_sent,
-                connection,
-                body,
-            }),
-        );
+        let message = SqlMessage {
+            cause: self.messages_sent,
+            connection,
+            body,
+        };
+        ctx.send(to, Box::new(message));
     }
 
     /// Removes the entries after `end` from the log.
@@ -350,12 +379,12 @@ impl SqlServer {
         self.role == SqlRole::Primary && self.is_running()
     }
 
-    /// When the server last became a primary.
+    /// Returns the time at which the server last became a primary.
     pub(crate) fn promoted_at(&self) -> SimTime {
         self.timeline.since
     }
 
-    /// Writes in its log that its readers do not see yet.
+    /// Returns the writes in the log that readers do not see yet.
     pub(super) fn hidden_writes(&self) -> impl Iterator<Item = &Arc<Version>> {
         let from = if self.role == SqlRole::Primary {
             self.log.end()

@@ -9,23 +9,23 @@ use super::{
     log::{LogHistory, SqlPosition},
     message::{DataCopy, SqlMessageBody as Body, StandbyReport},
     policy::{RejoinMode, SemiSyncMode},
-    replica::{CommitStage, StandbyLink},
+    replica::{CommitStage, NewConnection, SentPacket, StandbyLink},
 };
 use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
 
 /// Linux's shortest retransmission timeout, as measured on a LAN, without the round trip.
 const MIN_RTO: SimDuration = SimDuration::millis(208);
-/// Linux: `TCP_RTO_MAX`.
+/// Linux's longest retransmission timeout (`TCP_RTO_MAX`).
 const MAX_RTO: SimDuration = SimDuration::secs(120);
-/// Linux: `tcp_retries2`.
+/// The number of retransmissions after which Linux gives up a connection (`tcp_retries2`).
 const MAX_RETRIES: u32 = 15;
 /// MariaDB's send buffer holds this many small writes, or up to twice as many. In two of nine measured runs it was full
 /// before 3,600 (MariaDB rule 5).
 const SEND_BUFFER_WRITES: u64 = 3_000;
-/// MariaDB: `net_write_timeout`.
+/// How long MariaDB waits for a full send buffer (`net_write_timeout`).
 const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
 
-/// TCP's retransmission timeout after `retries` retransmissions in vain.
+/// Returns TCP's retransmission timeout after `retries` unanswered retransmissions.
 fn retransmission_timeout(to: NodeId, retries: u32, ctx: &SqlContext) -> SimDuration {
     let network = ctx.inputs.network;
     let one_way = |from, to| {
@@ -46,7 +46,7 @@ impl SqlServer {
         self.links.iter().position(|link| link.standby == standby)
     }
 
-    /// A standby asks for the log after its own. `number` is that of its new connection.
+    /// Answers a standby that asks for the log after its own, on its new connection `number`.
     pub(super) fn on_connect(
         &mut self,
         from: NodeId,
@@ -59,41 +59,42 @@ impl SqlServer {
             // The standby has repeated its request before the answer came.
             return;
         }
+
         let common = log.common_prefix(self.log.history());
-        let is_behind_asker =
+        let has_less_than_sender =
             self.role != SqlRole::Primary && common == self.log.end() && common < log.end;
-        if !self.is_running() || is_behind_asker || self.upstream.needs.is_some() {
+        if !self.is_running() || has_less_than_sender || self.upstream.needs.is_some() {
             return self.send(from, number, Body::CloseByPrimary, ctx);
         }
+
         // An old primary of MariaDB asks only for what it has not applied as a replica (MariaDB rule 31).
         let ignores_own_writes = !ctx.policy.is_postgres()
             && ctx.policy.mariadb.rejoin != RejoinMode::CurrentPos
             && log.last_timeline().primary == from;
         if common < log.end && !ignores_own_writes {
             return self.send(from, number, Body::Refuse(ReplicationFault::Diverged), ctx);
-        } else if common < self.log.start() {
-            return self.send(
-                from,
-                number,
-                Body::Refuse(ReplicationFault::LogRemoved),
-                ctx,
-            );
         }
+        if common < self.log.start() {
+            let refusal = Body::Refuse(ReplicationFault::LogRemoved);
+            return self.send(from, number, refusal, ctx);
+        }
+
         let missed = self.served_end(ctx).writes.saturating_sub(common.writes);
-        self.send(
-            from,
+        let accept = Body::Accept {
+            from: common,
+            missed,
+        };
+        self.send(from, number, accept, ctx);
+
+        let connection = NewConnection {
             number,
-            Body::Accept {
-                from: common,
-                missed,
-            },
-            ctx,
-        );
+            start: common,
+        };
         let Some(index) = index else {
-            return self.open_link((from, number), common, ctx);
+            return self.open_link(from, connection, ctx);
         };
         let old = &mut self.links[index];
-        old.successor = Some((number, common));
+        old.successor = Some(connection);
         // MariaDB first waits for the thread of the old connection (MariaDB rules 5 and 6).
         let is_semi_sync = ctx.policy.semi_sync != SemiSyncMode::Off;
         if old.blocked_since.is_none() && !(is_semi_sync && old.retries > 0) {
@@ -101,29 +102,25 @@ impl SqlServer {
         }
     }
 
-    pub(super) fn on_copy_request(
-        &mut self,
-        (from, connection): (NodeId, u64),
-        ctx: &mut SqlContext,
-    ) {
+    /// Sends a copy of all data, including the rows of commits that still wait.
+    pub(super) fn on_copy_request(&mut self, from: NodeId, connection: u64, ctx: &mut SqlContext) {
         if !self.is_running() {
             return self.send(from, connection, Body::CloseByPrimary, ctx);
         }
+
         let mut rows = ctx.store.versions().to_vec();
         let mut applied = self.replay.applied;
         if self.role == SqlRole::Primary {
             self.flush(ctx);
             applied = self.log.end();
-            for commit in self
-                .commits
-                .pending
-                .iter()
-                .filter(|commit| commit.stage != CommitStage::Shown)
-            {
-                rows.retain(|row| row.key != commit.version.key);
-                rows.push(Arc::clone(&commit.version));
+            for commit in &self.commits.pending {
+                if commit.stage != CommitStage::Shown {
+                    rows.retain(|row| row.key != commit.version.key);
+                    rows.push(Arc::clone(&commit.version));
+                }
             }
         }
+
         let copy = DataCopy {
             rows,
             applied,
@@ -132,13 +129,8 @@ impl SqlServer {
         self.send(from, connection, Body::Copy(Arc::new(copy)), ctx);
     }
 
-    fn open_link(
-        &mut self,
-        (standby, connection): (NodeId, u64),
-        from: SqlPosition,
-        ctx: &mut SqlContext,
-    ) {
-        let link = StandbyLink::new(standby, connection, from, ctx.now);
+    fn open_link(&mut self, standby: NodeId, connection: NewConnection, ctx: &mut SqlContext) {
+        let link = StandbyLink::new(standby, connection.number, connection.start, ctx.now);
         self.links.push(StandbyLink {
             catch_up_to: self.served_end(ctx),
             ..link
@@ -147,13 +139,13 @@ impl SqlServer {
         self.stream(ctx);
     }
 
-    /// Forgets a connection, and serves the one that waited for that.
+    /// Forgets a connection, and serves its successor if there is one.
     pub(super) fn end_link(&mut self, index: usize, ctx: &mut SqlContext) {
         let StandbyLink {
             standby, successor, ..
         } = self.links.remove(index);
-        if let Some((connection, from)) = successor {
-            self.open_link((standby, connection), from, ctx);
+        if let Some(connection) = successor {
+            self.open_link(standby, connection, ctx);
         }
     }
 
@@ -161,7 +153,7 @@ impl SqlServer {
         for link in std::mem::take(&mut self.links) {
             let connection = link
                 .successor
-                .map_or(link.connection, |(connection, _)| connection);
+                .map_or(link.connection, |successor| successor.number);
             self.send(link.standby, connection, Body::CloseByPrimary, ctx);
         }
     }
@@ -180,16 +172,14 @@ impl SqlServer {
     pub(super) fn stream(&mut self, ctx: &mut SqlContext) {
         let start = self.log.start();
         let end = self.served_end(ctx);
-        let is_lost =
+        let needs_removed_entries =
             |link: &mut StandbyLink| link.retries == 0 && link.sent < start && link.sent < end;
-        for link in self.links.extract_if(.., is_lost).collect::<Vec<_>>() {
-            self.send(
-                link.standby,
-                link.connection,
-                Body::Refuse(ReplicationFault::LogRemoved),
-                ctx,
-            );
+        let refused: Vec<StandbyLink> = self.links.extract_if(.., needs_removed_entries).collect();
+        for link in refused {
+            let refusal = Body::Refuse(ReplicationFault::LogRemoved);
+            self.send(link.standby, link.connection, refusal, ctx);
         }
+
         for index in 0..self.links.len() {
             let link = &mut self.links[index];
             if link.retries == 0 && link.sent < end {
@@ -210,14 +200,18 @@ impl SqlServer {
         let after = std::mem::replace(&mut link.sent, end);
         link.packets_sent += 1;
         link.last_sent = ctx.now;
-        link.unacknowledged
-            .push_back((link.packets_sent, ctx.now, after));
+        link.unacknowledged.push_back(SentPacket {
+            number: link.packets_sent,
+            sent_at: ctx.now,
+            after,
+        });
         if link.unacknowledged.len() == 1 {
             self.schedule_retransmission(index, ctx);
         }
         self.transmit(index, after, ctx);
     }
 
+    /// Sends the entries from `after` up to the position that the link has reached.
     fn transmit(&mut self, index: usize, after: SqlPosition, ctx: &mut SqlContext) {
         let StandbyLink {
             standby,
@@ -233,24 +227,24 @@ impl SqlServer {
             after
         };
         let entries = self.log.between(after, sent).cloned().collect();
-        self.send(
-            standby,
-            connection,
-            Body::Entries {
-                packet,
-                after,
-                entries,
-            },
-            ctx,
-        );
+        let body = Body::Entries {
+            packet,
+            after,
+            entries,
+        };
+        self.send(standby, connection, body, ctx);
     }
 
     fn schedule_retransmission(&mut self, index: usize, ctx: &mut SqlContext) {
         let link = &mut self.links[index];
-        let Some((_, sent_at, _)) = link.unacknowledged.front() else {
+        let Some(oldest) = link.unacknowledged.front() else {
             return;
         };
-        let since = if link.retries == 0 { *sent_at } else { ctx.now };
+        let since = if link.retries == 0 {
+            oldest.sent_at
+        } else {
+            ctx.now
+        };
         let due = since + retransmission_timeout(link.standby, link.retries, ctx);
         link.retry_at = ctx.wake_at(due, SqlTimer::Retransmit(link.standby));
     }
@@ -260,13 +254,13 @@ impl SqlServer {
             return;
         };
         let link = &mut self.links[index];
-        let Some(&(.., after)) = link
-            .unacknowledged
-            .front()
-            .filter(|_| link.retry_at <= ctx.now)
-        else {
+        let Some(&SentPacket { after, .. }) = link.unacknowledged.front() else {
             return;
         };
+        if ctx.now < link.retry_at {
+            return;
+        }
+
         if link.retries == MAX_RETRIES {
             return self.drop_standby(index, ctx);
         }
@@ -296,7 +290,7 @@ impl SqlServer {
         link.check_at = ctx.wake_at(due, SqlTimer::CheckStandby(link.standby));
     }
 
-    /// Gives a silent standby up, or sends an idle one a keepalive.
+    /// Gives up a silent standby, or sends a keepalive to an idle one.
     pub(super) fn check_link(&mut self, standby: NodeId, ctx: &mut SqlContext) {
         let is_due = |index: &usize| self.links[*index].check_at <= ctx.now;
         let Some(index) = self.link_index(standby).filter(is_due) else {
@@ -316,51 +310,53 @@ impl SqlServer {
         self.schedule_link_check(index, ctx);
     }
 
+    /// Handles a standby's acknowledgement of all packets up to `packet`, with its report.
     pub(super) fn on_status(
         &mut self,
-        (from, connection): (NodeId, u64),
-        (packet, report): (u64, Option<StandbyReport>),
+        from: NodeId,
+        connection: u64,
+        packet: u64,
+        report: Option<StandbyReport>,
         ctx: &mut SqlContext,
     ) {
-        let link = self.link_index(from);
-        if link.is_some_and(|index| {
-            self.links[index]
-                .successor
-                .is_some_and(|(next, _)| next == connection)
-        }) {
-            return;
-        }
-        let link = link.filter(|index| self.links[*index].connection == connection);
-        let Some(index) = link else {
+        let Some(index) = self.link_index(from) else {
             return self.send(from, connection, Body::CloseByPrimary, ctx);
         };
         let link = &mut self.links[index];
+        if link.successor.is_some_and(|next| next.number == connection) {
+            // This connection is not served yet.
+            return;
+        }
+        if link.connection != connection {
+            return self.send(from, connection, Body::CloseByPrimary, ctx);
+        }
+
         if let Some(report) = report {
             link.report = report;
             link.last_heard = ctx.now;
             link.replay_lag = report.lag_since.map(|since| ctx.now.since(since));
         }
-        if link
-            .unacknowledged
-            .front()
-            .is_some_and(|(oldest, ..)| *oldest <= packet)
+        if let Some(oldest) = link.unacknowledged.front()
+            && oldest.number <= packet
         {
-            link.unacknowledged.retain(|(number, ..)| *number > packet);
+            link.unacknowledged.retain(|sent| sent.number > packet);
             link.retries = 0;
             link.blocked_since = None;
             self.schedule_retransmission(index, ctx);
         }
+
         if self.commits.is_semi_sync_suspended
             && self.links[index].report.received >= self.log.end()
         {
             self.commits.is_semi_sync_suspended = false;
             ctx.emit(SqlEvent::SemiSyncResumed);
         }
+
         // Any acknowledgement lets the threads of old semi-synchronous connections end (MariaDB rule 6).
         while let Some(old) = self
             .links
             .iter()
-            .position(|it| it.successor.is_some() && it.blocked_since.is_none())
+            .position(|link| link.successor.is_some() && link.blocked_since.is_none())
         {
             self.end_link(old, ctx);
         }
@@ -379,7 +375,8 @@ fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> boo
         .is_some_and(|excess| excess >= extra())
 }
 
-/// When the sender gives a connection up. MariaDB's does so only if it cannot write.
+/// Returns the time at which the sender gives up a connection. MariaDB does so only if it cannot
+/// write.
 fn link_deadline(link: &StandbyLink, ctx: &SqlContext) -> Option<SimTime> {
     if ctx.policy.is_postgres() {
         Some(link.last_heard + ctx.policy.postgres.sender_timeout)

@@ -61,6 +61,7 @@ impl AdminTask {
         self.into()
     }
 
+    /// Returns true if the task names another server as the primary.
     pub fn needs_primary(self) -> bool {
         matches!(self, Self::Follow | Self::Rewind | Self::Copy)
     }
@@ -69,10 +70,11 @@ impl AdminTask {
 /// A task with its arguments.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AdminOrder {
+    /// The task to perform.
     pub task: AdminTask,
-    /// Given if [`AdminTask::needs_primary`].
+    /// The server to follow or copy, if [`AdminTask::needs_primary`] is true.
     pub primary: Option<NodeId>,
-    /// Given for [`AdminTask::LongQuery`].
+    /// How long the query runs, for [`AdminTask::LongQuery`].
     pub duration: Option<SimDuration>,
 }
 

@@ -7,12 +7,15 @@ use crate::base::NodeId;
 /// The standbys that must confirm a commit. The default has none: replication is asynchronous.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StandbyNames {
+    /// Which of the listed standbys count.
     pub selection: StandbySelection,
+    /// The number of standbys that must confirm.
     pub count: u16,
-    /// In the order of their priority; `None` is `*`, every standby.
+    /// The standbys in the order of their priority. `None` stands for `*`, which is every standby.
     pub standbys: Option<Vec<NodeId>>,
 }
 
+/// The way in which synchronous standbys are selected from the list.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StandbySelection {
     /// The first connected ones of the list must confirm.
@@ -23,8 +26,8 @@ pub enum StandbySelection {
 }
 
 impl StandbyNames {
-    /// Splits `ANY 1 (a, b)`, `FIRST 2 (*)`, `2 (a, b)` or `a, b` into selection, count and names. An empty text has
-    /// a count of 0. `None` if the text has none of these forms.
+    /// Splits `ANY 1 (a, b)`, `FIRST 2 (*)`, `2 (a, b)` or `a, b` into selection, count and names.
+    /// An empty text has a count of 0. Returns `None` if the text has none of these forms.
     pub fn split(text: &str) -> Option<(StandbySelection, u16, Vec<&str>)> {
         let text = text.trim();
         if text.is_empty() {
@@ -45,40 +48,36 @@ impl StandbyNames {
             .map(|name| name.trim().trim_matches('"'))
             .collect();
         let count = count.parse().ok().filter(|count| *count > 0)?;
-        names
-            .iter()
-            .all(|name| !name.is_empty())
-            .then_some((selection, count, names))
+        if names.contains(&"") {
+            return None;
+        }
+        Some((selection, count, names))
     }
 
-    /// As PostgreSQL and presets write it; `name` gives the name of a server.
+    /// Returns the setting as PostgreSQL and presets write it. `name` gives the name of a server.
     pub fn text<'a>(&self, name: impl Fn(NodeId) -> &'a str) -> String {
         if self.count == 0 {
             return String::new();
         }
-        let list = |nodes: &Vec<NodeId>| {
-            nodes
-                .iter()
-                .map(|node| name(*node))
-                .collect::<Vec<_>>()
-                .join(", ")
+        let list = match &self.standbys {
+            Some(nodes) => {
+                let names: Vec<&str> = nodes.iter().map(|node| name(*node)).collect();
+                names.join(", ")
+            }
+            None => "*".to_owned(),
         };
-        let word = if self.selection == StandbySelection::Any {
-            "ANY"
-        } else {
-            "FIRST"
+        let selection = match self.selection {
+            StandbySelection::First => "FIRST",
+            StandbySelection::Any => "ANY",
         };
-        format!(
-            "{word} {} ({})",
-            self.count,
-            self.standbys.as_ref().map_or_else(|| "*".into(), list)
-        )
+        format!("{selection} {} ({list})", self.count)
     }
 
-    /// The priority of a standby, the lowest first; `None` if it is not in the list.
+    /// Returns the position of a standby in the list, or `None` if it is not listed.
     pub fn rank(&self, node: NodeId) -> Option<usize> {
-        self.standbys.as_ref().map_or(Some(node.index()), |list| {
-            list.iter().position(|it| *it == node)
-        })
+        match &self.standbys {
+            Some(list) => list.iter().position(|listed| *listed == node),
+            None => Some(node.index()),
+        }
     }
 }
