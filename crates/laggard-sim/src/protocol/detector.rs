@@ -83,10 +83,8 @@ impl FailureDetector {
             .index(others);
         let to = NodeId::at(if other >= own { other + 1 } else { other });
         let counters = Arc::from(self.counters.as_slice());
-        ctx.send(
-            to,
-            ProtocolMessage::Heartbeat(Heartbeat { round, counters }),
-        );
+        let message = ProtocolMessage::Heartbeat(Heartbeat { round, counters });
+        ctx.send(to, message);
     }
 
     /// The number of the last heartbeat sent; 0 without failure detection.

@@ -47,7 +47,7 @@ pub struct ReplicaInputs<'a> {
 
 impl ReplicaInputs<'_> {
     /// How long the replica has believed `node` down; `None` if it believes it up.
-    pub fn down_for(&self, node: NodeId) -> Option<SimDuration> {
+    pub(crate) fn down_for(&self, node: NodeId) -> Option<SimDuration> {
         if self.believed_up[node.index()] {
             return None;
         }

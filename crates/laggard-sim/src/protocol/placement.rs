@@ -115,7 +115,7 @@ impl<'a> Placement<'a> {
     }
 
     /// Returns true if every node holds every key.
-    pub fn is_fully_replicated(self) -> bool {
+    pub(crate) fn is_fully_replicated(self) -> bool {
         self.copies == self.nodes
     }
 

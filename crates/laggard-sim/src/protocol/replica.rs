@@ -168,12 +168,12 @@ impl Replica {
 
     /// Forgets an operation after its client has given up. Returns the number of answers that
     /// counted towards its level.
-    pub fn abandon(&mut self, op: OperationId, placement: Placement<'_>) -> u16 {
+    pub(crate) fn abandon(&mut self, op: OperationId, placement: Placement<'_>) -> u16 {
         self.protocol.as_protocol_mut().abandon(op, placement)
     }
 
     /// The number of the last heartbeat sent; 0 without failure detection.
-    pub fn last_heartbeat(&self) -> u32 {
+    pub(crate) fn last_heartbeat(&self) -> u32 {
         self.detector.last_heartbeat(self.id)
     }
 
@@ -207,7 +207,7 @@ impl Replica {
     }
 
     /// Advances the clock for a message that the replica sends. `physical` is its own wall clock.
-    pub fn stamp_message(&mut self, clocks: ClockKind, physical: LocalTime) {
+    pub(crate) fn stamp_message(&mut self, clocks: ClockKind, physical: LocalTime) {
         self.clock.tick(clocks, physical);
     }
 
@@ -222,7 +222,7 @@ impl Replica {
     }
 
     /// Returns the role that the replica believes it has, or `None` if all replicas are equals.
-    pub fn current_role(
+    pub(crate) fn current_role(
         &self,
         settings: &ClusterSettings,
         master: &ChainMaster,

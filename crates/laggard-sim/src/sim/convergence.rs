@@ -145,9 +145,9 @@ macro_rules! new_data_checks {
                 message: &NetworkMessage,
                 learns: impl Fn(NodeId, KeyId, &KeyState) -> bool,
             ) -> bool {
-                let ends = (message.from, message.to);
+                let NetworkMessage { from, to, .. } = *message;
                 match &message.body {
-                    $(ProtocolMessage::$protocol(contents) => crate::protocol::$folder::quiescence::brings_new_data(self, ends, contents, learns),)*
+                    $(ProtocolMessage::$protocol(contents) => crate::protocol::$folder::quiescence::brings_new_data(self, from, to, contents, learns),)*
                     ProtocolMessage::Heartbeat(_) => false,
                 }
             }

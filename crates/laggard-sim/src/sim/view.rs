@@ -270,10 +270,10 @@ impl Simulation {
     /// The writes that `node` keeps for others.
     pub fn hints(&self, node: NodeId) -> impl Iterator<Item = HintView> {
         let hints = self.replica_at(node).leaderless().hints();
-        hints.filter_map(|(target, _, held)| {
+        hints.filter_map(|hint| {
             Some(HintView {
-                target,
-                write: held.newest()?,
+                target: hint.target,
+                write: hint.held.newest()?,
             })
         })
     }

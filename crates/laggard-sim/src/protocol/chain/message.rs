@@ -57,12 +57,12 @@ pub struct ChainWrite {
 impl MessageInfo for ChainMessage {
     fn header(&self) -> MessageHeader<'_> {
         let (channel, kind) = match self.body {
-            ChainMessageBody::Forward(_) => (2, MessageKind::Forward),
-            ChainMessageBody::ForwardReply { .. } => (2, MessageKind::ForwardReply),
-            ChainMessageBody::Writes { .. } => (1, MessageKind::Write),
-            ChainMessageBody::Acknowledge { .. } => (1, MessageKind::WriteAck),
-            ChainMessageBody::RequestSnapshot => (1, MessageKind::Psync),
-            ChainMessageBody::Snapshot { .. } => (1, MessageKind::FullResync),
+            ChainMessageBody::Forward(_) => (channel::REQUESTS, MessageKind::Forward),
+            ChainMessageBody::ForwardReply { .. } => (channel::REQUESTS, MessageKind::ForwardReply),
+            ChainMessageBody::Writes { .. } => (channel::REPLICATION, MessageKind::Write),
+            ChainMessageBody::Acknowledge { .. } => (channel::REPLICATION, MessageKind::WriteAck),
+            ChainMessageBody::RequestSnapshot => (channel::REPLICATION, MessageKind::Psync),
+            ChainMessageBody::Snapshot { .. } => (channel::REPLICATION, MessageKind::FullResync),
         };
         let carries = match &self.body {
             ChainMessageBody::ForwardReply {

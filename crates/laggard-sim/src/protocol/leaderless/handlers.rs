@@ -80,14 +80,12 @@ impl ReplicaProtocol for LeaderlessReplica {
             } => {
                 // Without an acknowledgement the sender keeps the hint and tries again later.
                 if self.apply_version(*key, held, ctx) {
-                    ctx.send(
-                        from,
-                        Message::HintAck {
-                            cause: *cause,
-                            key: *key,
-                            attempt: *attempt,
-                        },
-                    );
+                    let message = Message::HintAck {
+                        cause: *cause,
+                        key: *key,
+                        attempt: *attempt,
+                    };
+                    ctx.send(from, message);
                 }
             }
             Message::HintAck { cause, key, .. } => self.on_hint_ack(from, *key, *cause, ctx),

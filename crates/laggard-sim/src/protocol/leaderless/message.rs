@@ -311,11 +311,11 @@ impl KeySubset {
 }
 
 impl AntiEntropyMode {
-    pub fn pushes(self) -> bool {
+    pub(crate) fn pushes(self) -> bool {
         self != Self::Pull
     }
 
-    pub fn pulls(self) -> bool {
+    pub(crate) fn pulls(self) -> bool {
         self != Self::Push
     }
 

@@ -76,15 +76,13 @@ impl LeaderlessReplica {
                     repaired_with: 0,
                 });
             } else {
-                ctx.send(
-                    to,
-                    Message::Read {
-                        op,
-                        key,
-                        want,
-                        attempt: 0,
-                    },
-                );
+                let message = Message::Read {
+                    op,
+                    key,
+                    want,
+                    attempt: 0,
+                };
+                ctx.send(to, message);
             }
             if asks == ReadTargets::Exactly {
                 want = ReadKind::Digest;
@@ -142,14 +140,12 @@ impl LeaderlessReplica {
                 attempt,
             } => {
                 let content = self.visible_state(key, ctx).digest();
-                ctx.send(
-                    from,
-                    Message::Digest {
-                        op,
-                        content,
-                        attempt,
-                    },
-                );
+                let message = Message::Digest {
+                    op,
+                    content,
+                    attempt,
+                };
+                ctx.send(from, message);
             }
             Message::ReadReply { op, ref held, .. } => self.on_read_reply(op, from, held, ctx),
             Message::Digest { op, content, .. } => self.on_digest(op, from, content, ctx),
@@ -295,15 +291,13 @@ impl LeaderlessReplica {
             .iter()
             .filter(|reply| reply.kind == ReadKind::Digest);
         for reply in digest_replies {
-            ctx.send(
-                reply.node,
-                Message::Read {
-                    op,
-                    key,
-                    want: ReadKind::Contents,
-                    attempt: 1,
-                },
-            );
+            let message = Message::Read {
+                op,
+                key,
+                want: ReadKind::Contents,
+                attempt: 1,
+            };
+            ctx.send(reply.node, message);
         }
     }
 
@@ -383,15 +377,13 @@ impl LeaderlessReplica {
             if to == ctx.me {
                 self.apply_version(key, &merged, ctx);
             } else {
-                ctx.send(
-                    to,
-                    Message::Repair {
-                        op,
-                        key,
-                        held: merged.clone(),
-                        attempt,
-                    },
-                );
+                let message = Message::Repair {
+                    op,
+                    key,
+                    held: merged.clone(),
+                    attempt,
+                };
+                ctx.send(to, message);
             }
         }
     }
@@ -418,20 +410,21 @@ impl LeaderlessReplica {
 
         read.asked.push(to);
         ctx.record_action(op, key, CoordinatorAction::Speculated { to });
-        ctx.send(
-            to,
-            Message::Read {
-                op,
-                key,
-                want: ReadKind::Contents,
-                attempt: 0,
-            },
-        );
+        let message = Message::Read {
+            op,
+            key,
+            want: ReadKind::Contents,
+            attempt: 0,
+        };
+        ctx.send(to, message);
     }
 
     /// Returns the key and the data found so far of each pending read that may still repair
     /// replicas. A read that has begun to repair continues even if read repair is turned off.
-    pub fn repairing_reads(&self, rules: &Protocol) -> impl Iterator<Item = (KeyId, &KeyState)> {
+    pub(crate) fn repairing_reads(
+        &self,
+        rules: &Protocol,
+    ) -> impl Iterator<Item = (KeyId, &KeyState)> {
         let all_repair = rules.has_read_repair();
         self.pending_reads.iter().filter_map(move |(_, read)| {
             let repairs =

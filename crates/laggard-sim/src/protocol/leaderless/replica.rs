@@ -357,16 +357,14 @@ impl LeaderlessReplica {
         } = write;
         for to in &write.replicas {
             let held = write.held.clone();
-            ctx.send(
-                *to,
-                LeaderlessMessage::Write {
-                    op,
-                    key,
-                    held,
-                    attempt,
-                    instead_of: None,
-                },
-            );
+            let message = LeaderlessMessage::Write {
+                op,
+                key,
+                held,
+                attempt,
+                instead_of: None,
+            };
+            ctx.send(*to, message);
         }
         write.attempt += 1;
         self.retransmissions.insert(op, write);

@@ -98,14 +98,12 @@ impl ReplicaSetMember {
         let term = self.term;
         let last = self.lineage.last_entry(self.log.end());
         for to in self.others(ctx.me) {
-            ctx.send(
-                to,
-                Message::RequestVote {
-                    term,
-                    last,
-                    from: kind,
-                },
-            );
+            let message = Message::RequestVote {
+                term,
+                last,
+                from: kind,
+            };
+            ctx.send(to, message);
         }
         self.check_majority(kind, ctx);
     }
@@ -161,14 +159,12 @@ impl ReplicaSetMember {
                     term == self.term && last >= self.lineage.last_entry(self.log.end());
                 let is_granted =
                     is_eligible && (kind != ElectionKind::Member || self.cast_vote(ctx));
-                ctx.send(
-                    from,
-                    Message::Vote {
-                        term: self.term,
-                        is_granted,
-                        from: kind,
-                    },
-                );
+                let message = Message::Vote {
+                    term: self.term,
+                    is_granted,
+                    from: kind,
+                };
+                ctx.send(from, message);
             }
             Message::Vote {
                 term,

@@ -83,13 +83,11 @@ impl ReplicaSetMember {
             data: self.data_set(),
             versions: ctx.store.versions(),
         };
-        ctx.send(
-            link.node,
-            ReplicaSetMessage::Resync {
-                session: link.session,
-                answer,
-            },
-        );
+        let message = ReplicaSetMessage::Resync {
+            session: link.session,
+            answer,
+        };
+        ctx.send(link.node, message);
         self.add_follower(link, 0, ctx);
     }
 }

@@ -166,32 +166,40 @@ impl MessageInfo for ReplicaSetMessage {
     fn header(&self) -> MessageHeader<'_> {
         use MessageKind as Kind;
         let (channel, kind, own_cause) = match self {
-            Self::Psync { session, .. } => (1, Kind::Psync, Some(*session)),
+            Self::Psync { session, .. } => (channel::REPLICATION, Kind::Psync, Some(*session)),
             Self::Resync { session, answer } => match answer.how {
-                Resync::Partial { .. } => (1, Kind::PartialResync, Some(*session)),
-                Resync::Full => (1, Kind::FullResync, Some(*session)),
+                Resync::Partial { .. } => {
+                    (channel::REPLICATION, Kind::PartialResync, Some(*session))
+                }
+                Resync::Full => (channel::REPLICATION, Kind::FullResync, Some(*session)),
             },
-            Self::Data { .. } => (1, Kind::Stream, None),
-            Self::Ack { round, .. } => (1, Kind::StreamAck, *round),
-            Self::GetAck { .. } => (1, Kind::GetAck, None),
-            Self::Ping { round, .. } => (1, Kind::Ping, Some(*round)),
-            Self::Reset { session } => (1, Kind::Reset, Some(*session)),
-            Self::NotPrimary { session, .. } => (1, Kind::NotPrimary, Some(*session)),
-            Self::Forward(_) => (2, Kind::Forward, None),
-            Self::ForwardReply { .. } => (2, Kind::ForwardReply, None),
-            Self::Probe { round } => (3, Kind::Probe, Some(*round)),
-            Self::Report { round, .. } => (3, Kind::Report, Some(*round)),
-            Self::AskDown { round, .. } => (3, Kind::AskDown, Some(*round)),
-            Self::Opinion { round, .. } => (3, Kind::Opinion, Some(*round)),
-            Self::RequestVote { term, from, .. } => {
-                (3, Kind::RequestVote, Some(from.seed_key(*term)))
+            Self::Data { .. } => (channel::REPLICATION, Kind::Stream, None),
+            Self::Ack { round, .. } => (channel::REPLICATION, Kind::StreamAck, *round),
+            Self::GetAck { .. } => (channel::REPLICATION, Kind::GetAck, None),
+            Self::Ping { round, .. } => (channel::REPLICATION, Kind::Ping, Some(*round)),
+            Self::Reset { session } => (channel::REPLICATION, Kind::Reset, Some(*session)),
+            Self::NotPrimary { session, .. } => {
+                (channel::REPLICATION, Kind::NotPrimary, Some(*session))
             }
-            Self::Vote { term, from, .. } => (3, Kind::Vote, Some(from.seed_key(*term))),
-            Self::StepUp { term } => (1, Kind::FailoverCommand, Some(*term)),
+            Self::Forward(_) => (channel::REQUESTS, Kind::Forward, None),
+            Self::ForwardReply { .. } => (channel::REQUESTS, Kind::ForwardReply, None),
+            Self::Probe { round } => (channel::ELECTIONS, Kind::Probe, Some(*round)),
+            Self::Report { round, .. } => (channel::ELECTIONS, Kind::Report, Some(*round)),
+            Self::AskDown { round, .. } => (channel::ELECTIONS, Kind::AskDown, Some(*round)),
+            Self::Opinion { round, .. } => (channel::ELECTIONS, Kind::Opinion, Some(*round)),
+            Self::RequestVote { term, from, .. } => (
+                channel::ELECTIONS,
+                Kind::RequestVote,
+                Some(from.seed_key(*term)),
+            ),
+            Self::Vote { term, from, .. } => {
+                (channel::ELECTIONS, Kind::Vote, Some(from.seed_key(*term)))
+            }
+            Self::StepUp { term } => (channel::REPLICATION, Kind::FailoverCommand, Some(*term)),
             Self::Promote { term } | Self::TakeOver { term } => {
-                (3, Kind::FailoverCommand, Some(*term))
+                (channel::ELECTIONS, Kind::FailoverCommand, Some(*term))
             }
-            Self::Follow { round, .. } => (3, Kind::FailoverCommand, Some(*round)),
+            Self::Follow { round, .. } => (channel::ELECTIONS, Kind::FailoverCommand, Some(*round)),
             Self::Region(message) => return message.header(),
         };
         let carries = match self {

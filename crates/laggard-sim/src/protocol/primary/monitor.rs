@@ -150,14 +150,12 @@ impl Monitor {
                 } else {
                     Liveness::Up
                 };
-                ctx.send(
-                    from,
-                    Message::Opinion {
-                        round: *round,
-                        primary: *primary,
-                        opinion,
-                    },
-                );
+                let message = Message::Opinion {
+                    round: *round,
+                    primary: *primary,
+                    opinion,
+                };
+                ctx.send(from, message);
             }
             Message::Opinion {
                 primary, opinion, ..
@@ -367,14 +365,12 @@ impl Monitor {
             self.attempt = None;
             self.delay_next_attempt(term, ctx);
         }
-        ctx.send(
-            from,
-            Message::Vote {
-                term,
-                is_granted,
-                from: ElectionKind::Monitor,
-            },
-        );
+        let message = Message::Vote {
+            term,
+            is_granted,
+            from: ElectionKind::Monitor,
+        };
+        ctx.send(from, message);
     }
 
     fn count_vote(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {

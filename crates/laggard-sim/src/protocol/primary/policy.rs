@@ -167,9 +167,9 @@ pub struct ReplicaWait {
 
 impl PrimaryPolicy {
     /// The default backlog in bytes (Redis: `repl-backlog-size`).
-    pub const BACKLOG: u64 = 1 << 20;
+    pub(crate) const BACKLOG: u64 = 1 << 20;
     /// The silence after which a replica gives up its connection (Redis: `repl-timeout`).
-    pub const CONNECTION_TIMEOUT: SimDuration = SimDuration::secs(60);
+    pub(crate) const CONNECTION_TIMEOUT: SimDuration = SimDuration::secs(60);
     /// The default priority of a member (Redis: `replica-priority`).
     pub const DEFAULT_PRIORITY: u16 = 100;
     /// The default election timeout (MongoDB: `settings.electionTimeoutMillis`).

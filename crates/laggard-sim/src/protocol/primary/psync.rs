@@ -127,7 +127,7 @@ impl EpochHistory {
     }
 
     /// The offset up to which this log, which ends at `end`, and the `other` agree; 0 if they share no epoch.
-    pub fn common_offset(&self, end: u64, other: &Self, other_end: u64) -> u64 {
+    pub(crate) fn common_offset(&self, end: u64, other: &Self, other_end: u64) -> u64 {
         for (index, epoch) in self.0.iter().enumerate().rev() {
             let is_same = |theirs: &LeaderEpoch| theirs.actor == epoch.actor;
             if let Some(other_index) = other.0.iter().rposition(is_same) {
@@ -145,7 +145,7 @@ impl EpochHistory {
 
     /// Returns the last entry of a log that ends at `end`. A new primary writes a no-op at once, so
     /// its term counts even before its first write.
-    pub fn last_entry(&self, end: u64) -> LastEntry {
+    pub(crate) fn last_entry(&self, end: u64) -> LastEntry {
         LastEntry {
             term: self.0.last().map_or(0, |epoch| epoch.term),
             offset: end,

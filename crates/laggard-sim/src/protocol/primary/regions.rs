@@ -101,13 +101,11 @@ impl ReplicaSetMember {
             }
             RegionMessage::ConfirmLeader { op, term } => {
                 if self.term == *term && self.follows(from) {
-                    ctx.send_to_region(
-                        from,
-                        RegionMessage::LeaderConfirmed {
-                            op: *op,
-                            term: *term,
-                        },
-                    );
+                    let message = RegionMessage::LeaderConfirmed {
+                        op: *op,
+                        term: *term,
+                    };
+                    ctx.send_to_region(from, message);
                 }
             }
             RegionMessage::LeaderConfirmed { op, term } => {

@@ -130,13 +130,11 @@ impl ReplicaSetMember {
     }
 
     fn send_psync(&self, primary: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
-        ctx.send(
-            primary,
-            Message::Psync {
-                session,
-                data: self.data_set(),
-            },
-        );
+        let message = Message::Psync {
+            session,
+            data: self.data_set(),
+        };
+        ctx.send(primary, message);
     }
 
     pub(super) fn data_set(&self) -> DataSetInfo {
@@ -239,12 +237,10 @@ impl ReplicaSetMember {
             self.term = term;
             self.note_primary_alive(ctx);
         } else {
-            ctx.send(
-                link.node,
-                Message::Reset {
-                    session: link.session,
-                },
-            );
+            let message = Message::Reset {
+                session: link.session,
+            };
+            ctx.send(link.node, message);
         }
         is_accepted
     }
@@ -294,14 +290,12 @@ impl ReplicaSetMember {
             replid,
             offset,
         });
-        ctx.send(
-            from,
-            Message::Ack {
-                session,
-                offset,
-                round: Some(session << 32),
-            },
-        );
+        let message = Message::Ack {
+            session,
+            offset,
+            round: Some(session << 32),
+        };
+        ctx.send(from, message);
     }
 
     /// Handles the primary's write that follows offset `start`.
@@ -321,15 +315,13 @@ impl ReplicaSetMember {
         self.append(version, ctx);
         self.drop_crashed(ctx);
         for &Follower { node, session, .. } in &self.followers {
-            ctx.send(
-                node,
-                Message::Data {
-                    session,
-                    term,
-                    start,
-                    version: Arc::clone(version),
-                },
-            );
+            let message = Message::Data {
+                session,
+                term,
+                start,
+                version: Arc::clone(version),
+            };
+            ctx.send(node, message);
         }
     }
 
@@ -347,14 +339,12 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         if self.upstream == (ConnectionState::Up { session }) {
-            ctx.send(
-                from,
-                Message::Ack {
-                    session,
-                    offset: self.log.end(),
-                    round: None,
-                },
-            );
+            let message = Message::Ack {
+                session,
+                offset: self.log.end(),
+                round: None,
+            };
+            ctx.send(from, message);
         } else if !self.upstream.has_session(session) {
             ctx.send(from, Message::Reset { session });
         }
@@ -366,12 +356,10 @@ impl ReplicaSetMember {
             .iter_mut()
             .find(|follower| follower.link() == link)
         else {
-            return ctx.send(
-                link.node,
-                Message::Reset {
-                    session: link.session,
-                },
-            );
+            let message = Message::Reset {
+                session: link.session,
+            };
+            return ctx.send(link.node, message);
         };
         follower.acked = follower.acked.max(offset);
         follower.last_heard = ctx.now();

@@ -103,15 +103,21 @@ impl MessageInfo for SqlMessage {
         let carries = self.versions().map(|version| version.id).max();
         let (channel, kind) = match self.body {
             Body::Connect(_) | Body::RequestCopy | Body::Accept { .. } | Body::Refuse(_) => {
-                (1, MessageKind::Connect)
+                (channel::REPLICATION, MessageKind::Connect)
             }
-            Body::Copy(_) => (1, MessageKind::FullResync),
-            Body::Entries { .. } if carries.is_some() => (1, MessageKind::Stream),
-            Body::Entries { .. } => (1, MessageKind::Ping),
-            Body::Status { .. } => (1, MessageKind::StreamAck),
-            Body::CloseByStandby | Body::CloseByPrimary => (1, MessageKind::Close),
-            Body::AddressMoves | Body::EtcdChanged | Body::Poll => (3, MessageKind::Probe),
-            Body::PollReply(_) => (3, MessageKind::Report),
+            Body::Copy(_) => (channel::REPLICATION, MessageKind::FullResync),
+            Body::Entries { .. } if carries.is_some() => {
+                (channel::REPLICATION, MessageKind::Stream)
+            }
+            Body::Entries { .. } => (channel::REPLICATION, MessageKind::Ping),
+            Body::Status { .. } => (channel::REPLICATION, MessageKind::StreamAck),
+            Body::CloseByStandby | Body::CloseByPrimary => {
+                (channel::REPLICATION, MessageKind::Close)
+            }
+            Body::AddressMoves | Body::EtcdChanged | Body::Poll => {
+                (channel::ELECTIONS, MessageKind::Probe)
+            }
+            Body::PollReply(_) => (channel::ELECTIONS, MessageKind::Report),
         };
         MessageHeader {
             own_cause: Some(self.cause),

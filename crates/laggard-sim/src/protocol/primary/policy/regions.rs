@@ -99,7 +99,7 @@ impl ReadConsistency {
     /// Returns how many of a region's `members` a read asks. A level that covers other clients'
     /// writes must overlap every majority (Cosmos DB: 2 of 4). For the others, one member is
     /// enough.
-    pub fn replicas_to_read(self, members: usize) -> usize {
+    pub(crate) fn replicas_to_read(self, members: usize) -> usize {
         match self {
             Self::Strong | Self::Bounded => members + 1 - majority(members),
             Self::Session | Self::Prefix | Self::Eventual => 1,
@@ -127,12 +127,12 @@ impl Default for StalenessBound {
 
 impl RegionPolicy {
     /// True if `region` takes writes of its own clients.
-    pub fn accepts_writes(&self, region: usize) -> bool {
+    pub(crate) fn accepts_writes(&self, region: usize) -> bool {
         self.one_log.is_none_or(|log| log.write_region == region)
     }
 
     /// True if `region` applies writes that `other` has accepted.
-    pub fn feeds(&self, other: usize, region: usize) -> bool {
+    pub(crate) fn feeds(&self, other: usize, region: usize) -> bool {
         other != region && self.accepts_writes(other)
     }
 

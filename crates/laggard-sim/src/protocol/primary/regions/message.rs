@@ -92,23 +92,33 @@ impl RegionMessage {
     pub(in super::super) fn header(&self) -> MessageHeader<'_> {
         use MessageKind as Kind;
         let (channel, kind, own_cause) = match self {
-            Self::Resync { session, .. } => (1, Kind::RegionResync, Some(*session)),
-            Self::NotLeader { session, .. } => (1, Kind::NotPrimary, Some(*session)),
+            Self::Resync { session, .. } => {
+                (channel::REPLICATION, Kind::RegionResync, Some(*session))
+            }
+            Self::NotLeader { session, .. } => {
+                (channel::REPLICATION, Kind::NotPrimary, Some(*session))
+            }
             Self::Writes { session, batch } => (
-                1,
+                channel::REPLICATION,
                 Kind::RegionWrites,
                 Some((session << 40) ^ batch.end.offset),
             ),
-            Self::Ack { round, .. } => (1, Kind::RegionAck, *round),
-            Self::Ping { round, .. } => (1, Kind::RegionPing, Some(*round)),
-            Self::GlobalOffset { offset } => (1, Kind::GlobalOffset, Some(*offset)),
+            Self::Ack { round, .. } => (channel::REPLICATION, Kind::RegionAck, *round),
+            Self::Ping { round, .. } => (channel::REPLICATION, Kind::RegionPing, Some(*round)),
+            Self::GlobalOffset { offset } => {
+                (channel::REPLICATION, Kind::GlobalOffset, Some(*offset))
+            }
             Self::Read {
                 op, attempt: 1.., ..
-            } => (2, Kind::Read, Some(u64::from(op.0) | 1 << 63)),
-            Self::Read { .. } => (2, Kind::Read, None),
-            Self::ReadReply { .. } => (2, Kind::ReadReply, None),
-            Self::ConfirmLeader { .. } => (2, Kind::ConfirmLeader, None),
-            Self::LeaderConfirmed { .. } => (2, Kind::LeaderConfirmed, None),
+            } => (
+                channel::REQUESTS,
+                Kind::Read,
+                Some(u64::from(op.0) | 1 << 63),
+            ),
+            Self::Read { .. } => (channel::REQUESTS, Kind::Read, None),
+            Self::ReadReply { .. } => (channel::REQUESTS, Kind::ReadReply, None),
+            Self::ConfirmLeader { .. } => (channel::REQUESTS, Kind::ConfirmLeader, None),
+            Self::LeaderConfirmed { .. } => (channel::REQUESTS, Kind::LeaderConfirmed, None),
         };
         let attempt = if let Self::Read { attempt, .. } = self {
             *attempt

@@ -72,14 +72,12 @@ impl ReplicaSetMember {
                 continue;
             };
             if ctx.is_believed_up(node) {
-                ctx.send_to_region(
-                    node,
-                    RegionMessage::Ping {
-                        session,
-                        offset: announced,
-                        round,
-                    },
-                );
+                let message = RegionMessage::Ping {
+                    session,
+                    offset: announced,
+                    round,
+                };
+                ctx.send_to_region(node, message);
             } else {
                 *downstream = None;
             }
@@ -131,10 +129,8 @@ impl ReplicaSetMember {
         let session = self.sessions;
         upstream.link = ConnectionState::Connecting { session };
         upstream.last_heard = ctx.now();
-        ctx.send_to_region(
-            members[upstream.contact],
-            RegionMessage::Resync { session, have },
-        );
+        let message = RegionMessage::Resync { session, have };
+        ctx.send_to_region(members[upstream.contact], message);
     }
 
     /// The position up to which this region has the writes of `region`. With one log it is the end of the own
@@ -234,13 +230,11 @@ impl ReplicaSetMember {
             writes,
         };
         downstream.announced = offset;
-        ctx.send_to_region(
-            downstream.node,
-            RegionMessage::Writes {
-                session: downstream.session,
-                batch,
-            },
-        );
+        let message = RegionMessage::Writes {
+            session: downstream.session,
+            batch,
+        };
+        ctx.send_to_region(downstream.node, message);
     }
 
     /// Updates how much of the log a majority of the region has. Sends the new part to other regions, and
@@ -277,14 +271,12 @@ impl ReplicaSetMember {
             if round.is_some() || is_awaited {
                 upstream.acknowledged = offset;
                 let to = ctx.policy.groups[region].members[upstream.contact];
-                ctx.send_to_region(
-                    to,
-                    RegionMessage::Ack {
-                        session,
-                        offset,
-                        round,
-                    },
-                );
+                let message = RegionMessage::Ack {
+                    session,
+                    offset,
+                    round,
+                };
+                ctx.send_to_region(to, message);
             }
         }
     }
