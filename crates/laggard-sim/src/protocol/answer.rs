@@ -11,15 +11,31 @@ use crate::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CoordinatorAction {
     /// The coordinator may not handle this request itself, and forwarded it.
-    Forwarded { to: NodeId },
+    Forwarded {
+        /// The replica that coordinates instead.
+        to: NodeId,
+    },
     /// Digests differed, and the coordinator asked for the contents.
     DigestsDiffered,
     /// An answer was late, and the coordinator asked one more replica.
-    Speculated { to: NodeId },
+    Speculated {
+        /// The additional replica.
+        to: NodeId,
+    },
     /// The coordinator sent a replica the data that it lacked.
-    Repaired { to: NodeId, write: WriteId },
+    Repaired {
+        /// The stale replica.
+        to: NodeId,
+        /// The newest write that it was sent.
+        write: WriteId,
+    },
     /// `node` received the write for `instead_of`, which the coordinator believes down.
-    StoodIn { node: NodeId, instead_of: NodeId },
+    StoodIn {
+        /// The stand-in.
+        node: NodeId,
+        /// The replica of the key that it replaces.
+        instead_of: NodeId,
+    },
 }
 
 /// How an operation ended for its client.
@@ -30,35 +46,65 @@ pub enum OperationOutcome {
     /// The write succeeded, and the client waited for replicas (Redis: `WAIT`). The write stays
     /// even if too few replicas have it.
     Waited {
+        /// The write.
         write: WriteId,
+        /// The number of replicas that have it.
         replicas: u16,
+        /// The number of replicas that the client waited for.
         wanted: u16,
     },
     /// The result of a read.
     Found(KeyState),
-    /// The coordinator knew before sending anything that too few replicas are alive. The operation did not
-    /// happen.
-    Unavailable { required: u16, alive: u16 },
+    /// The coordinator knew before sending anything that too few replicas are alive. The operation
+    /// did not happen.
+    Unavailable {
+        /// The number of replicas that the operation needed.
+        required: u16,
+        /// The number of replicas that the coordinator believed up.
+        alive: u16,
+    },
     /// The primary refused the write because too few replicas have acknowledged lately (Redis:
     /// `NOREPLICAS`).
-    NoReplicas { good: u16, required: u16 },
+    NoReplicas {
+        /// The number of replicas that have acknowledged lately.
+        good: u16,
+        /// The number of replicas that the operation needed.
+        required: u16,
+    },
     /// The replica refused the request because it is not the primary (Redis: `READONLY`).
-    NotPrimary { primary: Option<NodeId> },
+    NotPrimary {
+        /// The primary that the replica knows, if any.
+        primary: Option<NodeId>,
+    },
     /// The primary is read-only and refused the write.
-    ReadOnly { primary: NodeId },
+    ReadOnly {
+        /// The primary that refused.
+        primary: NodeId,
+    },
     /// The condition of a conditional write did not hold, so the write did not happen.
-    ConditionFailed { found: Option<WriteId> },
+    ConditionFailed {
+        /// The newest write of the key, if there is one.
+        found: Option<WriteId>,
+    },
     /// A delete found no revision to delete, and wrote nothing (`CouchDB`: 404).
     NotFound,
     /// The write region refused the write because another region would exceed the staleness bound.
-    Throttled { region: usize },
+    Throttled {
+        /// The index of the region that is too far behind.
+        region: usize,
+    },
     /// The replica that the client asked is down. The operation did not happen.
     CoordinatorDown,
-    /// No replica that the client asked meets its session guarantee: it would miss writes that the client
-    /// depends on. The operation did not happen.
+    /// No replica that the client asked meets its session guarantee: it would miss writes that the
+    /// client depends on. The operation did not happen.
     NotFresh(SessionGuarantee),
     /// No answer came in time. A write may have happened, may still happen, or may never happen.
-    TimedOut { received: u16, required: u16 },
+    TimedOut {
+        /// The number of replicas that had answered.
+        received: u16,
+        /// The number of replicas that the operation needed.
+        required: u16,
+    },
     /// The coordinator crashed during the operation. The client learns this at once, but not
     /// whether the operation happened.
     CoordinatorCrashed,
@@ -67,8 +113,12 @@ pub enum OperationOutcome {
     Disconnected,
     /// The replica has lost its primary and refuses to answer from old data (MASTERDOWN).
     PrimaryUnreachable,
-    /// A read with read concern `majority` found a member that has no data as of a known commit point.
-    NoCommitPoint { member: NodeId },
+    /// A read with read concern `majority` found a member that has no data as of a known commit
+    /// point.
+    NoCommitPoint {
+        /// The member that was asked.
+        member: NodeId,
+    },
     /// A SQL database or its load balancer returned an error.
     Sql(SqlError),
     /// The client left before the answer. A write may have happened.
@@ -84,12 +134,12 @@ impl OperationOutcome {
         )
     }
 
-    /// True for an error after which the operation certainly did not happen.
+    /// Returns true for an error after which the operation certainly did not happen.
     pub fn is_refusal(&self) -> bool {
         !self.is_ok() && !self.is_uncertain() && *self != Self::ClientLeft
     }
 
-    /// True if the client cannot know whether the operation happened.
+    /// Returns true if the client cannot know whether the operation happened.
     pub fn is_uncertain(&self) -> bool {
         matches!(
             self,

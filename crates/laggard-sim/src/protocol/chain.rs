@@ -5,9 +5,9 @@
 //!                 ◄─ Acknowledge ─ ◄─ Acknowledge ─
 //! ```
 //!
-//! The head orders all writes and passes them down the chain. A write that the tail has is on every replica,
-//! and only such a write is answered. So a read at the tail misses no acknowledged write, and shows none that
-//! can still be lost.
+//! The head orders all writes and passes them down the chain. A write that the tail has is on every
+//! replica, and only such a write is answered. So a read at the tail misses no acknowledged write,
+//! and shows none that can still be lost.
 //!
 //! ```text
 //! master          decides which replicas are in the chain, and in which order

@@ -87,7 +87,7 @@ impl FailureDetector {
         ctx.send(to, message);
     }
 
-    /// The number of the last heartbeat sent; 0 without failure detection.
+    /// Returns the number of the last heartbeat sent, or 0 without failure detection.
     pub(super) fn last_heartbeat(&self, me: NodeId) -> u32 {
         self.counters.get(me.index()).copied().unwrap_or(0)
     }

@@ -23,170 +23,274 @@ use crate::{
 pub enum EventKind {
     /// A client submitted an operation.
     Asked {
+        /// The client's operation.
         op: OperationId,
+        /// The client.
         client: ClientId,
+        /// The replica that the client asked.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The consistency level that the client asked for.
         level: ConsistencyLevel,
+        /// The number of replicas that must answer.
         required: u16,
+        /// The read, write or update.
         action: SharedOperation,
     },
     /// The coordinator gave a write its version.
     Accepted {
+        /// The client's operation.
         op: OperationId,
+        /// The coordinator.
         node: NodeId,
+        /// The new version.
         version: Arc<Version>,
     },
     /// A coordinator did extra work, such as a read repair.
     CoordinatorActed {
+        /// The client's operation.
         op: OperationId,
+        /// The coordinator.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The work that it did.
         effort: CoordinatorAction,
     },
     /// A message was sent.
     Sent {
+        /// The message.
         message: MessageId,
+        /// The sender.
         from: NodeId,
+        /// The receiver.
         to: NodeId,
+        /// The kind of the message.
         kind: MessageKind,
+        /// The newest write in the message, if it carries data.
         carries: Option<WriteId>,
+        /// The time at which it is due to arrive.
         arrives: SimTime,
         /// The client operation that caused it, if the message names one.
         op: Option<OperationId>,
     },
     /// A message reached its receiver.
     Delivered {
+        /// The message.
         message: MessageId,
+        /// The sender.
         from: NodeId,
+        /// The receiver.
         to: NodeId,
+        /// The kind of the message.
         kind: MessageKind,
+        /// The newest write in the message, if it carries data.
         carries: Option<WriteId>,
         /// The client operation that caused it, if the message names one.
         op: Option<OperationId>,
     },
     /// A message reached a frozen replica and waits there.
-    Queued { message: MessageId, to: NodeId },
+    Queued {
+        /// The message.
+        message: MessageId,
+        /// The receiver.
+        to: NodeId,
+    },
     /// A message will never arrive, or found no running replica.
     Dropped {
+        /// The message.
         message: MessageId,
+        /// The sender.
         from: NodeId,
+        /// The receiver.
         to: NodeId,
+        /// The kind of the message.
         kind: MessageKind,
+        /// The newest write in the message, if it carries data.
         carries: Option<WriteId>,
+        /// Why it was dropped.
         reason: DropReason,
     },
     /// A replica's state of a key changed.
     Stored {
+        /// The replica.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The write that was stored.
         write: WriteId,
+        /// The digest of the key's state afterwards.
         content: u64,
+        /// The write that it replaced, and the new write's relation to that one.
         over: Option<(WriteId, CausalOrder)>,
     },
     /// A replica received a version, but hides it until the version's dependencies have arrived.
     HeldBack {
+        /// The replica.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The hidden write.
         write: WriteId,
+        /// The first dependency that is missing.
         waits_for: WriteId,
     },
     /// A replica received a version that lost to the one it holds.
     Rejected {
+        /// The replica.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The write that lost.
         write: WriteId,
+        /// The write that the replica keeps.
         winner: WriteId,
+        /// The relation of the rejected write to the winner.
         relation: CausalOrder,
     },
     /// An operation went to another replica, because the first could not meet the client's session
     /// guarantee.
     Redirected {
+        /// The client's operation.
         op: OperationId,
+        /// The replica that could not serve it.
         from: NodeId,
+        /// The replica that is asked next.
         to: NodeId,
+        /// The guarantee that the replica could not meet.
         guarantee: SessionGuarantee,
     },
     /// An operation waits until its replica can meet the client's session guarantee.
     Deferred {
+        /// The client's operation.
         op: OperationId,
+        /// The replica.
         node: NodeId,
+        /// The guarantee that the replica could not meet.
         guarantee: SessionGuarantee,
     },
     /// The replica of a sticky session was down, so the load balancer bound the session to another.
     SessionMoved {
+        /// The client.
         client: ClientId,
+        /// The replica that was down.
         from: NodeId,
+        /// The new replica of the session.
         to: NodeId,
     },
     /// A replica discarded a write that it had stored.
     Discarded {
+        /// The replica.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The discarded write.
         write: WriteId,
+        /// Why the write was discarded.
         why: DiscardReason,
+        /// The digest of the key's state afterwards.
         content: u64,
+        /// The newest write of the key that the replica still holds.
         instead: Option<WriteId>,
     },
     /// A member of a replica set changed, or its monitor noticed something.
     Replication {
+        /// The replica.
         node: NodeId,
+        /// What happened.
         news: ReplicationEvent,
     },
     /// An operation ended for its client.
     Answered {
+        /// The client's operation.
         op: OperationId,
+        /// The answer that the client got.
         outcome: OperationOutcome,
     },
     /// A replica stored a hint: a write that it keeps for an unreachable replica.
     HintStored {
+        /// The replica that keeps the hint.
         holder: NodeId,
+        /// The replica for which the hint is meant.
         target: NodeId,
+        /// The key.
         key: KeyId,
+        /// The newest write in the hint.
         write: WriteId,
+        /// The write that it replaced in the hint, and the new write's relation to that one.
         over: Option<(WriteId, CausalOrder)>,
     },
     /// The target of a hint acknowledged it.
     HintDelivered {
+        /// The replica that keeps the hint.
         holder: NodeId,
+        /// The replica for which the hint is meant.
         target: NodeId,
+        /// The key.
         key: KeyId,
+        /// The newest write in the hint.
         write: WriteId,
     },
     /// A replica changed its belief about another, rightly or wrongly.
     LivenessChanged {
+        /// The replica that holds the belief.
         by: NodeId,
+        /// The replica that the belief is about.
         about: NodeId,
+        /// The new belief.
         belief: Liveness,
     },
     /// A replica deleted a tombstone and holds nothing of the key.
     Purged {
+        /// The replica.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// The delete that made the tombstone.
         write: WriteId,
     },
     /// A replica threw away a hint that was too old to be safe.
     HintExpired {
+        /// The replica that keeps the hint.
         holder: NodeId,
+        /// The replica for which the hint is meant.
         target: NodeId,
+        /// The key.
         key: KeyId,
+        /// The newest write in the hint.
         write: WriteId,
     },
     /// A partition began.
-    PartitionStarted { id: PartitionId },
+    PartitionStarted {
+        /// The partition.
+        id: PartitionId,
+    },
     /// A partition ended.
-    PartitionHealed { id: PartitionId, dropped: u64 },
+    PartitionHealed {
+        /// The partition.
+        id: PartitionId,
+        /// The number of messages that it dropped.
+        dropped: u64,
+    },
     /// A node crashed, froze, recovered or changed its state in another way.
     NodeFault {
+        /// The replica.
         node: NodeId,
+        /// What happened to the replica.
         fault: NodeFault,
+        /// A number whose meaning depends on the fault. See [`NodeFault::info`].
         count: u32,
     },
     /// The user delivered, dropped, duplicated, delayed or held a message.
     MessageFault {
+        /// The message.
         message: MessageId,
+        /// The sender.
         from: NodeId,
+        /// The receiver.
         to: NodeId,
+        /// What the user did.
         fault: MessageFault,
     },
     /// The user changed a setting, a clock, the keys, the clients or the workload.
@@ -209,7 +313,7 @@ pub enum DropReason {
 }
 
 impl EventKind {
-    /// True if some replica's data has changed.
+    /// Returns true if some replica's data has changed.
     pub fn changes_data(&self) -> bool {
         matches!(self, Self::Stored { .. } | Self::Discarded { .. })
     }

@@ -42,7 +42,8 @@ pub(super) fn discard(version: &Version, why: DiscardReason, ctx: &mut ReplicaCo
     ctx.report(event);
 }
 
-/// Replaces the whole store by `contents`. Reports as discarded each old version that no new one follows.
+/// Replaces the whole store by `contents`. Reports as discarded each old version that no new one
+/// follows.
 pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &mut ReplicaContext) {
     let before = ctx.store.versions();
     for old in before.iter() {
@@ -67,7 +68,8 @@ pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &m
     }
 }
 
-/// The version of a client's write, which follows all versions of its key; `None` for a read.
+/// Returns the version of a client's write, which follows all versions of its key, or `None` for a
+/// read.
 pub(super) fn next_version(request: &ClientRequest, ctx: &mut ReplicaContext) -> Option<Version> {
     let held = ctx.store.held(request.key);
     let (value, stamp) = match &*request.action {
@@ -81,7 +83,8 @@ pub(super) fn next_version(request: &ClientRequest, ctx: &mut ReplicaContext) ->
     })
 }
 
-/// The plain value of a counter or set after `update`. One replica orders all updates, so no CRDT is needed.
+/// Returns the plain value of a counter or set after `update`. One replica orders all updates, so
+/// no CRDT is needed.
 fn apply_update(held: &KeyState, update: &CrdtUpdate) -> Value {
     let before = held.versions().first().map(|version| &version.value);
     let number = if let Some(Value::Number(number)) = before {
@@ -104,7 +107,8 @@ fn apply_update(held: &KeyState, update: &CrdtUpdate) -> Value {
     }
 }
 
-/// The answer to a conditional write whose condition does not hold; `None` for any other request.
+/// Returns the answer to a conditional write whose condition does not hold, or `None` for any other
+/// request.
 pub(super) fn failed_condition(
     request: &ClientRequest,
     held: &KeyState,
@@ -129,7 +133,7 @@ pub(super) fn failed_condition(
     })
 }
 
-/// True if the key has a value that is not deleted.
+/// Returns true if the key has a value that is not deleted.
 pub(super) fn has_value(held: &KeyState) -> bool {
     held.versions()
         .iter()

@@ -46,7 +46,7 @@ pub struct ReplicaInputs<'a> {
 }
 
 impl ReplicaInputs<'_> {
-    /// How long the replica has believed `node` down; `None` if it believes it up.
+    /// Returns how long the replica has believed `node` down, or `None` if it believes it up.
     pub(crate) fn down_for(&self, node: NodeId) -> Option<SimDuration> {
         if self.believed_up[node.index()] {
             return None;

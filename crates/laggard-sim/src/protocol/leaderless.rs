@@ -1,4 +1,5 @@
-//! Leaderless replication: all replicas are equals, and the one that a client asks coordinates the request.
+//! Leaderless replication: all replicas are equals, and the one that a client asks coordinates the
+//! request.
 //!
 //! For a write, the coordinator makes a version, stores it, sends it to the other replicas of the
 //! key, and answers after W acknowledgements. For a read, it asks the replicas of the key and

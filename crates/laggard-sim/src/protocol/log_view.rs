@@ -33,7 +33,8 @@ pub struct DiscardedBranch {
 }
 
 impl DiscardedBranch {
-    /// Returns the branch of the `versions` that followed the entry `after`, or `None` if there are none.
+    /// Returns the branch of the `versions` that followed the entry `after`, or `None` if there are
+    /// none.
     pub(super) fn of<'a>(
         at: SimTime,
         after: u64,
@@ -73,7 +74,8 @@ pub struct LogView {
     /// When the replica will apply its next write. It is `None` if there is no such write, or if a
     /// pause or an error blocks it.
     pub applies_next_at: Option<SimTime>,
-    /// A primary that was promoted later and lacks the end of this log, with the number of entries that both share.
+    /// A primary that was promoted later and lacks the end of this log, with the number of entries
+    /// that both share.
     pub diverged_from: Option<(NodeId, u64)>,
     /// The entries that the replica discarded last.
     pub discarded: Option<Arc<DiscardedBranch>>,

@@ -45,7 +45,8 @@ macro_rules! protocol_message {
 each_protocol!(protocol_message);
 
 impl ProtocolMessage {
-    /// What the message reveals about the sender's data. Replicas that follow a log reveal positions in it instead.
+    /// Returns what the message reveals about the sender's data. Replicas that follow a log reveal
+    /// positions in it instead.
     #[inline]
     pub(crate) fn sender_state(&self) -> MessageContents<'_> {
         if let Self::Leaderless(message) = self {

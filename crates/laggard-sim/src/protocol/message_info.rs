@@ -36,7 +36,7 @@ pub trait MessageInfo {
         false
     }
 
-    /// True if the message certainly carries one version and no more.
+    /// Returns true if the message certainly carries one version and no more.
     fn carries_single_version(&self) -> bool {
         false
     }
@@ -70,7 +70,7 @@ pub struct MessageHeader<'a> {
 }
 
 impl MessageHeader<'_> {
-    /// True on the connection for writes, whose receiver relies on their order.
+    /// Returns true on the connection for writes, whose receiver relies on their order.
     pub(crate) fn is_on_replication_channel(&self) -> bool {
         self.channel == Some(channel::REPLICATION)
     }

@@ -1,4 +1,5 @@
-//! The outputs of a replica: actions that the caller must carry out, reports of actions done, and timers.
+//! The outputs of a replica: actions that the caller must carry out, reports of actions done, and
+//! timers.
 
 use std::sync::Arc;
 
@@ -14,21 +15,40 @@ use crate::{
 #[derive(Debug, Clone)]
 pub enum ReplicaOutput {
     /// Send a message to another replica.
-    Send { to: NodeId, body: ProtocolMessage },
+    Send {
+        /// The receiver.
+        to: NodeId,
+        /// The message.
+        body: ProtocolMessage,
+    },
     /// Answer a client that asked this replica.
     Reply {
+        /// The client's operation.
         op: OperationId,
+        /// The outcome of the operation.
         answer: OperationOutcome,
     },
     /// Wake the replica once.
-    SetTimer { timer: Timer, after: SimDuration },
+    SetTimer {
+        /// The timer to pass back when it fires.
+        timer: Timer,
+        /// The delay, in true time.
+        after: SimDuration,
+    },
     /// The replica has made a version for a client's write.
     Accepted {
+        /// The client's operation.
         op: OperationId,
+        /// The new version.
         version: Arc<Version>,
     },
     /// The replica has changed its belief about another one.
-    LivenessChanged { about: NodeId, belief: Liveness },
+    LivenessChanged {
+        /// The replica that the belief is about.
+        about: NodeId,
+        /// The new belief.
+        belief: Liveness,
+    },
     /// Another event at the replica, which the caller records as it is.
     Report(EventKind),
 }
@@ -37,7 +57,12 @@ pub enum ReplicaOutput {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Timer {
     /// Send this write again to the replicas that have not acknowledged it.
-    Retransmit { op: OperationId, cause: u64 },
+    Retransmit {
+        /// The client's operation.
+        op: OperationId,
+        /// The seed key of the operation.
+        cause: u64,
+    },
     /// A timer of a member of a replica set.
     Primary(MemberTimer),
     /// A timer of a SQL server.
@@ -45,11 +70,26 @@ pub enum Timer {
     /// The periodic work of a protocol that has only one kind of it.
     Periodic,
     /// Store hints for the replicas that have not acknowledged this write.
-    WriteTimeout { op: OperationId, cause: u64 },
+    WriteTimeout {
+        /// The client's operation.
+        op: OperationId,
+        /// The seed key of the operation.
+        cause: u64,
+    },
     /// Ask one more replica for this read.
-    Speculate { op: OperationId, cause: u64 },
+    Speculate {
+        /// The client's operation.
+        op: OperationId,
+        /// The seed key of the operation.
+        cause: u64,
+    },
     /// Forget this operation: its client has given up.
-    GiveUp { op: OperationId, cause: u64 },
+    GiveUp {
+        /// The client's operation.
+        op: OperationId,
+        /// The seed key of the operation.
+        cause: u64,
+    },
     /// Send hints to targets that are back.
     ReplayHints,
     /// The next round of the failure detector.
@@ -61,7 +101,8 @@ pub enum Timer {
 }
 
 impl Timer {
-    /// True if the timer continues work that has begun and may move data. Periodic work does not count.
+    /// Returns true if the timer continues work that has begun and may move data. Periodic work
+    /// does not count.
     pub(crate) fn continues_work(self) -> bool {
         match self {
             Self::Retransmit { .. }

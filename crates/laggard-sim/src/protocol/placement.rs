@@ -89,7 +89,7 @@ impl Topology {
     }
 }
 
-/// The position of a key on a ring of `length` nodes, of which `copies` hold it.
+/// Returns the position of a key on a ring of `length` nodes, of which `copies` hold it.
 fn ring_start(key: KeyId, copies: u16, length: u16) -> u16 {
     if copies >= length {
         return 0;
@@ -125,7 +125,7 @@ impl<'a> Placement<'a> {
         self.is_fully_replicated() || self.is_on_ring(node, key)
     }
 
-    /// True if `node` is among the first replicas from the position of `key` on its ring.
+    /// Returns true if `node` is among the first replicas from the position of `key` on its ring.
     fn is_on_ring(self, node: NodeId, key: KeyId) -> bool {
         let is_near_key = |index: u16, copies: u16, length: u16| {
             (index + length - ring_start(key, copies, length)) % length < copies
@@ -167,7 +167,8 @@ impl<'a> Placement<'a> {
         (0..self.ring_count()).map(move |ring| self.walk(ring, key).collect())
     }
 
-    /// The nodes of one ring from the position of `key` on, with `true` for those that hold it.
+    /// Returns the nodes of one ring from the position of `key` on, with `true` for those that hold
+    /// it.
     fn walk(
         self,
         ring: usize,
@@ -196,7 +197,8 @@ impl<'a> Placement<'a> {
     }
 }
 
-/// The replicas of `key` in their order of preference, zone by zone if each zone has a ring.
+/// Returns the replicas of `key` in their order of preference, zone by zone if each zone has a
+/// ring.
 pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + '_ {
     // This runs for every operation, and `flat_map` over the rings is several times slower.
     let mut ring = 0;

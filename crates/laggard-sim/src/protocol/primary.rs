@@ -1,5 +1,5 @@
-//! A primary and its replicas: replication as in Redis with Sentinel, and as in MongoDB replica sets
-//! (`docs/rules.md#redis`, `docs/rules.md#mongodb`).
+//! A primary and its replicas: replication as in Redis with Sentinel, and as in MongoDB replica
+//! sets (`docs/rules.md#redis`, `docs/rules.md#mongodb`).
 //!
 //! ```text
 //! handlers           the implementation of `ReplicaProtocol`
@@ -49,7 +49,8 @@ use link::ConnectionId;
 pub use link::ConnectionState;
 pub(crate) use link::MemberTimer;
 use log::ENTRY_BYTES;
-use message::{DataSetInfo, ElectionKind, MemberReport, ReplicaSetMessage, ResyncAnswer};
+use message::{DataSetInfo, ElectionKind, MemberReport};
+pub(crate) use message::{ReplicaSetMessage, ResyncAnswer};
 pub use psync::ReplicationId;
 use psync::{EpochHistory, LastEntry, LeaderEpoch, ReplicationIdPair};
 use regions::{LogPosition, RegionMessage};

@@ -17,7 +17,7 @@ macro_rules! protocol_state {
         }
 
         impl ProtocolState {
-            /// The state of `me` at the start of a run.
+            /// Returns the state of `me` at the start of a run.
             pub(super) fn new(me: NodeId, settings: &ClusterSettings, seed: Seed) -> Self {
                 match &settings.protocol {
                     $(Protocol::$protocol(policy) => {

@@ -32,13 +32,18 @@ pub enum ReplicaEvent<'a> {
     Start,
     /// A client's request.
     Request {
+        /// The request.
         request: &'a ClientRequest,
+        /// The client's last timestamp, which first advances the replica's clock.
         stamp: Option<Timestamp>,
     },
     /// Another replica's message.
     Message {
+        /// The other replica.
         from: NodeId,
+        /// The message.
         body: &'a ProtocolMessage,
+        /// The sender's last timestamp, which first advances the replica's clock.
         stamp: Option<Timestamp>,
     },
     /// A timer fired. A crash cancels all timers, and a freeze delays them until it ends.
@@ -48,7 +53,12 @@ pub enum ReplicaEvent<'a> {
     /// A clean shutdown begins.
     ShutDown,
     /// Another replica announces that it shuts down.
-    PeerShutdown { from: NodeId, last: u32 },
+    PeerShutdown {
+        /// The other replica.
+        from: NodeId,
+        /// The number of its last heartbeat.
+        last: u32,
+    },
     /// The replica loses all that was only in memory. Under physical clocks that includes its last
     /// timestamp.
     Crash,
@@ -172,7 +182,7 @@ impl Replica {
         self.protocol.as_protocol_mut().abandon(op, placement)
     }
 
-    /// The number of the last heartbeat sent; 0 without failure detection.
+    /// Returns the number of the last heartbeat sent, or 0 without failure detection.
     pub(crate) fn last_heartbeat(&self) -> u32 {
         self.detector.last_heartbeat(self.id)
     }
@@ -188,7 +198,7 @@ impl Replica {
         }
     }
 
-    /// The state in a replica set; `None` under another protocol.
+    /// Returns the state in a replica set, or `None` under another protocol.
     pub(crate) fn member(&self) -> Option<&ReplicaSetMember> {
         if let ProtocolState::Primary(member) = &self.protocol {
             Some(member)
@@ -197,7 +207,7 @@ impl Replica {
         }
     }
 
-    /// The state of a SQL server; `None` under another protocol.
+    /// Returns the state of a SQL server, or `None` under another protocol.
     pub(crate) fn sql(&self) -> Option<&SqlServer> {
         if let ProtocolState::Sql(server) = &self.protocol {
             Some(server)
@@ -216,7 +226,7 @@ impl Replica {
         self.clock.last()
     }
 
-    /// The cost of a clone, in entries that it copies.
+    /// Returns the cost of a clone, in entries that it copies.
     pub fn weight(&self) -> usize {
         self.protocol.as_protocol().weight()
     }

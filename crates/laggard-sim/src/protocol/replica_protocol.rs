@@ -78,7 +78,7 @@ impl ReplicaContext<'_, '_> {
             .stream(purpose, [u64::from(self.me.0), number])
     }
 
-    /// True if this replica holds `key`.
+    /// Returns true if this replica holds `key`.
     pub(super) fn owns(&self, key: KeyId) -> bool {
         self.inputs.placement.is_owner(self.me, key)
     }
@@ -87,7 +87,7 @@ impl ReplicaContext<'_, '_> {
         self.inputs.settings.conflict_resolution(key)
     }
 
-    /// True if `node` is this replica, or this replica believes it up.
+    /// Returns true if `node` is this replica, or this replica believes it up.
     pub(super) fn is_available(&self, node: NodeId) -> bool {
         node == self.me || self.inputs.believed_up[node.index()]
     }
@@ -173,6 +173,6 @@ pub(super) trait ReplicaProtocol {
         master: &ChainMaster,
     ) -> Option<ReplicaRole>;
 
-    /// The cost of a clone, in entries that it copies.
+    /// Returns the cost of a clone, in entries that it copies.
     fn weight(&self) -> usize;
 }

@@ -1,6 +1,7 @@
-//! A SQL primary and its read replicas: PostgreSQL's streaming replication, with or without Patroni, and MariaDB's
-//! binary log. Comments cite measured rules by number, such as "PostgreSQL rule 17". The rules are in
-//! `docs/rules.md#postgresql`, `docs/rules.md#patroni` and `docs/rules.md#mariadb`.
+//! A SQL primary and its read replicas: PostgreSQL's streaming replication, with or without
+//! Patroni, and MariaDB's binary log. Comments cite measured rules by number, such as
+//! "PostgreSQL rule 17". The rules are in `docs/rules.md#postgresql`, `docs/rules.md#patroni` and
+//! `docs/rules.md#mariadb`.
 //!
 //! ```text
 //! a write ─► primary: log ── Entries ──► standby: received ─► stored ─► applied ─► a read

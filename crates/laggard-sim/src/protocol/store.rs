@@ -30,7 +30,7 @@ struct KeySlot {
 
 /// The state of every key at one replica.
 #[derive(Debug, Clone)]
-pub struct Store {
+pub(crate) struct Store {
     pub(super) me: NodeId,
     slots: Vec<KeySlot>,
     digest: u64,
@@ -101,7 +101,7 @@ impl Store {
         self.digest ^= Self::key_digest(key, before) ^ Self::key_digest(key, after);
     }
 
-    /// All versions, sorted by key.
+    /// Returns all versions, sorted by key.
     pub(super) fn versions(&self) -> Arc<[Arc<Version>]> {
         self.slots
             .iter()
@@ -146,12 +146,12 @@ impl Store {
         self.shared = None;
     }
 
-    /// The tombstone of `key` that was purged last.
+    /// Returns the tombstone of `key` that was purged last.
     pub(crate) fn purged_tombstone(&self, key: KeyId) -> Option<&Arc<Version>> {
         self.slots.get(key.index())?.purged_tombstone.as_ref()
     }
 
-    /// How many actors this replica used before its current one: one for each loss of data.
+    /// Returns how many actors this replica used before its current one: one for each loss of data.
     pub(crate) fn disks_lost(&self) -> u16 {
         self.disks_lost
     }
@@ -167,7 +167,8 @@ impl Store {
         }
     }
 
-    /// Begins a new actor, as on a new disk. Call this after losing some of the replica's own writes.
+    /// Begins a new actor, as on a new disk. Call this after losing some of the replica's own
+    /// writes.
     pub(super) fn start_actor_epoch(&mut self) {
         self.disks_lost += 1;
         self.reset_counters();
@@ -187,7 +188,7 @@ impl Store {
         self.shared = None;
     }
 
-    /// The depth of a binary tree that has a leaf for each key.
+    /// Returns the depth of a binary tree that has a leaf for each key.
     pub(super) fn tree_depth(&self) -> u8 {
         u8::try_from(self.slots.len().next_power_of_two().trailing_zeros()).unwrap_or(u8::MAX)
     }
@@ -202,7 +203,7 @@ impl Store {
         Arc::clone(self.shared.insert(shared))
     }
 
-    /// The state of every key.
+    /// Returns the state of every key.
     pub(super) fn contents(&self) -> impl Iterator<Item = (KeyId, &KeyState)> {
         self.slots
             .iter()

@@ -78,7 +78,8 @@ impl ReplicaProtocol for ChainReplica {
         };
     }
 
-    /// A replica that is back before the timeout keeps its position, unless it has lost its disk.
+    /// Restarts the replica. If it is back before the timeout, it keeps its position in the chain,
+    /// unless it has lost its disk.
     fn restart(&mut self, ctx: &mut ReplicaContext) {
         self.start(ctx);
         self.configuration = 0;

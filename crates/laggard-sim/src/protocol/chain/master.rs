@@ -1,5 +1,5 @@
-//! The master of a chain: it watches every replica and decides which ones are in the chain, and in which
-//! order.
+//! The master of a chain: it watches every replica and decides which ones are in the chain, and in
+//! which order.
 //!
 //! In the paper the master is a replicated service that does not fail. This is the simplest model
 //! of such a service: no partition or crash separates it from a replica, and each replica reads its
@@ -24,7 +24,8 @@ pub enum ChainPosition {
 /// The service that decides which replicas are in the chain, and in which order.
 #[derive(Debug, Clone, Default)]
 pub struct ChainMaster {
-    /// Counts the changes to the chain. Each message names the configuration under which it was sent.
+    /// Counts the changes to the chain. Each message names the configuration under which it was
+    /// sent.
     configuration: u64,
     /// The replicas of the chain, from head to tail.
     order: Vec<NodeId>,

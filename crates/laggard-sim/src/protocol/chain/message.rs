@@ -84,7 +84,7 @@ impl MessageInfo for ChainMessage {
 }
 
 impl ChainMessage {
-    /// The versions that the receiver would store.
+    /// Returns the versions that the receiver would store.
     pub fn versions(&self) -> impl Iterator<Item = &Arc<Version>> {
         let (writes, contents): (&[ChainWrite], &[Arc<Version>]) = match &self.body {
             ChainMessageBody::Writes { writes, .. } => (writes, &[]),

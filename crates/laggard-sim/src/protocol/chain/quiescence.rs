@@ -8,7 +8,7 @@ use crate::{
 
 use super::{ChainMessage, ChainMessageBody};
 
-/// True if `to` would store data from this message, or if the message asks for a write.
+/// Returns true if `to` would store data from this message, or if the message asks for a write.
 pub(crate) fn brings_new_data(
     run: &Simulation,
     _from: NodeId,

@@ -1,4 +1,5 @@
-//! A replica of a chain: writes go down, acknowledgements come back up. A replica joins the chain at its end.
+//! A replica of a chain: writes go down, acknowledgements come back up. A replica joins the chain
+//! at its end.
 //!
 //! ```text
 //! joining replica           tail
@@ -36,7 +37,7 @@ pub(super) enum DiskState {
 
 /// A replica in the chain, or one that wants to join it.
 #[derive(Debug, Clone, Default)]
-pub struct ChainReplica {
+pub(in crate::protocol) struct ChainReplica {
     // These fields survive a crash.
     /// How many writes of the chain's order the replica has applied.
     pub(super) applied_count: u64,
@@ -75,7 +76,7 @@ fn timeout(ctx: &ReplicaContext) -> SimDuration {
     policy.timeout
 }
 
-/// The time between two periodic runs.
+/// Returns the time between two periodic runs.
 pub(super) fn period(ctx: &ReplicaContext) -> SimDuration {
     SimDuration((timeout(ctx).0 / TICKS_PER_TIMEOUT).max(1))
 }
@@ -281,7 +282,7 @@ impl ChainReplica {
         }
     }
 
-    /// How many writes the tail has, as far as this replica knows.
+    /// Returns how many writes the tail has, as far as this replica knows.
     fn acknowledged_count(&self) -> u64 {
         self.applied_count - self.unacknowledged.len() as u64
     }
@@ -307,7 +308,7 @@ impl ChainReplica {
         ctx.send(to, Box::new(message));
     }
 
-    /// A new seed key, for a message that no client's request has caused.
+    /// Returns a new seed key, for a message that no client's request has caused.
     fn next_cause(&mut self, ctx: &ReplicaContext) -> u64 {
         self.cause_count += 1;
         1 << 63 | u64::from(ctx.me.0) << 40 | self.cause_count

@@ -6,8 +6,8 @@
 //! push-pull   A ── contents ──► B ── what A lacks ──► A
 //! ```
 //!
-//! The contents travel in full, unless the rules say that replicas compare digests first. Then only keys that
-//! differ follow.
+//! The contents travel in full, unless the rules say that replicas compare digests first. Then only
+//! keys that differ follow.
 //!
 //! ```text
 //! vector   A ── the digest of each key ──► B                                 then the keys that differ
@@ -63,7 +63,8 @@ impl LeaderlessReplica {
 
     /// Exchanges all data with every other replica, both ways, now (Cassandra's `nodetool repair`).
     pub(super) fn repair(&mut self, ctx: &mut ReplicaContext) {
-        // Repairs have their own range of ids, so that they do not change the peers of later rounds.
+        // Repairs have their own range of ids, so that they do not change the peers of later
+        // rounds.
         let round = Round {
             id: (1 << 63) | (u64::from(ctx.me.0) << 40) | self.repairs,
             mode: AntiEntropyMode::PushPull,
@@ -322,7 +323,8 @@ fn missing_at(
 }
 
 impl Store {
-    /// The hashes of one level of the Merkle tree over the keys that this replica and `other` replicate.
+    /// Returns the hashes of one level of the Merkle tree over the keys that this replica and
+    /// `other` replicate.
     fn tree_level(&self, other: NodeId, depth: u8, level: u8, placement: Placement) -> Vec<u64> {
         let mut hashes = vec![0; 1 << depth];
         for (key, held) in self.contents() {
@@ -339,7 +341,7 @@ impl Store {
         hashes
     }
 
-    /// The keys or subtrees in which this store differs from the digests that `from` sent.
+    /// Returns the keys or subtrees in which this store differs from the digests that `from` sent.
     fn differences(
         &self,
         from: NodeId,

@@ -22,7 +22,7 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
-    EventKind, LeaderlessMessage, LeaderlessReplica, Placement, ReplicaContext, Store,
+    EventKind, LeaderlessReplica, Placement, ReplicaContext, Store,
     replica::{HeldBackVersion, PendingAck},
     replica_of,
     tombstones::is_purgeable,
@@ -86,7 +86,7 @@ impl DependencyCheck<'_> {
             && !purged.is_some_and(|tombstone| includes(&KeyState::One(Arc::clone(tombstone))))
     }
 
-    /// The dependencies that must come before the replica may show `held`.
+    /// Returns the dependencies that must come before the replica may show `held`.
     pub(crate) fn blocked_by(
         self,
         held: &KeyState,
@@ -116,7 +116,7 @@ impl DependencyCheck<'_> {
         self.blocked_by(held).next_back().is_none()
     }
 
-    /// The part of `held` that the replica may show at once.
+    /// Returns the part of `held` that the replica may show at once.
     pub(super) fn deliverable(self, held: &KeyState) -> KeyState {
         match held {
             _ if has_no_dependencies(held) => held.clone(),
@@ -187,8 +187,8 @@ impl DependencyCheck<'_> {
 const MAX_HELD_BACK: usize = 1_024;
 
 impl LeaderlessReplica {
-    /// Stores the part of `held` that may be shown and holds back the rest. Then stores older versions that
-    /// waited for it. Returns true if nothing of `held` has to wait.
+    /// Stores the part of `held` that may be shown and holds back the rest. Then stores older
+    /// versions that waited for it. Returns true if nothing of `held` has to wait.
     fn apply_causally(&mut self, key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) -> bool {
         // One sibling may depend on another, so this repeats until no more become deliverable.
         let mut shown = 0;
@@ -247,7 +247,7 @@ impl LeaderlessReplica {
         has_kept_all
     }
 
-    /// The indexes in `held_back` of the parts of `held`.
+    /// Returns the indexes in `held_back` of the parts of `held`.
     fn held_back_indexes(&self, key: KeyId, held: &KeyState) -> Vec<usize> {
         let parts = parts(held);
         let is_part =
@@ -274,7 +274,8 @@ impl LeaderlessReplica {
     /// Stores the held-back versions whose dependencies have arrived, and then those that depend
     /// only on each other.
     fn release(&mut self, ctx: &mut ReplicaContext) {
-        // N may have changed since: the replica drops versions of keys that it no longer replicates.
+        // N may have changed since: the replica drops versions of keys that it no longer
+        // replicates.
         self.held_back
             .retain(|waiting| ctx.inputs.placement.is_owner(ctx.me, waiting.key));
         loop {
@@ -322,8 +323,8 @@ impl LeaderlessReplica {
             .map(|waiting| (waiting.key, &waiting.held))
     }
 
-    /// Merges `held` into the store and reports the changes. Ignores keys that this replica does not hold.
-    /// Returns false if some of `held` must wait for other writes, or is dropped.
+    /// Merges `held` into the store and reports the changes. Ignores keys that this replica does
+    /// not hold. Returns false if some of `held` must wait for other writes, or is dropped.
     pub(super) fn apply_version(
         &mut self,
         key: KeyId,

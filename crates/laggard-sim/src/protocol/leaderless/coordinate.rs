@@ -1,4 +1,5 @@
-//! Coordination: how a replica executes a client's request, and counts the acknowledgements of a write.
+//! Coordination: how a replica executes a client's request, and counts the acknowledgements of a
+//! write.
 //!
 //! Some requests need another coordinator:
 //!
@@ -101,8 +102,8 @@ impl LeaderlessReplica {
         self.replicate(request, id, &held, is_applied, ctx);
     }
 
-    /// Updates a counter or a set. The whole resulting state travels, so that the history of a state never
-    /// has a gap.
+    /// Updates a counter or a set. The whole resulting state travels, so that the history of a
+    /// state never has a gap.
     fn coordinate_update(
         &mut self,
         request: &ClientRequest,
@@ -314,12 +315,14 @@ impl LeaderlessReplica {
     }
 }
 
-/// True if a delete needs a revision to delete, and this replica shows none (`PouchDB` 9.0 answers 404).
+/// Returns true if a delete needs a revision to delete, and this replica shows none (`PouchDB` 9.0
+/// answers 404).
 fn has_no_revision_to_delete(key: KeyId, ctx: &ReplicaContext) -> bool {
     ctx.conflicts(key).keeps_revisions() && !has_value(ctx.store.held(key))
 }
 
-/// The version of a client's write, with the context that the client or this replica has seen.
+/// Returns the version of a client's write, with the context that the client or this replica has
+/// seen.
 fn new_version(
     request: &ClientRequest,
     value: &Value,
@@ -333,7 +336,8 @@ fn new_version(
     let mut version = ctx.new_version(key, value.clone(), Some(stamp));
     version.dependencies.clone_from(&request.dependencies);
 
-    // Leaderless replicas check no conditions: the simulation refuses conditional writes before this point.
+    // Leaderless replicas check no conditions: the simulation refuses conditional writes before
+    // this point.
     let seen = (*context != CausalContext::None).then_some(&request.context);
     version.context = ctx
         .store
@@ -382,7 +386,7 @@ fn stamp_after(request: &ClientRequest, ctx: &mut ReplicaContext) -> Timestamp {
         .stamp_write_after(last, ctx.inputs.settings.clocks, ctx.inputs.clock)
 }
 
-/// True if only a replica of `key` may coordinate this operation.
+/// Returns true if only a replica of `key` may coordinate this operation.
 pub fn needs_replica_coordinator(
     settings: &ClusterSettings,
     key: KeyId,

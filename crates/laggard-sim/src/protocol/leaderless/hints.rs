@@ -17,7 +17,7 @@
 use super::{
     EventKind, LeaderlessMessage, LeaderlessReplica, ReplicaContext, Timer,
     quorum::can_hint,
-    replica::{Hint, KeptWrite, UnacknowledgedWrite},
+    replica::{Hint, KeptWrite},
 };
 use crate::{
     action::HintHolder,
@@ -26,8 +26,8 @@ use crate::{
 };
 
 impl LeaderlessReplica {
-    /// Keeps `held` for `target`; `cause` is the seed key of the write. Returns false if the rules forbid it:
-    /// hints are off, or the target has been down for too long.
+    /// Keeps `held` for `target`; `cause` is the seed key of the write. Returns false if the rules
+    /// forbid it: hints are off, or the target has been down for too long.
     pub(super) fn store_hint(
         &mut self,
         target: NodeId,
@@ -84,7 +84,8 @@ impl LeaderlessReplica {
         }
     }
 
-    /// Sends the hints of all targets that are believed up, and deletes those that have become unsafe.
+    /// Sends the hints of all targets that are believed up, and deletes those that have become
+    /// unsafe.
     pub(super) fn replay_hints(&mut self, ctx: &mut ReplicaContext) {
         self.hints.is_scheduled = false;
         self.expire_hints(ctx);
@@ -177,7 +178,7 @@ impl LeaderlessReplica {
             })
     }
 
-    /// How many hints a crash would lose, in full or in part.
+    /// Returns how many hints a crash would lose, in full or in part.
     pub(crate) fn hints_in_memory(&self) -> usize {
         self.hints
             .hints

@@ -20,79 +20,121 @@ pub(crate) type KeyContents = Arc<[(KeyId, KeyState)]>;
 pub enum LeaderlessMessage {
     /// A write for the receiver to store.
     Write {
+        /// The client's operation.
         op: OperationId,
+        /// The key.
         key: KeyId,
+        /// The sender's state of the key.
         held: KeyState,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
+        /// The replica of the key for which the receiver stands in, if any.
         instead_of: Option<NodeId>,
     },
     /// The sender has stored the write.
-    WriteAck { op: OperationId, attempt: u32 },
+    WriteAck {
+        /// The client's operation.
+        op: OperationId,
+        /// How often the request was sent before. An answer repeats this number.
+        attempt: u32,
+    },
     /// A coordinator asks for the receiver's state of a key, or for its digest.
     Read {
+        /// The client's operation.
         op: OperationId,
+        /// The key.
         key: KeyId,
+        /// Whether the answer is the state or its digest.
         want: ReadKind,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
     /// Answers a read with the sender's state.
     ReadReply {
+        /// The client's operation.
         op: OperationId,
+        /// The sender's state of the key.
         held: KeyState,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
     /// Answers a read with the digest of the sender's state.
     Digest {
+        /// The client's operation.
         op: OperationId,
+        /// The digest of the sender's state of the key.
         content: u64,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
     /// The result of a read, for a receiver that lacked some of it.
     Repair {
+        /// The client's operation.
         op: OperationId,
+        /// The key.
         key: KeyId,
+        /// The sender's state of the key.
         held: KeyState,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
     /// The sender has stored a repair.
     RepairAck {
+        /// The client's operation.
         op: OperationId,
+        /// The digest of the stored repair.
         content: u64,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
     /// A client's request, for a replica of the key to coordinate.
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
     ForwardReply {
+        /// The client's operation.
         op: OperationId,
+        /// The outcome of the operation.
         answer: OperationOutcome,
     },
     /// Opens a round of anti-entropy. In a push the receiver stores the contents. In a pull it
     /// sends back what they lack.
     Sync {
+        /// The id of the round.
         round: u64,
+        /// The direction in which data moves.
         exchange: AntiEntropyMode,
+        /// The sender's state of each key that is sent.
         contents: KeyContents,
     },
     /// The data that the receiver lacked in a round of anti-entropy.
     SyncReply {
+        /// The id of the round.
         round: u64,
+        /// The sender's state of each key that is sent.
         contents: KeyContents,
+        /// The keys that the sender lacks, after a comparison of digests.
         wanted: Option<Box<KeySubset>>,
     },
     /// One step of a round that compares digests first.
     Compare(Arc<DigestComparison>),
     /// A write that the sender kept while it could not reach the receiver.
     Hint {
+        /// The seed key of the hinted write.
         cause: u64,
+        /// The key.
         key: KeyId,
+        /// The sender's state of the key.
         held: KeyState,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
     /// The sender has stored the hint.
     HintAck {
+        /// The seed key of the hinted write.
         cause: u64,
+        /// The key.
         key: KeyId,
+        /// How often the request was sent before. An answer repeats this number.
         attempt: u32,
     },
 }
@@ -197,7 +239,8 @@ impl LeaderlessMessage {
         }
     }
 
-    /// The data that the receiver would store or return, with its key if the message names it.
+    /// Returns the data that the receiver would store or return, with its key if the message names
+    /// it.
     fn contents(&self) -> impl Iterator<Item = (Option<KeyId>, &KeyState)> {
         let (one, many) = match self {
             Self::Write { key, held, .. }
@@ -233,10 +276,12 @@ pub struct DigestComparison {
 /// The digests that one step of a comparison sends.
 #[derive(Debug, Clone)]
 pub enum Digests {
-    /// The digest of each key that the sender holds and that may concern the receiver, sorted by key.
+    /// The digest of each key that the sender holds and that may concern the receiver, sorted by
+    /// key.
     Keys(Arc<[(KeyId, u64)]>),
-    /// Some nodes of one level of a Merkle tree, from the left, with their hashes. The root is level 0, the
-    /// leaves are level `depth`. The lowest `depth` bits of a key are the number of its leaf.
+    /// Some nodes of one level of a Merkle tree, from the left, with their hashes. The root is
+    /// level 0, the leaves are level `depth`. The lowest `depth` bits of a key are the number of
+    /// its leaf.
     Nodes {
         depth: u8,
         level: u8,
@@ -258,7 +303,7 @@ pub enum KeySubset {
 }
 
 impl DigestComparison {
-    /// True for the first step of a comparison of trees.
+    /// Returns true for the first step of a comparison of trees.
     pub(super) fn is_root(&self) -> bool {
         matches!(self.digests, Digests::Nodes { level: 0, .. })
     }
@@ -271,7 +316,7 @@ impl DigestComparison {
         }
     }
 
-    /// True if the digests cover `key`, by itself or in a hash.
+    /// Returns true if the digests cover `key`, by itself or in a hash.
     pub(super) fn lists(&self, key: KeyId) -> bool {
         match &self.digests {
             Digests::Keys(digests) => find_digest(digests, key).is_some(),
@@ -288,7 +333,8 @@ impl KeySubset {
         }
     }
 
-    /// Returns true if `key` is in the subset when the replicas `one` and `other` compare their data.
+    /// Returns true if `key` is in the subset when the replicas `one` and `other` compare their
+    /// data.
     pub(super) fn contains(
         &self,
         key: KeyId,

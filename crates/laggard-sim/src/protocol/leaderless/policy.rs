@@ -20,7 +20,7 @@ pub struct LeaderlessPolicy {
     /// The time after which a read asks one more replica. It applies only under
     /// [`ReadTargets::Exactly`].
     pub speculative: Option<SpeculationDelay>,
-    /// What a frozen replica does with requests that waited for longer than the time-out.
+    /// What a frozen replica does with requests that waited for longer than the timeout.
     pub late: LateRequests,
     /// What a read does about stale replicas.
     pub read_repair: ReadRepair,
@@ -31,20 +31,22 @@ pub struct LeaderlessPolicy {
     /// The interval at which a coordinator repeats a write until all replicas have acknowledged it.
     /// A crash of the coordinator ends the repetition.
     pub retransmit: Option<SimDuration>,
-    /// Whether replicas keep writes for others that cannot take them. If this is turned off, they store no
-    /// new hints, but still send the old ones (as after Cassandra's `nodetool disablehandoff`).
+    /// Whether replicas keep writes for others that cannot take them. If this is turned off, they
+    /// store no new hints, but still send the old ones (as after Cassandra's `nodetool
+    /// disablehandoff`).
     pub hints: Option<HintRules>,
     /// The heartbeats by which replicas detect failures. With `None`, every replica learns of a
     /// crash or restart at once, and never of a partition or freeze.
     pub failure_detector: Option<FailureDetectorRules>,
     /// When replicas purge tombstones. With `None` they keep them for ever.
     pub tombstones: Option<TombstoneRules>,
-    /// The part of a replica's data, hints included, that outlives a crash.
+    /// The part of a replica's data, hints included, that survives a crash.
     pub durability: Durability,
 }
 
 impl LeaderlessPolicy {
-    /// True if a read asks all replicas to repair them, even where its coordinator alone is enough.
+    /// Returns true if a read asks all replicas to repair them, even where its coordinator alone is
+    /// enough.
     pub(crate) fn repairs_every_read(&self) -> bool {
         self.read_repair != ReadRepair::Off && self.asks == ReadTargets::All
     }
@@ -172,8 +174,8 @@ pub enum Quorum {
     /// Only the replicas of the key count.
     #[default]
     Strict,
-    /// The first N *healthy* nodes of the preference list count. A stand-in keeps a hint for the replica that
-    /// it replaces (Dynamo §4.6, "sloppy quorum").
+    /// The first N *healthy* nodes of the preference list count. A stand-in keeps a hint for the
+    /// replica that it replaces (Dynamo §4.6, "sloppy quorum").
     Sloppy,
 }
 

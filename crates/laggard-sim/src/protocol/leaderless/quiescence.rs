@@ -20,8 +20,8 @@ use crate::{
     sim::{NetworkMessage, Simulation},
 };
 
-/// True if `message` has data for a replica that lacks it, or asks for a write. `is_new` decides whether a replica
-/// would store a state.
+/// Returns true if `message` has data for a replica that lacks it, or asks for a write. `is_new`
+/// decides whether a replica would store a state.
 pub(crate) fn brings_new_data(
     run: &Simulation,
     _from: NodeId,
@@ -65,7 +65,8 @@ pub(crate) fn brings_new_data(
 }
 
 impl Simulation {
-    /// True if `node` would store anything of `held`, with the dependencies that it has now.
+    /// Returns true if `node` would store anything of `held`, with the dependencies that it has
+    /// now.
     pub(crate) fn is_new_to(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
         self.is_owner(node, key)
             && self.would_store(node, key, &self.dependency_check(node).deliverable(held))
@@ -89,7 +90,7 @@ impl Simulation {
         self.held(node, key).would_store(held, conflicts)
     }
 
-    /// True if `node` would store any of these states if it received all of them.
+    /// Returns true if `node` would store any of these states if it received all of them.
     fn are_new_together(&self, node: NodeId, contents: &[(KeyId, KeyState)]) -> bool {
         let replica = self.replica_at(node);
         if !replica.leaderless().holds_back()
@@ -107,8 +108,8 @@ impl Simulation {
             .any(|(key, held)| self.would_store(node, *key, held))
     }
 
-    /// True if a replica has a read that may repair others, or keeps data for a reachable replica that holds
-    /// something else.
+    /// Returns true if a replica has a read that may repair others, or keeps data for a reachable
+    /// replica that holds something else.
     pub(crate) fn has_pending_deliveries(&self) -> bool {
         self.node_ids()
             .any(|node| self.is_up(node) && self.has_pending_delivery_at(node))
@@ -143,7 +144,7 @@ impl Simulation {
         self.settings().protocol.tombstones().is_some() && self.node_ids().any(has_hint)
     }
 
-    /// True if a replica holds a tombstone that it will purge some day.
+    /// Returns true if a replica holds a tombstone that it will purge some day.
     pub fn will_purge(&self) -> bool {
         let has_tombstone = |node, key| {
             self.held(node, key)
@@ -189,7 +190,8 @@ impl Simulation {
         is_last_write_wins && self.owners(write.key).all(holds_later_write)
     }
 
-    /// Returns true if `node` would store anything of `held` once all its dependencies have arrived.
+    /// Returns true if `node` would store anything of `held` once all its dependencies have
+    /// arrived.
     fn would_store_eventually(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
         self.is_owner(node, key) && self.would_store(node, key, held)
     }
@@ -207,7 +209,8 @@ impl Simulation {
                 instead_of: Some(target),
                 ..
             }) => is_new(*target, *key, held),
-            // An exchange of many keys may bring new data to a replica that has no use for this write.
+            // An exchange of many keys may bring new data to a replica that has no use for this
+            // write.
             ProtocolMessage::Leaderless(
                 Message::Sync { contents, .. } | Message::SyncReply { contents, .. },
             ) if self.reflects(message.to, write) || !self.is_owner(message.to, write.key) => {
@@ -219,7 +222,8 @@ impl Simulation {
         }
     }
 
-    /// Returns true if `replica` holds `write` back, or will send it to a replica that would store it.
+    /// Returns true if `replica` holds `write` back, or will send it to a replica that would store
+    /// it.
     fn keeps_for_later(&self, replica: &Replica, write: &Version) -> bool {
         let rules = &self.settings().protocol;
         let state = replica.leaderless();
@@ -238,7 +242,8 @@ impl Simulation {
             || (rules.hints().is_some() && state.hints.candidates.by_replica().any(is_useful))
     }
 
-    /// True if a pending read has found `write`, or will, and may pass it on to a replica that lacks it.
+    /// Returns true if a pending read has found `write`, or will, and may pass it on to a replica
+    /// that lacks it.
     fn read_may_restore(&self, write: &Version) -> bool {
         let rules = &self.settings().protocol;
         let is_useful = |held: &KeyState| {
@@ -268,7 +273,8 @@ impl Simulation {
             })
     }
 
-    /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.
+    /// Returns true if a replica keeps `write` as a hint for a target that lacks it. The holder may
+    /// be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
         let now = self.position().at;
         let rules = self.settings().protocol.tombstones();

@@ -27,8 +27,8 @@ fn count_in_zone(nodes: impl Iterator<Item = NodeId>, zone: ZoneId, placement: P
     u16::try_from(count).unwrap_or(u16::MAX)
 }
 
-/// How many of `nodes` count towards `block_for`. If each zone must have a quorum, no zone counts for more
-/// than that.
+/// Returns how many of `nodes` count towards `block_for`. If each zone must have a quorum, no zone
+/// counts for more than that.
 pub(super) fn count_eligible(
     block_for: RequiredResponses,
     nodes: impl Iterator<Item = NodeId> + Clone,
@@ -48,7 +48,7 @@ pub(super) fn count_eligible(
     }
 }
 
-/// True if `nodes` are enough for `block_for`.
+/// Returns true if `nodes` are enough for `block_for`.
 pub fn is_met(
     block_for: RequiredResponses,
     nodes: impl Iterator<Item = NodeId> + Clone,
@@ -65,7 +65,7 @@ pub fn is_met(
     }
 }
 
-/// True if the coordinator holds the key, and the request needs no other replica.
+/// Returns true if the coordinator holds the key, and the request needs no other replica.
 #[inline]
 pub(super) fn is_enough_alone(request: &ClientRequest, ctx: &ReplicaContext) -> bool {
     ctx.owns(request.key)
@@ -100,7 +100,7 @@ pub(super) fn shortage(
     })
 }
 
-/// The first of `candidates` that are just enough for `block_for`.
+/// Returns just enough of `candidates` to meet `block_for`, preferring the earlier ones.
 pub fn minimal_quorum(
     block_for: RequiredResponses,
     candidates: &[NodeId],
@@ -117,7 +117,8 @@ pub fn minimal_quorum(
     chosen
 }
 
-/// The replicas of `key` that the coordinator believes up: itself first, then those in its zone.
+/// Returns the replicas of `key` that the coordinator believes up: itself first, then those in its
+/// zone.
 pub(super) fn nearest_replicas(key: KeyId, ctx: &ReplicaContext) -> Vec<NodeId> {
     let zone = |node| ctx.inputs.placement.topology().zone_of(node);
     let mut candidates: Vec<NodeId> = owners(ctx.inputs.placement, key)

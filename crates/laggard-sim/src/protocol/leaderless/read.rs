@@ -154,8 +154,8 @@ impl LeaderlessReplica {
         }
     }
 
-    /// The time within which `percent` of the last reads were answered; half the time-out
-    /// before the first read.
+    /// Returns the time within which `percent` of the recent reads were answered, or half the
+    /// timeout before the first read.
     fn latency_percentile(&self, percent: u8, timeout: SimDuration) -> SimDuration {
         let mut sorted: Vec<SimDuration> = self.latencies.iter().copied().collect();
         sorted.sort_unstable();
@@ -169,8 +169,9 @@ impl LeaderlessReplica {
         }
     }
 
-    /// The data of `key` that this replica shows to others. A stand-in includes its hints. A tombstone older
-    /// than its grace is hidden even before compaction (`docs/rules.md#tombstones`).
+    /// Returns the data of `key` that this replica shows to others. A stand-in includes its hints.
+    /// A tombstone older than its grace is hidden even before compaction
+    /// (`docs/rules.md#tombstones`).
     fn visible_state<'d>(&self, key: KeyId, ctx: &'d ReplicaContext<'_, '_>) -> Cow<'d, KeyState> {
         let held = ctx.store.held(key);
         if is_purgeable(held, ctx.inputs.clock, ctx.inputs.settings) {
@@ -186,7 +187,8 @@ impl LeaderlessReplica {
         Cow::Owned(held)
     }
 
-    /// Merges an answer into the result, except for versions that the clock rejects by their stamps.
+    /// Merges an answer into the result, except for versions that the clock rejects by their
+    /// stamps.
     fn on_read_reply(
         &mut self,
         op: OperationId,

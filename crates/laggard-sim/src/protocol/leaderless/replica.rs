@@ -1,4 +1,5 @@
-//! The state of a replica under leaderless replication: pending reads and writes, and writes to send again.
+//! The state of a replica under leaderless replication: pending reads and writes, and writes to
+//! send again.
 //!
 //! A write is pending until its client has the answer. It may be sent again for much longer, until
 //! every replica has it, so retransmissions have a table of their own. A crash loses both.
@@ -23,7 +24,8 @@ pub struct LeaderlessReplica {
     pub(super) pending_writes: OperationTable<PendingWrite>,
     /// Reads with a waiting client, and answered ones that still repair.
     pub(super) pending_reads: OperationTable<PendingRead>,
-    /// The last forwarded requests, by operation and seed key, so that a duplicate is not executed again.
+    /// The last forwarded requests, by operation and seed key, so that a duplicate is not executed
+    /// again.
     pub(super) seen_requests: VecDeque<(OperationId, u64)>,
     /// The writes that are sent again until all their replicas acknowledge them.
     pub(super) retransmissions: OperationTable<UnacknowledgedWrite>,
@@ -53,12 +55,12 @@ impl LeaderlessReplica {
         Self::default()
     }
 
-    /// True if a received version waits for its dependencies.
+    /// Returns true if a received version waits for its dependencies.
     pub(crate) fn holds_back(&self) -> bool {
         !self.held_back.is_empty()
     }
 
-    /// The number of operations that this replica coordinates at the moment.
+    /// Returns the number of operations that this replica coordinates at the moment.
     pub fn coordinating(&self) -> usize {
         self.pending_writes.len() + self.pending_reads.len()
     }
@@ -141,7 +143,8 @@ impl PendingAck {
     }
 }
 
-/// Received data that the replica must not show yet: one version, or a set of siblings with one vector.
+/// Received data that the replica must not show yet: one version, or a set of siblings with one
+/// vector.
 #[derive(Debug, Clone)]
 pub(super) struct HeldBackVersion {
     pub(super) key: KeyId,
@@ -284,7 +287,7 @@ impl PendingRead {
         self.nodes(|reply| reply.kind == ReadKind::Contents)
     }
 
-    /// The replicas that hold exactly the data found so far.
+    /// Returns the replicas that hold exactly the data found so far.
     pub(super) fn matching_replies(&self) -> impl Iterator<Item = NodeId> + Clone {
         let content = self.merged.digest();
         self.nodes(move |reply| reply.content == content)

@@ -19,8 +19,8 @@
 //!      └────────────────────┘        hints that came meanwhile are lost here
 //! ```
 //!
-//! A replica that has lost writes continues under a new actor, as on a new disk, so that no dot names two
-//! writes.
+//! A replica that has lost writes continues under a new actor, as on a new disk, so that no dot
+//! names two writes.
 
 use super::{
     EventKind, LeaderlessReplica, ReplicaContext, Timer, primary::DiscardReason,

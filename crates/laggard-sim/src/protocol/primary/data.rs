@@ -1,4 +1,5 @@
-//! The data of a member: appending and discarding writes, taking over the primary's data set, snapshots.
+//! The data of a member: appending and discarding writes, taking over the primary's data set,
+//! snapshots.
 
 use std::sync::Arc;
 
@@ -26,7 +27,8 @@ impl ReplicaSetMember {
     /// Appends a write to the log and stores it.
     pub(super) fn append(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
         let replaced = ctx.store.held(version.key).versions().first().cloned();
-        // The log keeps at least the default backlog, so that the member can report discarded writes.
+        // The log keeps at least the default backlog, so that the member can report discarded
+        // writes.
         let capacity = ctx.policy.backlog.max(PrimaryPolicy::BACKLOG);
         let entry = LogEntry {
             version: Arc::clone(version),
@@ -75,8 +77,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Continues the data set of the primary. Replicas that know the old id may still use it up to this
-    /// offset (Redis: replid2).
+    /// Continues the data set of the primary. Replicas that know the old id may still use it up to
+    /// this offset (Redis: replid2).
     pub(super) fn adopt(&mut self, data: &DataSetInfo) {
         if data.identity.replid != self.identity.replid {
             self.identity.shift(data.identity.replid, self.log.end());

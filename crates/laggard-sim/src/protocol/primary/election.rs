@@ -1,4 +1,5 @@
-//! Members that elect their primary themselves (MongoDB's protocol version 1, which is Raft's election).
+//! Members that elect their primary themselves (MongoDB's protocol version 1, which is Raft's
+//! election).
 //!
 //! A member waits for the election timeout (`settings.electionTimeoutMillis`, 10 s) plus a random
 //! 15 % at most. If no primary has contacted it by then, it asks whether the others would elect it
@@ -14,8 +15,8 @@
 //! that member to catch up. Here the order to stand simply follows the last write on the
 //! connection.
 //!
-//! With `pre_vote: false` a member stands at once. Its new term deposes the primary as soon as any member passes
-//! it on, also if the candidate cannot win (Ongaro 2014, §9.6).
+//! With `pre_vote: false` a member stands at once. Its new term deposes the primary as soon as any
+//! member passes it on, also if the candidate cannot win (Ongaro 2014, §9.6).
 //!
 //! The model is simplified: the primary's pings are the only heartbeats, and all priorities above 0
 //! are equal.
@@ -210,7 +211,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// A majority of pre-votes starts an election, and a majority of votes makes this member primary.
+    /// Starts an election after a majority of pre-votes, and makes this member primary after a
+    /// majority of votes.
     fn check_majority(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let is_pre_vote = matches!(kind, ElectionKind::PreVote(_));
         let ballot = if is_pre_vote {
@@ -245,7 +247,8 @@ impl ReplicaSetMember {
         if was_primary {
             self.follow(None, term, ctx);
         } else {
-            // The term of the earlier primary is over: this member must not accept its writes any more.
+            // The term of the earlier primary is over: this member must not accept its writes any
+            // more.
             self.role = MemberRole::Replica { of: None };
             self.upstream = ConnectionState::Down;
         }

@@ -5,8 +5,8 @@
 //!          one wait for all replicas         for each replica
 //! ```
 //!
-//! The answer contains the writes that the primary accepted during the copy. Only a new connection or a change of
-//! role aborts a copy; a partition does not pause it.
+//! The answer contains the writes that the primary accepted during the copy. Only a new connection
+//! or a change of role aborts a copy; a partition does not pause it.
 
 use std::mem;
 

@@ -41,9 +41,15 @@ pub enum ConnectionState {
     #[default]
     Down,
     /// The replica has asked the primary, and waits for the answer.
-    Connecting { session: ConnectionId },
+    Connecting {
+        /// The number of the connection.
+        session: ConnectionId,
+    },
     /// The primary has answered, and streams its writes.
-    Up { session: ConnectionId },
+    Up {
+        /// The number of the connection.
+        session: ConnectionId,
+    },
 }
 
 impl ConnectionState {

@@ -5,8 +5,9 @@
 //!                        └ with the version that it replaced, so that it can be undone
 //! ```
 //!
-//! An offset counts the bytes of the stream before it. In a real stream entries differ in length. Here each
-//! counts [`ENTRY_BYTES`], so that an offset of 1,200 is easily read as the twelfth write.
+//! An offset counts the bytes of the stream before it. In a real stream entries differ in length.
+//! Here each counts [`ENTRY_BYTES`], so that an offset of 1,200 is easily read as the twelfth
+//! write.
 
 use std::{collections::VecDeque, sync::Arc};
 
@@ -35,7 +36,7 @@ pub(super) struct ReplicationLog {
 }
 
 impl ReplicationLog {
-    /// The offset before the oldest entry.
+    /// Returns the offset before the oldest entry.
     pub(super) fn start(&self) -> u64 {
         self.start
     }
@@ -83,7 +84,8 @@ impl ReplicationLog {
         };
     }
 
-    /// The writes after `offset`, oldest first; `None` if the log has dropped some of them.
+    /// Returns the writes after `offset`, oldest first, or `None` if the log has dropped some of
+    /// them.
     pub(super) fn since(&self, offset: u64) -> Option<Arc<[Arc<Version>]>> {
         let entries = self.entries_after(offset)?;
         Some(entries.map(|entry| Arc::clone(&entry.version)).collect())
@@ -135,7 +137,7 @@ impl ReplicationLog {
         self.chunks.iter().flat_map(|chunk| chunk.iter())
     }
 
-    /// The cost of a clone, in chunks.
+    /// Returns the cost of a clone, in chunks.
     pub(super) fn weight(&self) -> usize {
         self.chunks.len()
     }
@@ -176,8 +178,8 @@ mod tests {
     }
 
     proptest! {
-            /// After any sequence of pushes and pops, the log holds the end of a plain list, within its
-            /// bound on memory.
+            /// After any sequence of pushes and pops, the log holds the end of a plain list, within
+            /// its bound on memory.
             #[test]
             fn keeps_what_a_plain_list_would(pushes in prop::collection::vec(any::<bool>(), 0..400), keep in 0..200_u64) {
                 let mut log = ReplicationLog::default();

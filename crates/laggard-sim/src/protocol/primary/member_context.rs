@@ -68,8 +68,7 @@ impl MemberContext<'_, '_, '_> {
             .unwrap_or(false)
     }
 
-    /// The rules of the regions if they share one log; `None` if each accepts writes, or if there are no
-    /// regions.
+    /// Returns the settings of the shared log, or `None` unless several regions share one.
     pub(super) fn one_log(&self) -> Option<SingleWriteRegion> {
         self.policy.regions.as_ref()?.one_log
     }

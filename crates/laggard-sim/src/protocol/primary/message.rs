@@ -235,7 +235,7 @@ impl MessageInfo for ReplicaSetMessage {
 }
 
 impl ElectionKind {
-    /// The seed key of a vote or a request for one.
+    /// Returns the seed key of a vote or a request for one.
     fn seed_key(self, term: u64) -> u64 {
         if let Self::PreVote(round) = self {
             term + ((u64::from(round) + 1) << 32)
@@ -246,7 +246,7 @@ impl ElectionKind {
 }
 
 impl ReplicaSetMessage {
-    /// The versions that the receiver would store, oldest first.
+    /// Returns the versions that the receiver would store, oldest first.
     pub(super) fn versions(&self) -> &[Arc<Version>] {
         match self {
             Self::Resync { answer, .. } => &answer.versions,

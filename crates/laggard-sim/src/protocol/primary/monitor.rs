@@ -7,8 +7,9 @@
 //! from then on all monitors                → order members that follow another primary to follow the new one
 //! ```
 //!
-//! Monitors use the same network as the members, and a monitor freezes and crashes with the machine on which
-//! it runs. Terms, votes and the primary outlive a crash, as Sentinel rewrites its configuration file.
+//! Monitors use the same network as the members, and a monitor freezes and crashes with the machine
+//! on which it runs. Terms, votes and the primary survive a crash, as Sentinel rewrites its
+//! configuration file.
 //!
 //! The model is simplified. One probe returns all that Sentinel learns from PING, INFO and the
 //! hello channel, and monitors learn of a failover by probing the new primary. A monitor retries a
@@ -256,14 +257,15 @@ impl Monitor {
         let now = ctx.now();
         let period = monitors.period();
 
-        // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
-        // monitors with the same rounds would compete for ever. (Sentinel varies the period of its timer for
-        // the same reason.)
+        // A monitor that waits for its next attempt wakes exactly then, and not at its next round.
+        // Otherwise monitors with the same rounds would compete for ever. (Sentinel varies the
+        // period of its timer for the same reason.)
         let wait = self.not_before.since(now);
         let waits = self.is_objectively_down && (1..period.0).contains(&wait.0);
         ctx.set_timer(MemberTimer::Monitor, if waits { wait } else { period });
 
-        // The monitor itself was paused, and knows nothing about the time in between (Sentinel: TILT).
+        // The monitor itself was paused, and knows nothing about the time in between (Sentinel:
+        // TILT).
         if now.since(self.last_run) > SimDuration(period.0 * 2) {
             for member in &mut self.members {
                 member.last_heard = now;
@@ -294,7 +296,8 @@ impl Monitor {
         }
     }
 
-    /// Asks the other monitors about the primary, and starts a failover once a quorum believes it down.
+    /// Asks the other monitors about the primary, and starts a failover once a quorum believes it
+    /// down.
     fn consider_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         let now = ctx.now();
         let question = Message::AskDown {
@@ -348,7 +351,7 @@ impl Monitor {
         self.fail_over_if_authorised(ctx);
     }
 
-    /// A monitor that starts an attempt, or votes for another's, waits before its own next attempt.
+    /// Delays this monitor's next attempt, after it has started one or voted for another's.
     fn delay_next_attempt(&mut self, term: u64, ctx: &MemberContext) {
         let jitter = ctx
             .draws(RandomPurpose::ElectionDelay, term << 1 | 1)
@@ -424,7 +427,7 @@ impl Monitor {
         candidates.min().map(|(_, _, _, node)| node)
     }
 
-    /// Orders replicas that follow another primary, or none, to follow the present one.
+    /// Orders replicas that follow another primary, or none, to follow the current one.
     fn redirect_replicas(&self, ctx: &mut MemberContext) {
         for member in &self.members {
             if member.opinion == Liveness::Up

@@ -30,17 +30,18 @@ pub struct PrimaryPolicy {
     pub backlog: u64,
     /// How often a replica acknowledges its offset, and the primary pings (Redis: 1 s).
     pub ack_every: SimDuration,
-    /// The primary refuses a write if fewer replicas than this are good (Redis: `min-replicas-to-write`).
+    /// The primary refuses a write if fewer replicas than this are good (Redis:
+    /// `min-replicas-to-write`).
     pub min_replicas: u16,
-    /// A replica is good if its last acknowledgement is not older than this (Redis: `min-replicas-max-lag`,
-    /// 10 s).
+    /// A replica is good if its last acknowledgement is not older than this (Redis:
+    /// `min-replicas-max-lag`, 10 s).
     pub max_lag: SimDuration,
     /// Which members answer reads.
     pub reads_from: ReadPreference,
     /// How a replica answers reads while it has no primary (Redis: `replica-serve-stale-data`).
     pub cut_off: DisconnectedReads,
-    /// How long a primary waits for more replicas before it sends its full data to those that need it (Redis:
-    /// `repl-diskless-sync-delay`).
+    /// How long a primary waits for more replicas before it sends its full data to those that need
+    /// it (Redis: `repl-diskless-sync-delay`).
     pub sync_delay: SimDuration,
     /// How long the copy of the full data takes for each replica, after `sync_delay`.
     pub sync_duration: SimDuration,
@@ -53,7 +54,8 @@ pub struct PrimaryPolicy {
     pub priorities: Vec<u16>,
     /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
-    /// True if a member asks the others before it stands for election (MongoDB: the dry run; etcd: `--pre-vote`).
+    /// True if a member asks the others before it stands for election (MongoDB: the dry run; etcd:
+    /// `--pre-vote`).
     pub pre_vote: bool,
     /// The data that survives a crash.
     pub durability: Durability,
@@ -139,7 +141,11 @@ pub enum FailoverMode {
     /// Monitors beside the members (Redis Sentinel).
     Monitors(MonitorRules),
     /// The members elect their primary by majority (MongoDB).
-    Members { timeout: SimDuration },
+    Members {
+        /// The time without a primary after which a member stands for election. A primary without a
+        /// majority steps down after the same time (`electionTimeoutMillis`, 10 s).
+        timeout: SimDuration,
+    },
 }
 
 /// Processes that watch the members. Each fails together with the machine on which it runs.
@@ -148,8 +154,8 @@ pub struct MonitorRules {
     /// A monitor believes a member down after this time without an answer (Sentinel:
     /// `down-after-milliseconds`).
     pub down_after: SimDuration,
-    /// How many monitors must agree that the primary is down before one tries a failover. It also needs the
-    /// votes of a majority of all monitors.
+    /// How many monitors must agree that the primary is down before one tries a failover. It also
+    /// needs the votes of a majority of all monitors.
     pub quorum: u16,
     /// The nodes on which monitors run.
     pub nodes: Vec<NodeId>,
@@ -213,7 +219,8 @@ impl PrimaryPolicy {
         }
     }
 
-    /// The index of the replica set of `node`, which is also that of its region. Every replica is in a set.
+    /// Returns the index of the replica set of `node`, which is also that of its region. Every
+    /// replica is in a set.
     pub(super) fn group_index(&self, node: NodeId) -> usize {
         self.groups
             .iter()
@@ -272,7 +279,8 @@ impl ProtocolPolicy for PrimaryPolicy {
         })
     }
 
-    /// Where regions hold one table, a level says how fresh a read is. Writes have none.
+    /// Checks that an operation may have this level. In a table with regions, a level says how
+    /// fresh a read is, and writes have none.
     fn check_level(
         &self,
         level: ConsistencyLevel,
@@ -328,7 +336,8 @@ impl ProtocolPolicy for PrimaryPolicy {
         Some(u16::try_from(majority(members)).unwrap_or(u16::MAX))
     }
 
-    /// Members that elect their primary close a connection as soon as they believe the other end down.
+    /// Members that elect their primary close a connection as soon as they believe the other end
+    /// down.
     fn connection_timeout(&self) -> Option<SimDuration> {
         let elects =
             matches!(self.failover, FailoverMode::Members { .. }) || self.regions.is_some();
@@ -367,7 +376,8 @@ impl ProtocolPolicy for PrimaryPolicy {
 }
 
 impl MonitorRules {
-    /// How often a monitor probes: every second, or every `down_after` if that is shorter (Sentinel).
+    /// Returns how often a monitor probes: every second, or every `down_after` if that is shorter
+    /// (Sentinel).
     pub fn period(&self) -> SimDuration {
         self.down_after.min(SimDuration::secs(1))
     }

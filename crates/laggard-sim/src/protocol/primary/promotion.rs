@@ -67,8 +67,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Ends the handover once the successor has the whole log, or has disconnected. The writes that waited go
-    /// to the new primary.
+    /// Ends the handover once the successor has the whole log, or has disconnected. The writes that
+    /// waited go to the new primary.
     pub(super) fn finish_handover(&mut self, ctx: &mut MemberContext) {
         let Some(to) = self.handover.as_ref().map(|handover| handover.to) else {
             return;

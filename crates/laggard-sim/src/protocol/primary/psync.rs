@@ -29,8 +29,8 @@ impl fmt::Display for ReplicationId {
     }
 }
 
-/// Redis's replid, replid2 and `second_replid_offset` (`docs/rules.md#partial-resynchronisation`; replication.c,
-/// `masterTryPartialResync` and `shiftReplicationId`).
+/// Redis's replid, replid2 and `second_replid_offset` (`docs/rules.md#partial-resynchronisation`;
+/// replication.c, `masterTryPartialResync` and `shiftReplicationId`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReplicationIdPair {
     pub replid: ReplicationId,
@@ -82,17 +82,17 @@ pub struct LastEntry {
 
 /// The part of the log that one primary wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LeaderEpoch {
+pub(super) struct LeaderEpoch {
     /// The actor under which the primary wrote. Each leadership has its own.
-    pub actor: NodeId,
-    pub term: u64,
+    pub(super) actor: NodeId,
+    pub(super) term: u64,
     /// The offset before the first entry.
-    pub start: u64,
+    pub(super) start: u64,
 }
 
-/// The leaderships that wrote a log, oldest first; never empty. All entries of one epoch come from one
-/// primary in one order, so two logs agree as far as their epochs do (Raft's log matching; Kafka's leader
-/// epochs).
+/// The leaderships that wrote a log, oldest first; never empty. All entries of one epoch come from
+/// one primary in one order, so two logs agree as far as their epochs do (Raft's log matching;
+/// Kafka's leader epochs).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EpochHistory(Arc<[LeaderEpoch]>);
 
@@ -104,7 +104,7 @@ impl EpochHistory {
         Self(Arc::new([epoch]))
     }
 
-    /// The history at `offset`, without later epochs.
+    /// Returns the history at `offset`, without later epochs.
     pub(super) fn up_to(&self, offset: u64) -> Self {
         let kept = self
             .0
@@ -126,7 +126,8 @@ impl EpochHistory {
         Self(written.iter().skip(skip).copied().chain([epoch]).collect())
     }
 
-    /// The offset up to which this log, which ends at `end`, and the `other` agree; 0 if they share no epoch.
+    /// Returns the offset up to which this log, which ends at `end`, and the `other` agree, or 0 if
+    /// they share no epoch.
     pub(crate) fn common_offset(&self, end: u64, other: &Self, other_end: u64) -> u64 {
         for (index, epoch) in self.0.iter().enumerate().rev() {
             let is_same = |theirs: &LeaderEpoch| theirs.actor == epoch.actor;
@@ -161,7 +162,8 @@ mod tests {
     const Y: ReplicationId = ReplicationId(2);
     const Z: ReplicationId = ReplicationId(3);
 
-    /// The id must match, and the offset must lie in the backlog (`docs/rules.md#partial-resynchronisation`).
+    /// The id must match, and the offset must lie in the backlog
+    /// (`docs/rules.md#partial-resynchronisation`).
     #[test]
     fn psync_resumes_only_where_id_and_offset_match() {
         // Promoted at offset 300, now at 500; the backlog reaches back to 200.
@@ -178,7 +180,7 @@ mod tests {
             let resumes = identity.can_resume(replid, offset, 200..500);
             assert_eq!(resumes, expected, "{replid:?} at {offset}");
         };
-        // The present id, within the backlog and at both its ends.
+        // The current id, within the backlog and at both its ends.
         check(Y, 400, true);
         check(Y, 500, true);
         check(Y, 200, true);

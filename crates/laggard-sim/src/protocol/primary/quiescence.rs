@@ -66,7 +66,7 @@ pub struct UpstreamView {
     pub behind: Option<u64>,
 }
 
-/// True if `to` would store data from this message, or if the message asks for a write.
+/// Returns true if `to` would store data from this message, or if the message asks for a write.
 pub(crate) fn brings_new_data(
     run: &Simulation,
     from: NodeId,
@@ -124,7 +124,8 @@ impl Simulation {
         self.replica_at(node).member()
     }
 
-    /// The primary that a member follows; `None` for a primary, and for a member that knows none.
+    /// Returns the primary that a member follows. The result is `None` if the member is primary
+    /// itself or knows none.
     pub fn follows(&self, node: NodeId) -> Option<NodeId> {
         if let MemberRole::Replica { of } = self.member(node)?.role {
             of
@@ -152,7 +153,7 @@ impl Simulation {
         (common == own.log.end()).then(|| leading.log.end() - common)
     }
 
-    /// The members that are up and believe that they are primary.
+    /// Returns the members that are up and believe that they are primary.
     pub fn primaries(&self) -> impl Iterator<Item = NodeId> {
         self.node_ids().filter(|node| self.is_primary(*node))
     }
@@ -189,7 +190,7 @@ impl Simulation {
             .find(|other| is_later(*other) || promoted_at(*other) > promoted_at(node))
     }
 
-    /// True if this acknowledgement brings its receiver an offset that it does not know.
+    /// Returns true if this acknowledgement brings its receiver an offset that it does not know.
     pub(crate) fn is_awaited(&self, message: &NetworkMessage) -> bool {
         let ProtocolMessage::Primary(body) = &message.body else {
             return false;
@@ -259,8 +260,8 @@ impl Simulation {
         })
     }
 
-    /// Returns an entry of a member's log. A full copy of the data comes without its entries, so this function also
-    /// looks into the logs that share the entry.
+    /// Returns an entry of a member's log. A full copy of the data comes without its entries, so
+    /// this function also looks into the logs that share the entry.
     fn member_entry(&self, member: &ReplicaSetMember, number: u64) -> Option<LogEntryView> {
         let offset = number * ENTRY_BYTES;
         let version = member.log.version_at(offset).or_else(|| {

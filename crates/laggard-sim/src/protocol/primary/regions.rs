@@ -1,5 +1,6 @@
-//! Several replica sets that hold one table, each in its own region: DynamoDB with global tables, and Azure
-//! Cosmos DB. `docs/rules.md#dynamodb` and `docs/rules.md#cosmos-db` have the rules and their sources.
+//! Several replica sets that hold one table, each in its own region: DynamoDB with global tables,
+//! and Azure Cosmos DB. `docs/rules.md#dynamodb` and `docs/rules.md#cosmos-db` have the rules and
+//! their sources.
 //!
 //! ```text
 //! message   the messages between regions
@@ -32,8 +33,8 @@ use message::WriteBatch;
 pub(super) use message::{LogPosition, RegionMessage};
 
 impl ReplicaSetMember {
-    /// Brings a request to the leader that accepts writes for this region: its own, or that of the write
-    /// region.
+    /// Brings a request to the leader that accepts writes for this region: its own, or that of the
+    /// write region.
     pub(super) fn send_to_writer(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
         match self.role {
             MemberRole::Primary => self.on_forward(request, ctx),
@@ -46,7 +47,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The presumed leader of the write region; `None` if the own region accepts writes.
+    /// Returns the presumed leader of the write region, or `None` if this member's region accepts writes.
     pub(super) fn remote_writer(&self, ctx: &MemberContext) -> Option<NodeId> {
         let region = ctx.one_log()?.write_region;
         if region == self.regional.home {

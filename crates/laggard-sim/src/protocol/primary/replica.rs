@@ -23,7 +23,7 @@ use super::{
 
 /// One process of a replica set.
 #[derive(Debug, Clone)]
-pub struct ReplicaSetMember {
+pub(crate) struct ReplicaSetMember {
     /// The members of the set, including this one.
     pub(super) group: Arc<[NodeId]>,
 
@@ -77,7 +77,7 @@ pub(super) struct DiskSnapshot {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ElectionState {
-    /// The newest term in which it has voted. Outlives a crash.
+    /// The newest term in which it has voted. It survives a crash.
     pub(super) voted_term: u64,
     /// When the member last received a message from a primary, or voted.
     pub(super) last_heard: SimTime,
@@ -416,7 +416,7 @@ impl ReplicaSetMember {
         self.role == (MemberRole::Replica { of: Some(node) })
     }
 
-    /// The other members of the group.
+    /// Returns the other members of the group.
     pub(super) fn others(&self, me: NodeId) -> Vec<NodeId> {
         self.group
             .iter()

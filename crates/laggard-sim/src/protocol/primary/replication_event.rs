@@ -14,45 +14,88 @@ use super::ReplicationId;
 pub enum ReplicationEvent {
     /// The member became the primary.
     BecamePrimary {
+        /// The term in which it leads.
         term: u64,
+        /// The id of its new data set.
         replid: ReplicationId,
+        /// The offset from which it writes the log.
         offset: u64,
+        /// How it became primary.
         how: PromotionCause,
     },
     /// The member became a replica, or changed its primary.
-    BecameReplica { of: Option<NodeId>, term: u64 },
+    BecameReplica {
+        /// The primary that it follows, or `None` if it knows none.
+        of: Option<NodeId>,
+        /// The term of that primary.
+        term: u64,
+    },
     /// The primary begins to copy all its data for `replica`. Reported only if that takes time.
     StartedFullResync {
+        /// The replica that receives the copy.
         replica: NodeId,
+        /// How long the copy takes.
         duration: SimDuration,
     },
     /// The member is connected to its primary again, and has caught up.
     Resynced {
+        /// The primary.
         from: NodeId,
+        /// Whether the resync was partial or full.
         how: Resync,
+        /// The id of the data set that it holds now.
         replid: ReplicationId,
+        /// The end of its log.
         offset: u64,
     },
     /// The member's region receives the writes of another region again.
     RegionResynced {
+        /// The leader of the other region.
         from: NodeId,
+        /// Whether the resync was partial or full.
         how: Resync,
+        /// The offset up to which this region has the other's log.
         offset: u64,
     },
     /// The monitor believes a member down, because it has been silent for too long.
-    Suspected { node: NodeId },
+    Suspected {
+        /// The member that the monitor watches.
+        node: NodeId,
+    },
     /// The monitor believes a member up again.
-    Trusted { node: NodeId },
+    Trusted {
+        /// The member that the monitor watches.
+        node: NodeId,
+    },
     /// Enough monitors agree that the primary is down.
-    AgreedDown { node: NodeId, agreeing: u16 },
+    AgreedDown {
+        /// The primary.
+        node: NodeId,
+        /// The number of monitors that agree.
+        agreeing: u16,
+    },
     /// The monitor has enough votes for a failover.
-    Authorised { term: u64, votes: u16 },
+    Authorised {
+        /// The term of the election.
+        term: u64,
+        /// The number of votes.
+        votes: u16,
+    },
     /// The monitor has enough votes, but found no replica to promote.
-    NoCandidate { term: u64 },
+    NoCandidate {
+        /// The term of the election.
+        term: u64,
+    },
     /// The member stands for election.
-    StartedElection { term: u64 },
+    StartedElection {
+        /// The term of the election.
+        term: u64,
+    },
     /// The member wrote a snapshot to its disk.
-    Saved { offset: u64 },
+    Saved {
+        /// The end of its log.
+        offset: u64,
+    },
     /// An event of PostgreSQL, Patroni or MariaDB.
     Sql(SqlEvent),
 }
@@ -77,7 +120,10 @@ pub enum PromotionCause {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Resync {
     /// It received only the part of the log that it had missed.
-    Partial { missed: u64 },
+    Partial {
+        /// The length of that part, in bytes.
+        missed: u64,
+    },
     /// It replaced all its data.
     Full,
 }
@@ -101,7 +147,10 @@ pub enum MemberRole {
     /// The member accepts writes.
     Primary,
     /// The member copies the writes of a primary.
-    Replica { of: Option<NodeId> },
+    Replica {
+        /// The primary that it follows, or `None` if it knows none.
+        of: Option<NodeId>,
+    },
 }
 
 impl MemberRole {

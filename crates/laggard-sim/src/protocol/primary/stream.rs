@@ -64,7 +64,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// True if the primary has been silent for longer than a connection is kept.
+    /// Returns true if the primary has been silent for longer than a connection is kept.
     fn has_lost_its_primary(&self, primary: NodeId, ctx: &MemberContext) -> bool {
         let index = self.group.iter().position(|node| *node == primary);
         let silent = index.map_or(SimDuration::ZERO, |index| {
@@ -89,7 +89,8 @@ impl ReplicaSetMember {
         members.filter(is_in_contact).count() < majority(self.group.len())
     }
 
-    /// Tells the followers that the primary is alive. Without monitors it tells every other member, too.
+    /// Tells the followers that the primary is alive. Without monitors it tells every other member,
+    /// too.
     pub(super) fn ping(&mut self, ctx: &mut MemberContext) {
         self.drop_crashed(ctx);
         let pings_all = !matches!(ctx.policy.failover, FailoverMode::Monitors(_));
@@ -394,7 +395,8 @@ impl ReplicaSetMember {
         }
 
         let is_newer = match self.role {
-            // An administrator promoted two members in one term: the one with the lower number stays primary.
+            // An administrator promoted two members in one term: the one with the lower number
+            // stays primary.
             MemberRole::Primary => term > self.term || from < ctx.me,
             MemberRole::Replica { of } => term > self.term || of.is_none(),
         };
@@ -442,7 +444,8 @@ impl ReplicaSetMember {
             self.on_newer_term(term, primary, ctx);
         } else if self.follows(from) {
             self.upstream = ConnectionState::Down;
-            // An administrator promoted two members in one term, and this one followed the one that gave way.
+            // An administrator promoted two members in one term, and this one followed the one that
+            // gave way.
             if term == self.term && ctx.policy.failover == FailoverMode::Manual {
                 self.on_newer_term(term, primary, ctx);
             }
@@ -459,7 +462,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// How many replicas have acknowledged the log up to `offset`.
+    /// Returns how many replicas have acknowledged the log up to `offset`.
     pub(super) fn acknowledged(&self, offset: u64) -> u16 {
         let count = self
             .followers
@@ -469,7 +472,7 @@ impl ReplicaSetMember {
         u16::try_from(count).unwrap_or(u16::MAX)
     }
 
-    /// How many replicas have acknowledged anything within `max_lag`.
+    /// Returns how many replicas have acknowledged anything within `max_lag`.
     pub(super) fn good_replicas(&mut self, max_lag: SimDuration, ctx: &MemberContext) -> u16 {
         self.drop_crashed(ctx);
         let good = |follower: &&Follower| ctx.now().since(follower.last_heard) <= max_lag;

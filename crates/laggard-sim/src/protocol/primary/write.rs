@@ -132,7 +132,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The version of a client's write, under the actor of this leadership; `None` for a read.
+    /// Returns the version of a client's write, under the actor of this leadership, or `None` for a
+    /// read.
     fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
         let mut version = next_version(request, ctx)?;
         version.dot.node = actor(
@@ -193,7 +194,7 @@ impl ReplicaSetMember {
 }
 
 impl ReplicatingWrite {
-    /// How many replicas the client waits for, the primary not counted.
+    /// Returns how many replicas the client waits for, the primary not counted.
     fn required_replicas(&self) -> u16 {
         let ClientRequest {
             wait, block_for, ..

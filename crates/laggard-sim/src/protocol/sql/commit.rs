@@ -23,12 +23,14 @@ use crate::{
     },
 };
 
-/// PostgreSQL prunes the page of a row after this many updates: 5 s at ten a second (PostgreSQL rule 34).
+/// PostgreSQL prunes the page of a row after this many updates: 5 s at ten a second
+/// (PostgreSQL rule 34).
 const UPDATES_PER_CLEANUP: u32 = 50;
-/// With `synchronous_commit = off` the disk has a commit at the log writer's next turn, within 0.3 s (PostgreSQL
-/// rules 12 and 24).
+/// With `synchronous_commit = off` the disk has a commit at the log writer's next turn, within 0.3
+/// s (PostgreSQL rules 12 and 24).
 const LAZY_FLUSH: SimDuration = SimDuration::millis(300);
-/// PostgreSQL's log writer sleeps after this time without a record. The next commit wakes it, and is flushed at once.
+/// PostgreSQL's log writer sleeps after this time without a record. The next commit wakes it, and
+/// is flushed at once.
 const WRITER_SLEEPS_AFTER: SimDuration = SimDuration::secs(10);
 /// One or two of 1,000 commits end at the boundary of a page (PostgreSQL rule 15).
 const COMMITS_PER_BOUNDARY: u64 = 667;
@@ -122,9 +124,9 @@ impl SqlServer {
         }
     }
 
-    /// The log position that a client remembers after a write, as a number of entries. If the commit ends a page, the
-    /// insert position lies after the next page's header. A standby gets there only with the next record (PostgreSQL
-    /// rule 15).
+    /// Returns the log position that a client remembers after a write, as a number of entries. If
+    /// the commit ends a page, the insert position lies after the next page's header. A standby
+    /// gets there only with the next record (PostgreSQL rule 15).
     pub(crate) fn awaited_position(&self, policy: &SqlPolicy, seed: Seed) -> u64 {
         let end = self.log.end();
         let is_beyond = policy.postgres.awaited_position == AwaitedPosition::Insert
@@ -292,7 +294,7 @@ impl SqlServer {
         self.truncate_log(self.stored, ctx.now);
     }
 
-    /// True if enough standbys have confirmed the log up to `position`.
+    /// Returns true if enough standbys have confirmed the log up to `position`.
     fn is_confirmed(&self, position: SqlPosition, policy: &SqlPolicy) -> bool {
         let confirms = |link: &StandbyLink| link.report.confirmed(policy) >= position;
         if policy.synchronous_standbys() == 0 || self.commits.is_semi_sync_suspended {
@@ -396,7 +398,8 @@ impl SqlServer {
         ctx.reply(op, answer);
     }
 
-    /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL rule 18, MariaDB rule 24).
+    /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL rule 18,
+    /// MariaDB rule 24).
     pub(super) fn end_commits(&mut self, failure: Option<SqlError>, ctx: &mut SqlContext) {
         while let Some(commit) = self.commits.pending.first() {
             let op = commit.op;

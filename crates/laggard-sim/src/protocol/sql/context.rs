@@ -82,7 +82,7 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
         range.sample(&mut self.draws(RandomPurpose::TaskDuration, self.now.0))
     }
 
-    /// The other servers.
+    /// Returns the other servers.
     pub(super) fn peers(&self) -> impl Iterator<Item = NodeId> + use<'a> {
         let me = self.me;
         self.policy

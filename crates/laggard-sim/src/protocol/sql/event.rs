@@ -14,24 +14,50 @@ pub enum SqlEvent {
     /// An administrator gave this order.
     Ordered(AdminOrder),
     /// The server became a primary, and accepts writes.
-    Promoted { timeline: u32 },
+    Promoted {
+        /// The number of the new timeline.
+        timeline: u32,
+    },
     /// Patroni or a moved address made the standby follow another primary.
-    Repointed { primary: NodeId },
+    Repointed {
+        /// The server that the standby follows.
+        primary: NodeId,
+    },
     /// The standby connected to its primary.
-    Connected { primary: NodeId, missed: u64 },
+    Connected {
+        /// The server that the standby follows.
+        primary: NodeId,
+        /// The number of writes that the standby lacks.
+        missed: u64,
+    },
     /// The standby gave up its connection after a long silence.
-    TimedOut { primary: NodeId },
+    TimedOut {
+        /// The server that the standby follows.
+        primary: NodeId,
+    },
     /// The other end closed the standby's connection.
-    Disconnected { primary: NodeId },
+    Disconnected {
+        /// The server that the standby follows.
+        primary: NodeId,
+    },
     /// The primary gave up its connection to a standby after a long silence.
-    DroppedStandby { standby: NodeId },
+    DroppedStandby {
+        /// The silent standby.
+        standby: NodeId,
+    },
     /// The standby received writes, and will need a noticeable time to apply them.
-    Received { write: WriteId },
+    Received {
+        /// The newest write that was received.
+        write: WriteId,
+    },
     /// Replication stopped because of this fault.
     Failed(ReplicationFault),
     /// A waiting commit was cancelled. Its client sees success, although no standby has confirmed
     /// the write.
-    CommitCancelled { write: WriteId },
+    CommitCancelled {
+        /// The write of the commit.
+        write: WriteId,
+    },
     /// No replica acknowledged in time. Commits no longer wait.
     SemiSyncSuspended,
     /// A replica has the whole log. Commits wait again.
@@ -47,13 +73,19 @@ pub enum SqlEvent {
     /// The standby does not start, as its log has diverged from its primary's.
     StartRefused,
     /// `pg_rewind` made the server's data equal to that of another server.
-    Rewound { from: NodeId },
+    Rewound {
+        /// The server whose data it took.
+        from: NodeId,
+    },
     /// `pg_rewind` found no fork between the two logs, and changed nothing.
     RewindNeedless,
     /// `pg_rewind` failed: the server's log no longer reaches back to the last common checkpoint.
     RewindFailed,
     /// A new copy of another server replaced the server's data.
-    Copied { from: NodeId },
+    Copied {
+        /// The server whose data it took.
+        from: NodeId,
+    },
     /// Patroni took the leader lock.
     TookLock,
     /// Patroni no longer reaches etcd.
@@ -63,9 +95,17 @@ pub enum SqlEvent {
     /// The lock is free, but this standby is too far behind to take it.
     TooFarBehind,
     /// Patroni abandoned a switchover.
-    SwitchoverRefused { candidate: NodeId },
+    SwitchoverRefused {
+        /// The member that was to lead.
+        candidate: NodeId,
+    },
     /// Patroni chose the standbys that confirm commits.
-    ChoseStandbys { first: Option<NodeId>, count: u16 },
+    ChoseStandbys {
+        /// The first of them, if there is any.
+        first: Option<NodeId>,
+        /// The number of chosen standbys.
+        count: u16,
+    },
     /// The balancer added the server to a pool.
     Offered(ServerPool),
     /// The balancer removed the server from a pool.
@@ -158,7 +198,8 @@ impl SqlError {
         self.into()
     }
 
-    /// PostgreSQL's SQLSTATE or MariaDB's error number; `None` where the real error has none.
+    /// Returns PostgreSQL's SQLSTATE or MariaDB's error number, or `None` if the real error has
+    /// none.
     pub fn code(self, dialect: SqlDialect) -> Option<&'static str> {
         let (postgres, mariadb) = match self {
             Self::ReadOnly => ("25006", "1290"),

@@ -56,7 +56,7 @@ impl SqlServer {
             Body::Connect(log) => self.on_connect(from, connection, log, ctx),
             Body::RequestCopy => self.on_copy_request(from, connection, ctx),
             Body::Status { packet, report } => {
-                self.on_status(from, connection, *packet, *report, ctx)
+                self.on_status(from, connection, *packet, *report, ctx);
             }
             Body::CloseByStandby => {
                 let is_closed =

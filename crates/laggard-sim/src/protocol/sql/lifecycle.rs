@@ -33,8 +33,8 @@ const CHANGE_MASTER: DurationRange = DurationRange::millis(100, 400);
 const COPY_TIME: DurationRange = DurationRange::millis(700, 2_400);
 /// A rewind by Patroni takes up to this much longer than its shortest time (Patroni rule 11).
 const PATRONI_REWIND_SPREAD: SimDuration = SimDuration::secs(2);
-/// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL
-/// rule 32).
+/// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes
+/// (PostgreSQL rule 32).
 const REWIND_REACH: u64 = 80_000_000;
 /// A primary is under load if it has written this many entries within [`HIGH_LOAD_WINDOW`].
 const HIGH_LOAD_ENTRIES: u64 = 20;
@@ -61,7 +61,8 @@ impl SqlServer {
 
     fn boot(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
         self.process = ProcessState::Starting(ctx.wake_after(duration, SqlTimer::Transition));
-        // The log has the commits that waited, and recovery shows them (PostgreSQL rule 19, MariaDB rule 23).
+        // The log has the commits that waited, and recovery shows them (PostgreSQL rule 19,
+        // MariaDB rule 23).
         self.end_commits(Some(SqlError::SessionTerminated), ctx);
         if self.role == SqlRole::Primary {
             self.write_note(LogRecord::Note, ctx);
@@ -143,8 +144,8 @@ impl SqlServer {
         self.upstream.state = ReceiverState::Idle;
 
         if !ctx.policy.is_postgres() && self.role != SqlRole::Primary {
-            // A replica with GTIDs drops its relay log when it starts, even the writes that it has acknowledged (seen on
-            // MariaDB 10.11.19).
+            // A replica with GTIDs drops its relay log when it starts, even the writes that it has
+            // acknowledged (seen on MariaDB 10.11.19).
             self.truncate_log(self.replay.applied, ctx.now);
             self.replay.backlog.clear();
         }

@@ -1,4 +1,5 @@
-//! etcd, as Patroni uses it: the leader lock and a few keys. It never fails itself, and a call takes no time.
+//! etcd, as Patroni uses it: the leader lock and a few keys. It never fails itself, and a call
+//! takes no time.
 
 use super::{
     log::SqlPosition,
@@ -22,7 +23,8 @@ pub struct LockStore {
     pub(super) leader_position: SqlPosition,
     /// The time at which each member's own key expires.
     pub(super) member_keys: Vec<SimTime>,
-    /// The last leader, then its synchronous standbys. In a synchronous mode only these may take the lock.
+    /// The last leader, then its synchronous standbys. In a synchronous mode only these may take
+    /// the lock.
     pub(super) synchronous: Vec<NodeId>,
     /// The member that an administrator wants to lead.
     pub(super) candidate: Option<NodeId>,
@@ -72,7 +74,7 @@ impl LockStore {
     }
 }
 
-/// The synchronous standbys that Patroni has chosen before the run begins.
+/// Returns the synchronous standbys that Patroni has chosen before the run begins.
 pub(super) fn initial_standbys(policy: &SqlPolicy) -> impl Iterator<Item = NodeId> {
     let count = match policy.patroni.map(|rules| rules.synchronous_mode) {
         None | Some(PatroniSyncMode::Off) => 0,

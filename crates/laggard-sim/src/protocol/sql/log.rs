@@ -74,7 +74,7 @@ pub(super) struct LogHistory {
 }
 
 impl LogHistory {
-    /// The position up to which both logs are the same.
+    /// Returns the position up to which both logs are the same.
     pub(super) fn common_prefix(&self, other: &Self) -> SqlPosition {
         let shared = self
             .timelines
@@ -101,7 +101,8 @@ pub(super) struct SqlLog {
     chunks: VecDeque<Arc<Vec<SqlEntry>>>,
     /// The number of entries before the first chunk.
     dropped: u64,
-    /// The server has removed the entries before this position. The first chunk may still contain some.
+    /// The server has removed the entries before this position. The first chunk may still contain
+    /// some.
     start: SqlPosition,
     history: LogHistory,
 }
@@ -146,7 +147,7 @@ impl SqlLog {
         }
     }
 
-    /// The entries from `from` to `to`. `from` must not lie before the start.
+    /// Returns the entries from `from` to `to`. `from` must not lie before the start.
     pub(super) fn between(
         &self,
         from: SqlPosition,
@@ -166,7 +167,7 @@ impl SqlLog {
             .flat_map(|chunk| chunk.iter().rev())
     }
 
-    /// The entry after `position`.
+    /// Returns the entry after `position`.
     pub(super) fn next(&self, position: SqlPosition) -> Option<&SqlEntry> {
         self.between(position, self.end()).next()
     }
@@ -208,7 +209,7 @@ impl SqlLog {
         self.history.end = end;
     }
 
-    /// The cost of a clone, in chunks.
+    /// Returns the cost of a clone, in chunks.
     pub(super) fn weight(&self) -> usize {
         self.chunks.len()
     }

@@ -42,7 +42,8 @@ pub(super) enum SqlMessageBody {
         after: SqlPosition,
         entries: Arc<[SqlEntry]>,
     },
-    /// The standby has all packets up to `packet`. A frozen standby's kernel sends no report with it.
+    /// The standby has all packets up to `packet`. A frozen standby's kernel sends no report with
+    /// it.
     Status {
         packet: u64,
         report: Option<StandbyReport>,
@@ -75,12 +76,13 @@ pub(super) struct StandbyReport {
     pub(super) received: SqlPosition,
     pub(super) stored: SqlPosition,
     pub(super) applied: SqlPosition,
-    /// When the primary wrote the entry from which it computes `replay_lag`; `None` on an idle standby.
+    /// When the primary wrote the entry from which it computes `replay_lag`; `None` on an idle
+    /// standby.
     pub(super) lag_since: Option<SimTime>,
 }
 
 impl StandbyReport {
-    /// The position that counts for commits under these settings.
+    /// Returns the position that counts for commits under these settings.
     pub(super) fn confirmed(&self, policy: &SqlPolicy) -> SqlPosition {
         match policy.synchronous_commit {
             SynchronousCommit::RemoteApply if policy.is_postgres() => self.applied,
@@ -132,7 +134,7 @@ impl MessageInfo for SqlMessage {
 }
 
 impl SqlMessage {
-    /// The versions that the receiver would store.
+    /// Returns the versions that the receiver would store.
     pub(super) fn versions(&self) -> impl Iterator<Item = &Arc<Version>> {
         let (entries, rows): (&[SqlEntry], &[Arc<Version>]) = match &self.body {
             SqlMessageBody::Entries { entries, .. } => (entries, &[]),

@@ -22,7 +22,8 @@ use crate::base::{NodeId, SimDuration};
 
 /// Patroni waits this long for the answer of another member (Patroni rule 1).
 const POLL_TIMEOUT: SimDuration = SimDuration::secs(2);
-/// The pause between a primary's attempts to reach etcd, and before the round that follows an action.
+/// The pause between a primary's attempts to reach etcd, and before the round that follows an
+/// action.
 const SHORT_PAUSE: SimDuration = SimDuration::secs(1);
 /// The pause between a standby's attempts to reach etcd. Real standbys needed up to 2.5 s after
 /// etcd returned.
@@ -45,7 +46,7 @@ fn reaches_etcd(rules: &PatroniRules, ctx: &SqlContext) -> bool {
         && (rules.etcd == EtcdReach::Everywhere || 2 * side_size > ctx.policy.servers.members.len())
 }
 
-/// The bytes of log from `position` to `end`.
+/// Returns the bytes of log from `position` to `end`.
 fn lag(position: SqlPosition, end: SqlPosition, policy: &SqlPolicy) -> u64 {
     end.writes
         .saturating_sub(position.writes)
@@ -253,7 +254,8 @@ impl SqlServer {
         }
     }
 
-    /// Steps down for `candidate` if it is healthy and may lead, and refuses the switchover otherwise.
+    /// Steps down for `candidate` if it is healthy and may lead, and refuses the switchover
+    /// otherwise.
     fn consider_switchover(
         &mut self,
         candidate: NodeId,
@@ -494,7 +496,8 @@ impl SqlServer {
         });
         let is_standby =
             self.role == SqlRole::Standby && self.is_running() && self.patroni.round_at.is_some();
-        // In a switchover the old primary has the lock until its database has stopped (Patroni rule 2).
+        // In a switchover the old primary has the lock until its database has stopped
+        // (Patroni rule 2).
         let is_handing_over = self.role == SqlRole::Primary
             && matches!(self.process, ProcessState::Stopping(_))
             && self.patroni.round_at.is_some()

@@ -27,11 +27,14 @@ pub struct SqlPolicy {
     pub servers: ReplicaSet,
     /// For each node, the time from storing an entry of the log until readers see it.
     pub apply: Vec<LatencyDistribution>,
-    /// A standby gives its connection up after this silence (`wal_receiver_timeout`, `slave_net_timeout`).
+    /// A standby gives its connection up after this silence (`wal_receiver_timeout`,
+    /// `slave_net_timeout`).
     pub receiver_timeout: SimDuration,
-    /// The pause after a failed attempt to connect (`wal_retrieve_retry_interval`, `MASTER_CONNECT_RETRY`).
+    /// The pause after a failed attempt to connect (`wal_retrieve_retry_interval`,
+    /// `MASTER_CONNECT_RETRY`).
     pub connect_retry: SimDuration,
-    /// Linux's `tcp_syn_linear_timeouts`: the pauses of 1 s between requests to connect, before they begin to double.
+    /// Linux's `tcp_syn_linear_timeouts`: the pauses of 1 s between requests to connect, before
+    /// they begin to double.
     pub linear_syn_timeouts: u32,
     /// True if an attempt to connect across a partition fails at once.
     pub no_route_to_host: bool,
@@ -69,7 +72,8 @@ pub struct RoutingRules {
     pub primary_after_write: SimDuration,
     /// The balancer skips a standby whose monitored lag is above this, or unknown.
     pub max_lag: Option<SimDuration>,
-    /// True if a read waits until its server has applied the log position of the client's last write.
+    /// True if a read waits until its server has applied the log position of the client's last
+    /// write.
     pub wait_for_own_write: bool,
 }
 
@@ -93,7 +97,8 @@ pub struct PostgresRules {
     pub wal_keep_size: u64,
     /// The bytes that one write adds to the log.
     pub write_size: u64,
-    /// The time until a writer's process runs again after its commit. Only then does the primary show the row.
+    /// The time until a writer's process runs again after its commit. Only then does the primary
+    /// show the row.
     pub show_after: Option<LatencyDistribution>,
     /// The log position that a client waits for when it reads its own write.
     pub awaited_position: AwaitedPosition,
@@ -260,7 +265,7 @@ impl SqlPolicy {
         self.dialect == SqlDialect::Postgres
     }
 
-    /// The database's own word for a server that follows the primary.
+    /// Returns the database's own word for a server that follows the primary.
     pub fn follower_name(&self) -> &'static str {
         if self.is_postgres() {
             "standby"
@@ -380,8 +385,9 @@ impl ProtocolPolicy for SqlPolicy {
         true
     }
 
-    /// Returns the time in which both sides give up a connection, TCP backs off for its longest, and
-    /// the standby tries again. Under Patroni the lock must then expire, and two rounds must pass.
+    /// Returns the time in which both sides give up a connection, TCP backs off for its longest,
+    /// and the standby tries again. Under Patroni the lock must then expire, and two rounds must
+    /// pass.
     fn reaction_time(&self) -> SimDuration {
         let timeout = self.receiver_timeout.max(self.postgres.sender_timeout);
         let reconnect = total(&[timeout, SimDuration::secs(120), self.connect_retry]);

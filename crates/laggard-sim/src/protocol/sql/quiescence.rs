@@ -45,8 +45,8 @@ pub struct SqlServerView {
     pub is_semi_sync_suspended: bool,
     /// Its lag as operators see it, or `None` on a primary.
     pub monitored_lag: Option<MonitoredLag>,
-    /// PostgreSQL's `now() - pg_last_xact_replay_timestamp()` on a standby. It also grows while nobody writes. `None`
-    /// before the standby has applied a write.
+    /// PostgreSQL's `now() - pg_last_xact_replay_timestamp()` on a standby. It also grows while
+    /// nobody writes. `None` before the standby has applied a write.
     pub last_commit_age: Option<SimDuration>,
     /// The state of its Patroni, or `None` without Patroni.
     pub patroni: Option<PatroniStatus>,
@@ -55,8 +55,9 @@ pub struct SqlServerView {
 /// The largest number of writes in [`SqlServerView::hidden`].
 const MAX_HIDDEN: usize = 64;
 
-/// A standby's lag as operators see it: PostgreSQL's `replay_lag`, or MariaDB's `Seconds_Behind_Master`. Both are wrong
-/// during a partition (PostgreSQL rule 16, MariaDB rules 10 to 13).
+/// A standby's lag as operators see it: PostgreSQL's `replay_lag`, or MariaDB's
+/// `Seconds_Behind_Master`. Both are wrong during a partition (PostgreSQL rule 16, MariaDB rules 10
+/// to 13).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MonitoredLag {
     /// The monitoring reports this lag.
@@ -80,7 +81,7 @@ pub enum PatroniStatus {
     WithoutEtcd,
 }
 
-/// True if `to` would add a write of this message to its log, or take its copy.
+/// Returns true if `to` would add a write of this message to its log, or take its copy.
 pub(crate) fn brings_new_data(
     run: &Simulation,
     from: NodeId,
@@ -125,7 +126,7 @@ impl Simulation {
             .map_while(|node| Some((node, self.sql_server(node)?)))
     }
 
-    /// The SQL primary that was promoted last of all, if it runs.
+    /// Returns the SQL primary that was promoted last of all, if it runs.
     pub fn newest_primary(&self) -> Option<NodeId> {
         let primaries = self
             .sql_servers()
@@ -140,13 +141,13 @@ impl Simulation {
             .order_error(node, order, &self.etcd.unreachable_from)
     }
 
-    /// True if a running server has writes in its log that its readers do not see yet.
+    /// Returns true if a running server has writes in its log that its readers do not see yet.
     pub(crate) fn has_hidden_writes(&self) -> bool {
         self.sql_servers()
             .any(|(node, server)| self.is_up(node) && server.hidden_writes().next().is_some())
     }
 
-    /// The servers that have `write` in their log, and do not show it yet.
+    /// Returns the servers that have `write` in their log, and do not show it yet.
     pub fn hiding(&self, write: &Version) -> impl Iterator<Item = NodeId> {
         let hides =
             move |server: &SqlServer| server.hidden_writes().any(|hidden| hidden.id == write.id);
@@ -155,14 +156,15 @@ impl Simulation {
             .map(|(node, _)| node)
     }
 
-    /// True if a server has yet to show `write`, or a later write on top of it.
+    /// Returns true if a server has yet to show `write`, or a later write on top of it.
     pub fn is_only_logged(&self, write: &Version) -> bool {
         let keeps = |hidden: &Arc<Version>| hidden.key == write.key && hidden.reflects(write);
         self.sql_servers()
             .any(|(_, server)| server.hidden_writes().any(keeps))
     }
 
-    /// True if a running standby has received `write`, and no pause or error keeps it from applying it.
+    /// Returns true if a running standby has received `write`, and no pause or error keeps it from
+    /// applying it.
     pub(crate) fn will_apply(&self, write: &Version) -> bool {
         let applies = |server: &SqlServer| {
             !server.is_down()

@@ -1,4 +1,5 @@
-//! The receiving end of replication: a standby connects to its primary, and notices when it falls silent.
+//! The receiving end of replication: a standby connects to its primary, and notices when it falls
+//! silent.
 
 use super::{
     ApplyState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,

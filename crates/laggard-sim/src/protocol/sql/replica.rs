@@ -18,7 +18,7 @@ use crate::{
 
 /// One database server, with the Patroni that may run beside it.
 #[derive(Debug, Clone)]
-pub struct SqlServer {
+pub(crate) struct SqlServer {
     pub(super) role: SqlRole,
     pub(super) process: ProcessState,
     /// When the database last stopped answering.
@@ -365,12 +365,12 @@ impl SqlServer {
         self.role
     }
 
-    /// True if the database answers queries.
+    /// Returns true if the database answers queries.
     pub(crate) fn is_running(&self) -> bool {
         self.process == ProcessState::Running
     }
 
-    /// True if the database process is gone.
+    /// Returns true if the database process is gone.
     pub(super) fn is_down(&self) -> bool {
         matches!(self.process, ProcessState::Stopped | ProcessState::Killed)
     }

@@ -1,5 +1,6 @@
-//! The sending end of replication. A connection outlives a short partition: TCP sends the first lost packet again
-//! after 0.21 s × (2ⁿ − 1), and everything else waits behind it (PostgreSQL rule 2, MariaDB rule 1).
+//! The sending end of replication. A connection outlives a short partition: TCP sends the first
+//! lost packet again after 0.21 s × (2ⁿ − 1), and everything else waits behind it
+//! (PostgreSQL rule 2, MariaDB rule 1).
 
 use std::sync::Arc;
 
@@ -19,8 +20,8 @@ const MIN_RTO: SimDuration = SimDuration::millis(208);
 const MAX_RTO: SimDuration = SimDuration::secs(120);
 /// The number of retransmissions after which Linux gives up a connection (`tcp_retries2`).
 const MAX_RETRIES: u32 = 15;
-/// MariaDB's send buffer holds this many small writes, or up to twice as many. In two of nine measured runs it was full
-/// before 3,600 (MariaDB rule 5).
+/// MariaDB's send buffer holds this many small writes, or up to twice as many. In two of nine
+/// measured runs it was full before 3,600 (MariaDB rule 5).
 const SEND_BUFFER_WRITES: u64 = 3_000;
 /// How long MariaDB waits for a full send buffer (`net_write_timeout`).
 const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
@@ -67,7 +68,8 @@ impl SqlServer {
             return self.send(from, number, Body::CloseByPrimary, ctx);
         }
 
-        // An old primary of MariaDB asks only for what it has not applied as a replica (MariaDB rule 31).
+        // An old primary of MariaDB asks only for what it has not applied as a replica
+        // (MariaDB rule 31).
         let ignores_own_writes = !ctx.policy.is_postgres()
             && ctx.policy.mariadb.rejoin != RejoinMode::CurrentPos
             && log.last_timeline().primary == from;
@@ -158,8 +160,8 @@ impl SqlServer {
         }
     }
 
-    /// The end of the log that this server sends. A PostgreSQL standby passes its log on; a MariaDB replica does not
-    /// (`log_slave_updates` is off).
+    /// Returns the end of the log that this server sends. A PostgreSQL standby passes its log on; a
+    /// MariaDB replica does not (`log_slave_updates` is off).
     fn served_end(&self, ctx: &SqlContext) -> SqlPosition {
         if ctx.policy.is_postgres() || self.role == SqlRole::Primary {
             self.stored
@@ -352,7 +354,8 @@ impl SqlServer {
             ctx.emit(SqlEvent::SemiSyncResumed);
         }
 
-        // Any acknowledgement lets the threads of old semi-synchronous connections end (MariaDB rule 6).
+        // Any acknowledgement lets the threads of old semi-synchronous connections end
+        // (MariaDB rule 6).
         while let Some(old) = self
             .links
             .iter()
@@ -364,7 +367,7 @@ impl SqlServer {
     }
 }
 
-/// True if the log up to `end` does not fit into the send buffer of a stalled connection.
+/// Returns true if the log up to `end` does not fit into the send buffer of a stalled connection.
 fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> bool {
     let extra = || {
         ctx.draws(RandomPurpose::SendBuffer, link.sent.writes)

@@ -1,5 +1,5 @@
-//! The rules of several regions that hold one table: which ones take writes, how the writes reach the others,
-//! and how fresh a read must be (`docs/rules.md#dynamodb`, `docs/rules.md#cosmos-db`).
+//! The rules of several regions that hold one table: which ones take writes, how the writes reach
+//! the others, and how fresh a read must be (`docs/rules.md#dynamodb`, `docs/rules.md#cosmos-db`).
 //!
 //! Inside a region one replica set has a leader and acknowledges by majority. Between regions:
 //!
@@ -15,14 +15,14 @@ use strum::IntoStaticStr;
 
 use crate::base::SimDuration;
 
-/// How the replica sets of a [`PrimaryPolicy`](super::PrimaryPolicy) form one table, with one set in each
-/// region.
+/// How the replica sets of a [`PrimaryPolicy`](super::PrimaryPolicy) form one table, with one set
+/// in each region.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RegionPolicy {
     /// The name of each replica set's region.
     pub names: Vec<Arc<str>>,
-    /// One region takes the writes, and the others apply its log in its order (Cosmos DB). `None`: every region
-    /// takes writes, and the last writer of an item wins (DynamoDB global tables).
+    /// The write region, whose log the others apply in order (Cosmos DB). With `None` every region
+    /// accepts writes, and the last write of an item wins (DynamoDB global tables).
     pub one_log: Option<SingleWriteRegion>,
 }
 
@@ -126,24 +126,24 @@ impl Default for StalenessBound {
 }
 
 impl RegionPolicy {
-    /// True if `region` takes writes of its own clients.
+    /// Returns true if `region` takes writes of its own clients.
     pub(crate) fn accepts_writes(&self, region: usize) -> bool {
         self.one_log.is_none_or(|log| log.write_region == region)
     }
 
-    /// True if `region` applies writes that `other` has accepted.
+    /// Returns true if `region` applies writes that `other` has accepted.
     pub(crate) fn feeds(&self, other: usize, region: usize) -> bool {
         other != region && self.accepts_writes(other)
     }
 
-    /// The level of a read that names none.
+    /// Returns the level of a read that does not ask for one.
     pub fn default_level(&self) -> ReadConsistency {
         self.one_log
             .map_or(ReadConsistency::Eventual, |log| log.level)
     }
 
-    /// True if a read may ask for `level`. With one log these are the account's level and weaker ones,
-    /// otherwise strong and eventual.
+    /// Returns true if a read may ask for `level`. With one log these are the account's level and
+    /// weaker ones, otherwise strong and eventual.
     pub fn allows(&self, level: ReadConsistency) -> bool {
         match self.one_log {
             Some(log) => level >= log.level,

@@ -8,7 +8,8 @@ use crate::{
 };
 
 impl Simulation {
-    /// True if elections may recur, and a possible winner can talk to a member that would take data from it.
+    /// Returns true if elections may recur, and a possible winner can talk to a member that would
+    /// take data from it.
     pub(crate) fn election_may_change_data(&self) -> bool {
         let Some(policy) = self.settings().primary() else {
             return false;

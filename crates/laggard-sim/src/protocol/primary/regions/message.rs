@@ -1,4 +1,5 @@
-//! The messages between the regions of one table, and between the members of one region for its reads.
+//! The messages between the regions of one table, and between the members of one region for its
+//! reads.
 //!
 //! ```text
 //! leader of eu                 leader of us
@@ -138,7 +139,7 @@ impl RegionMessage {
         }
     }
 
-    /// The versions that the receiver would store, oldest first.
+    /// Returns the versions that the receiver would store, oldest first.
     pub(in super::super) fn versions(&self) -> &[Arc<Version>] {
         if let Self::Writes { batch, .. } = self {
             &batch.writes

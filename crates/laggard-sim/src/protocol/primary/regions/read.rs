@@ -82,8 +82,8 @@ impl ReplicaSetMember {
             .collect()
     }
 
-    /// Asks the next member of the region. If none is left, a session read goes to the leader of the write
-    /// region: it has all data that any client has seen.
+    /// Asks the next member of the region. If none is left, a session read goes to the leader of
+    /// the write region: it has all data that any client has seen.
     fn ask_next(&mut self, op: OperationId, ctx: &mut MemberContext) {
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
             return;
@@ -219,8 +219,8 @@ impl ReplicaSetMember {
         self.regional.unconfirmed_reads.insert(op, read);
 
         if !is_committed {
-            // No client waits for writes of other regions, so the leader has not asked for acknowledgements
-            // of them.
+            // No client waits for writes of other regions, so the leader has not asked for
+            // acknowledgements of them.
             self.request_acks(ctx);
         }
         self.answer_confirmed_reads(ctx);

@@ -1,4 +1,5 @@
-//! Replication between regions: the leader of a region takes the writes of other regions, and sends its own.
+//! Replication between regions: the leader of a region takes the writes of other regions, and sends
+//! its own.
 //!
 //! A write leaves its region only once a majority of the region has it, so no election there can
 //! undo a write that another region has seen. A new leader fetches all data of the other regions,
@@ -24,7 +25,8 @@ use super::super::{
 };
 use super::{LogPosition, RegionMessage, WriteBatch};
 
-/// After this many silent periods a leader looks for another leader of the region from which it takes writes.
+/// After this many silent periods a leader looks for another leader of the region from which it
+/// takes writes.
 const MAX_SILENT_PERIODS: u64 = 3;
 
 /// Whether to send a message without any writes.
@@ -133,8 +135,8 @@ impl ReplicaSetMember {
         ctx.send_to_region(members[upstream.contact], message);
     }
 
-    /// The position up to which this region has the writes of `region`. With one log it is the end of the own
-    /// log.
+    /// Returns the position up to which this region has the writes of `region`. With one log, that
+    /// is the end of this member's log.
     fn position_in(&self, region: usize, ctx: &MemberContext) -> Option<LogPosition> {
         if ctx.one_log().is_none() {
             return self.regional.upstreams[region].position;
@@ -186,7 +188,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// The contents of the store when the log ended at `offset`.
+    /// Returns the contents of the store when the log ended at `offset`.
     fn contents_at(&self, offset: u64, ctx: &MemberContext) -> Arc<[Arc<Version>]> {
         let mut contents = ctx.store.versions().to_vec();
         let newest_first = self.log.entries().collect::<Vec<_>>().into_iter().rev();
@@ -237,8 +239,8 @@ impl ReplicaSetMember {
         ctx.send_to_region(downstream.node, message);
     }
 
-    /// Updates how much of the log a majority of the region has. Sends the new part to other regions, and
-    /// answers the operations that waited for it.
+    /// Updates how much of the log a majority of the region has. Sends the new part to other
+    /// regions, and answers the operations that waited for it.
     pub(in super::super) fn advance_commit(&mut self, ctx: &mut MemberContext) {
         if !self.is_primary() || ctx.policy.regions.is_none() {
             return;
@@ -436,7 +438,8 @@ impl ReplicaSetMember {
         self.advance_commit(ctx);
     }
 
-    /// Adds the writes of another region to the log. This region has that region's log up to `have`.
+    /// Adds the writes of another region to the log. This region has that region's log up to
+    /// `have`.
     fn apply_batch(&mut self, batch: &WriteBatch, have: u64, ctx: &mut MemberContext) {
         if ctx.one_log().is_none() {
             for version in batch.writes.iter() {
