@@ -362,7 +362,9 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     if let Some(view) = &member.region {
         add_region(fields, view, member.role, snapshot);
     }
-    if let (count @ 1.., writes) = &member.rolled_back {
+    if member.rolled_back_count > 0 {
+        let count = member.rolled_back_count;
+        let writes = &member.rolled_back;
         fields.add(
             "undone",
             &format!("{count} rolled back: {}", version_list(writes, snapshot)),

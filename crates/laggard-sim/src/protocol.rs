@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! Request   a client's request         ─┐
-//! Message   another replica's message   ├─►  Replica::handle  ─►  ReplicaOutput: Send, Reply, SetTimer, Report, …
+//! Message   another replica's message   ├─►  Replica::handle  ─►  ReplicaOutput
 //! Timer     a timer that has run out    │
 //! Restart   the process is up again    ─┘
 //! ```
@@ -48,7 +48,9 @@ pub use answer::{CoordinatorAction, OperationOutcome};
 pub use event_kind::{DropReason, EventKind};
 pub use inputs::{ClientRequest, Liveness, ReplicaInputs};
 pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};
-pub use log_view::{DiscardedBranch, LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView};
+pub use log_view::{
+    DiscardedBranch, Divergence, LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView,
+};
 pub use message::{Heartbeat, ProtocolMessage};
 pub(crate) use message_info::{CorrelationId, MessageContents};
 pub use message_info::{MessageHeader, MessageInfo, MessageKind};

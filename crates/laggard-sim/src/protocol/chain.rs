@@ -1,8 +1,10 @@
 //! Chain replication (van Renesse and Schneider, OSDI 2004).
 //!
 //! ```text
-//! a write ─► HEAD ── Writes ──► 2nd ── Writes ──► TAIL ─► its answer       a read ─► TAIL ─► its answer
-//!                 ◄─ Acknowledge ─ ◄─ Acknowledge ─
+//!                 ── Writes ──────►          ── Writes ──────►
+//! write ─► HEAD                      MIDDLE                      TAIL ─► answer
+//!                 ◄─ Acknowledge ──          ◄─ Acknowledge ──
+//!                                                        read ─► TAIL ─► answer
 //! ```
 //!
 //! The head orders all writes and passes them down the chain. A write that the tail has is on every

@@ -62,6 +62,15 @@ impl DiscardedBranch {
     }
 }
 
+/// The point at which a replica's log departs from that of a later primary.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Divergence {
+    /// The later primary.
+    pub primary: NodeId,
+    /// The number of entries that both logs share.
+    pub shared: u64,
+}
+
 /// The end of one replica's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogView {
@@ -74,9 +83,8 @@ pub struct LogView {
     /// When the replica will apply its next write. It is `None` if there is no such write, or if a
     /// pause or an error blocks it.
     pub applies_next_at: Option<SimTime>,
-    /// A primary that was promoted later and lacks the end of this log, with the number of entries
-    /// that both share.
-    pub diverged_from: Option<(NodeId, u64)>,
+    /// Set if a primary that was promoted later lacks the end of this log.
+    pub diverged_from: Option<Divergence>,
     /// The entries that the replica discarded last.
     pub discarded: Option<Arc<DiscardedBranch>>,
 }

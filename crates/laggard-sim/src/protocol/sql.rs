@@ -47,7 +47,7 @@ mod sender;
 
 pub(crate) use event::SqlTimer;
 pub use event::{DemotionCause, ReplicationFault, ServerPool, SqlError, SqlEvent};
-pub use lock_store::LockStore;
+pub use lock_store::{LeaderLock, LockStore};
 use message::SqlMessage;
 pub(crate) use replica::SqlServer;
 pub use replica::{ApplyState, ProcessState, ReceiverState, SqlRole};

@@ -6,7 +6,11 @@ use laggard_run::check::pluralize;
 use laggard_sim::{
     KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
     action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
-    protocol::{LogView, MessageKind, primary::MemberRole, sql::SqlRole},
+    protocol::{
+        Divergence, LogView, MessageKind,
+        primary::MemberRole,
+        sql::{LeaderLock, SqlRole},
+    },
     scenario::DatabaseSystem,
 };
 use ratatui::text::{Line, Span};
@@ -148,7 +152,7 @@ impl<'a> Notes<'a> {
 
     /// Says which entries of this log a newer primary lacks.
     pub(super) fn divergence(self) -> Note {
-        let Some((primary, shared)) = self.log.diverged_from else {
+        let Some(Divergence { primary, shared }) = self.log.diverged_from else {
             return Note::new();
         };
         let name = self.snapshot.replica_name(primary);
@@ -343,7 +347,8 @@ impl<'a> Notes<'a> {
 
     /// Says when the leader lock runs out, if this replica holds it and no longer renews it.
     pub(super) fn expiring_lock(self) -> Note {
-        let Some((holder, expires)) = self.snapshot.run.simulation().leader_lock() else {
+        let Some(LeaderLock { holder, expires }) = self.snapshot.run.simulation().leader_lock()
+        else {
             return Note::new();
         };
         let status = SqlStatus::of(self.node, self.snapshot).and_then(|sql| sql.view.patroni);

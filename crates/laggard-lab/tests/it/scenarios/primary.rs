@@ -375,9 +375,10 @@ fn scenario_18_a_write_of_one_member_is_rolled_back_after_a_failover() {
         discarded(&timeline, A, DiscardReason::RolledBack),
         [unreplicated]
     );
+    assert_eq!(member(&timeline, A).rolled_back_count, 1);
     assert_eq!(
         member(&timeline, A).rolled_back,
-        (1, vec![unreplicated]),
+        [unreplicated],
         "it is in the rollback file"
     );
     assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(3); 3]);

@@ -223,7 +223,7 @@ pub enum DigestKind {
 }
 
 /// Rules for writes that replicas keep for others that cannot take them.
-// Hinted handoff (Dynamo §4.6; Cassandra's manual, "Hints"): sent once the replica is believed up again.
+// Hinted handoff (Dynamo §4.6; Cassandra's manual, "Hints").
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -255,8 +255,8 @@ pub enum HintHolder {
 }
 
 /// How replicas find out which others are up.
-// Each replica decides for itself, from heartbeats that others pass on at random. A fixed timeout replaces
-// Cassandra's phi accrual, which adapts to the heartbeats that it has seen.
+// Each replica decides for itself, from heartbeats that others pass on at random. A fixed timeout
+// replaces Cassandra's phi accrual, which adapts to the heartbeats that it has seen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]

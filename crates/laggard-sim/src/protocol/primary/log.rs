@@ -178,32 +178,38 @@ mod tests {
     }
 
     proptest! {
-            /// After any sequence of pushes and pops, the log holds the end of a plain list, within
-            /// its bound on memory.
-            #[test]
-            fn keeps_what_a_plain_list_would(pushes in prop::collection::vec(any::<bool>(), 0..400), keep in 0..200_u64) {
-                let mut log = ReplicationLog::default();
-                let mut plain = Vec::new();
-                for (id, push) in (0..).zip(pushes) {
-                    if push {
-                        log.push(entry(id), keep * ENTRY_BYTES);
-                        plain.push(id);
-                    } else if log.pop().is_some() {
-                        plain.pop();
-                    }
-                }
-                prop_assert_eq!(log.end(), plain.len() as u64 * ENTRY_BYTES);
-                let kept = usize::try_from((log.end() - log.start()) / ENTRY_BYTES).unwrap();
-                let ids: Vec<u32> = log.entries().map(|e| e.version.id.0).collect();
-                prop_assert_eq!(&ids, &plain[plain.len() - kept..]);
-                prop_assert!(kept <= usize::try_from(keep).unwrap() + CHUNK);
-                prop_assert!(log.since(log.end()).is_some_and(|none| none.is_empty()));
-                prop_assert!(log.since(log.end() + ENTRY_BYTES).is_none());
-                prop_assert_eq!(log.since(log.start()).unwrap().len(), kept);
-                for (i, id) in ids.iter().enumerate() {
-                    let end = log.start() + (i as u64 + 1) * ENTRY_BYTES;
-    prop_assert_eq!(log.position_at(end), Some(LogPosition { offset: end, write: Some(WriteId(*id)) }));
+        /// After any sequence of pushes and pops, the log holds the end of a plain list, within its
+        /// bound on memory.
+        #[test]
+        fn keeps_what_a_plain_list_would(
+            pushes in prop::collection::vec(any::<bool>(), 0..400),
+            keep in 0..200_u64,
+        ) {
+            let mut log = ReplicationLog::default();
+            let mut plain = Vec::new();
+            for (id, push) in (0..).zip(pushes) {
+                if push {
+                    log.push(entry(id), keep * ENTRY_BYTES);
+                    plain.push(id);
+                } else if log.pop().is_some() {
+                    plain.pop();
                 }
             }
+
+            prop_assert_eq!(log.end(), plain.len() as u64 * ENTRY_BYTES);
+            let kept = usize::try_from((log.end() - log.start()) / ENTRY_BYTES).unwrap();
+            let ids: Vec<u32> = log.entries().map(|entry| entry.version.id.0).collect();
+            prop_assert_eq!(&ids, &plain[plain.len() - kept..]);
+            prop_assert!(kept <= usize::try_from(keep).unwrap() + CHUNK);
+
+            prop_assert!(log.since(log.end()).is_some_and(|writes| writes.is_empty()));
+            prop_assert!(log.since(log.end() + ENTRY_BYTES).is_none());
+            prop_assert_eq!(log.since(log.start()).unwrap().len(), kept);
+            for (number, id) in (1..).zip(&ids) {
+                let offset = log.start() + number * ENTRY_BYTES;
+                let expected = LogPosition { offset, write: Some(WriteId(*id)) };
+                prop_assert_eq!(log.position_at(offset), Some(expected));
+            }
         }
+    }
 }

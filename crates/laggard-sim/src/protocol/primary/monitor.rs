@@ -1,10 +1,10 @@
 //! The monitor beside a member (Redis Sentinel; redis.io, "High availability with Redis Sentinel").
 //!
 //! ```text
-//! the primary is silent for `down_after`   → this monitor believes it down      (subjectively)
-//! a quorum of monitors agrees              → it is down                         (objectively): one monitor starts a failover
-//! a majority of all monitors votes for it  → authorised: promotes the best replica
-//! from then on all monitors                → order members that follow another primary to follow the new one
+//! the primary is silent for `down_after`   → this monitor believes it down (subjectively down)
+//! a quorum of monitors agrees              → one monitor starts a failover (objectively down)
+//! a majority of all monitors votes for it  → that monitor promotes the best replica
+//! the new primary is known                 → all monitors order the members to follow it
 //! ```
 //!
 //! Monitors use the same network as the members, and a monitor freezes and crashes with the machine

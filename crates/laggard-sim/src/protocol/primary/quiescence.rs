@@ -12,7 +12,8 @@ use crate::{
     base::{KeyId, NodeId, SimDuration, WriteId},
     data::KeyState,
     protocol::{
-        LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView, ProtocolMessage, sql::SqlServer,
+        Divergence, LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView, ProtocolMessage,
+        sql::SqlServer,
     },
     sim::{NetworkMessage, Simulation},
 };
@@ -37,8 +38,10 @@ pub struct MemberView {
     pub behind: Option<u64>,
     /// The time since the primary last received its offset; `None` if the primary does not know it.
     pub lag: Option<SimDuration>,
-    /// The number of writes that it has rolled back, and the ids of the newest.
-    pub rolled_back: (u64, Vec<WriteId>),
+    /// The number of writes that it has rolled back.
+    pub rolled_back_count: u64,
+    /// The newest of the writes that it has rolled back, oldest first.
+    pub rolled_back: Vec<WriteId>,
     /// The offset of its last snapshot; `None` with a journal.
     pub saved: Option<u64>,
     /// Its region, or `None` if there are no regions.
@@ -114,7 +117,8 @@ impl Simulation {
             link: member.upstream,
             behind: primary.and_then(|primary| self.behind(node, primary)),
             lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
-            rolled_back: (member.rolled_back_count, member.rolled_back.clone()),
+            rolled_back_count: member.rolled_back_count,
+            rolled_back: member.rolled_back.clone(),
             saved: member.disk.as_ref().map(|disk| disk.data.offset),
             region: self.region_view(node),
         })
@@ -248,7 +252,7 @@ impl Simulation {
         entries.reverse();
         let diverged_from = self.promoted_after(node).and_then(|primary| {
             let shared = shared_entries(member, self.member(primary)?);
-            (shared < length).then_some((primary, shared))
+            (shared < length).then_some(Divergence { primary, shared })
         });
         Some(LogView {
             length,

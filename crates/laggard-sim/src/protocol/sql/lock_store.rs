@@ -8,10 +8,12 @@ use super::{
 use crate::base::{NodeId, SimTime};
 
 /// The leader lock in etcd.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct LeaderLock {
-    pub(super) holder: NodeId,
-    pub(super) expires: SimTime,
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LeaderLock {
+    /// The member that holds the lock.
+    pub holder: NodeId,
+    /// The time at which the lock expires unless it is renewed.
+    pub expires: SimTime,
 }
 
 /// The contents of Patroni's etcd. Without Patroni it is empty.

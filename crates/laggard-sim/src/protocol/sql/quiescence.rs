@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use super::{
-    ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlMessage, SqlRole, SqlServer,
+    ApplyState, LeaderLock, ProcessState, ReceiverState, ReplicationFault, SqlMessage, SqlRole,
+    SqlServer,
     message::{SqlMessageBody, StandbyReport},
     policy::{AdminOrder, SemiSyncMode},
 };
@@ -12,7 +13,7 @@ use crate::{
     action::NodeStatus,
     base::{KeyId, NodeId, SimDuration, SimTime, WriteId},
     data::{KeyState, Version},
-    protocol::{LogEntryView, LogView, MAX_SHOWN_ENTRIES, ProtocolMessage},
+    protocol::{Divergence, LogEntryView, LogView, MAX_SHOWN_ENTRIES, ProtocolMessage},
     sim::{NetworkMessage, Simulation},
 };
 
@@ -308,7 +309,7 @@ impl Simulation {
         let diverged_from = self.newest_primary().and_then(|primary| {
             let history = self.sql_server(primary)?.log.history();
             let shared = server.log.history().common_prefix(history).writes;
-            (shared < length).then_some((primary, shared))
+            (shared < length).then_some(Divergence { primary, shared })
         });
         let applies_next_at = if self.status(node) == NodeStatus::Up {
             applies_next_at(server)
@@ -326,10 +327,9 @@ impl Simulation {
         })
     }
 
-    /// Returns the holder of Patroni's leader lock in etcd, and the time at which the lock expires.
-    pub fn leader_lock(&self) -> Option<(NodeId, SimTime)> {
-        let lock = self.etcd.valid_lock(self.position().at)?;
-        Some((lock.holder, lock.expires))
+    /// Returns Patroni's leader lock, or `None` if no member holds it.
+    pub fn leader_lock(&self) -> Option<LeaderLock> {
+        self.etcd.valid_lock(self.position().at)
     }
 }
 

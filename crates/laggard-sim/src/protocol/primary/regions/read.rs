@@ -2,8 +2,8 @@
 //!
 //! ```text
 //! eventual, consistent prefix   one member of the region, at random
-//! session                       one, and the next one as long as the data is older than the client's token
-//! bounded staleness             enough members that one of them has all that a majority has; the newest data
+//! session                       one member after another, until one has the client's writes
+//! bounded staleness             the newest data of enough members to overlap every majority
 //! strong (Cosmos DB)            the same, once every region is known to have that data
 //! strong (DynamoDB)             the leader, once a majority confirms that it still leads
 //! ```
