@@ -303,6 +303,19 @@ pub enum KeySubset {
 }
 
 impl DigestComparison {
+    /// Returns the number of digests.
+    pub fn len(&self) -> usize {
+        match &self.digests {
+            Digests::Keys(digests) => digests.len(),
+            Digests::Nodes { hashes, .. } => hashes.len(),
+        }
+    }
+
+    /// Returns true if the step has no digests.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
     /// Returns true for the first step of a comparison of trees.
     pub(super) fn is_root(&self) -> bool {
         matches!(self.digests, Digests::Nodes { level: 0, .. })
