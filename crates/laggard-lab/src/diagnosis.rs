@@ -1,5 +1,5 @@
-//! Explanations by experiment: copies of the run find out what will repair a replica, and what would have prevented an
-//! anomaly. Nothing is claimed that was not tried.
+//! Explains a run by experiment. Copies of the run show what will repair a replica and what would
+//! have prevented an anomaly, so every claim has been tested.
 //!
 //! ```text
 //!                 ┌─ runs on by itself ─► right in 1.2 s            the repair: the first command that helps
@@ -9,8 +9,8 @@
 //!   the beginning ── same seed, same commands, one change ──► does the same go wrong?      the prevention
 //! ```
 //!
-//! Work is counted in steps of the simulation, never in time, so the answer is the same on every machine. It is done in
-//! slices, so nobody has to wait for it.
+//! Work is measured in simulation steps, never in time, so the answer is the same on every machine.
+//! The caller does the work in slices, which keeps the screen responsive.
 
 mod admin_options;
 mod change_options;
@@ -46,29 +46,38 @@ pub use write_history::WriteHistory;
 pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan};
 use crate::{sentences::LongerWaits, snapshot::freshness::find_conflicts, statistics::CureRanking};
 
-/// The effects of messages if they arrived now, in words.
+/// For each message in flight, a description of what it would do if it arrived now.
 pub type DeliveryPreviews = BTreeMap<MessageId, String>;
 
+/// A change of the preset, and what happened when the run was replayed with it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct TestedChange {
+    /// The change that was tested.
     pub change: PresetChange,
+    /// Whether the change prevented the problem.
     pub result: ChangeResult,
+    /// The operations that the change made slower.
     pub waits: LongerWaits,
 }
 
+/// What a [`Diagnosis`] has found so far.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct DiagnosisResult {
-    /// `None` if nothing is missing, or if the answer is not known yet.
+    /// What repairs the replica. `None` if nothing is missing or the answer is not known yet.
     pub repair: Option<RepairPlan>,
+    /// The changes that have been tested, in order.
     pub tried: Vec<TestedChange>,
-    /// The replica is in conflict with this one. Then the repair ends the conflict, and a prevention leaves none.
+    /// The other replica, if the subject is a conflict. A repair then ends the conflict, and a
+    /// change counts as a prevention only if no conflict arises.
     pub conflict_with: Option<NodeId>,
-    /// The present experiment.
+    /// A description of the experiment in progress.
     pub trying: Option<String>,
-    /// The changes under many seeds so far, after [`Diagnosis::try_cures`].
+    /// The ranking of the changes over many seeds, once [`Diagnosis::try_cures`] has been called.
     pub cures: Option<Arc<CureRanking>>,
 }
 
+/// A series of experiments that look first for a repair and then for changes that prevent the
+/// problem.
 #[derive(Debug)]
 pub struct Diagnosis {
     findings: DiagnosisResult,
@@ -85,6 +94,7 @@ pub struct Diagnosis {
 }
 
 impl Diagnosis {
+    /// Prepares the experiments about `subject`, as seen from the playhead of `timeline`.
     pub fn new(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
         let here = SimulationFork::of(timeline);
         let missing = |node, key| MissingWrites::at(&here, node, key).map(RepairGoal::Caught);
@@ -103,17 +113,18 @@ impl Diagnosis {
             DiagnosisSubject::Overwrite(_) => None,
         };
         let target = PreventionTarget::for_subject(timeline, subject);
-        let changes = target
-            .as_ref()
-            .map(|target| change_options::change_candidates(target, timeline));
+        let changes = match &target {
+            Some(target) => change_options::change_candidates(target, timeline),
+            None => VecDeque::new(),
+        };
         Self {
             target,
-            changes: changes.unwrap_or_default(),
+            changes,
             ..Self::with_goal(here, goal)
         }
     }
 
-    /// Finds out how all replicas come to hold the same.
+    /// Prepares the experiments that find out how all replicas can converge.
     pub fn for_convergence(timeline: &Timeline) -> Self {
         let here = SimulationFork::of(timeline);
         let goal = RepairGoal::convergence(&here.simulation);
@@ -145,11 +156,13 @@ impl Diagnosis {
         }
     }
 
+    /// Returns the results so far.
     pub fn findings(&self) -> &DiagnosisResult {
         &self.findings
     }
 
-    /// Also plays each change under many seeds, after all other experiments. `timeline` is that of [`Self::new`].
+    /// Adds a last experiment, which plays each change under many seeds. `timeline` must be the one
+    /// that was passed to [`Self::new`].
     pub fn try_cures(&mut self, timeline: &Timeline) {
         if let (Some(target), None) = (&self.target, &self.trials) {
             let changes = change_options::change_candidates(target, timeline);
@@ -157,13 +170,14 @@ impl Diagnosis {
         }
     }
 
+    /// Returns true if no experiment is left.
     pub fn is_over(&self) -> bool {
         let has_experiment = self.attempt.is_some() || self.replay.is_some();
         let has_trials = self.trials.as_ref().is_some_and(|trials| !trials.is_over);
         !has_experiment && !has_trials && self.repairs.is_empty() && self.changes.is_empty()
     }
 
-    /// Goes on for about `steps` steps of the simulation.
+    /// Works for about `steps` simulation steps.
     pub fn advance(&mut self, steps: u64) {
         let mut left = steps;
         while left > 0 && !self.is_over() {
@@ -173,6 +187,7 @@ impl Diagnosis {
         self.findings.trying = self.trying();
     }
 
+    /// Runs all remaining experiments and returns their results.
     #[must_use]
     pub fn finish(mut self) -> DiagnosisResult {
         while !self.is_over() {
@@ -193,54 +208,70 @@ impl Diagnosis {
         Some(change.description.clone())
     }
 
+    /// Advances the current experiment, or starts the next one.
     fn work(&mut self, left: &mut u64) {
+        if self.attempt.is_some() || !self.repairs.is_empty() {
+            self.search_repair(left);
+        } else if self.replay.is_some() || !self.changes.is_empty() {
+            self.test_changes(left);
+        } else if let (Some(trials), Some(target)) = (&mut self.trials, &self.target)
+            && let Some(ranking) = trials.advance(target, left)
+        {
+            self.findings.cures = Some(Arc::new(ranking));
+        }
+    }
+
+    fn search_repair(&mut self, left: &mut u64) {
         if let (Some(attempt), Some(goal)) = (&mut self.attempt, &self.goal) {
             let Poll::Ready(helped_after) = attempt.advance(goal, left) else {
                 return;
             };
-            let commands = self
-                .attempt
-                .take()
-                .map_or_else(Vec::new, |attempt| attempt.commands);
+            let commands = std::mem::take(&mut attempt.commands);
+            self.attempt = None;
             if let Some(time) = helped_after {
                 self.repairs.clear();
-                let by_itself = commands.is_empty();
-                let plan = if by_itself {
+                self.findings.repair = Some(if commands.is_empty() {
                     RepairPlan::ByItself(time)
                 } else {
                     RepairPlan::Commands(commands, time)
-                };
-                self.findings.repair = Some(plan);
+                });
             }
         } else if let Some(commands) = self.repairs.pop_front() {
             self.attempt = RepairAttempt::new(&self.here, commands);
-        } else if let (Some(replay), Some(target)) = (&mut self.replay, &self.target) {
-            let Poll::Ready(result) = replay.advance(target, left) else {
-                return;
-            };
-            let waits = replay.longer_waits(target);
-            let change = self.replay.take().map(|replay| replay.change);
-            if let (Some(change), Some(result)) = (change, result) {
-                if let ChangeResult::Prevented(_) = result {
-                    self.changes.retain(|other| !change.covers(other));
-                }
-                self.findings.tried.push(TestedChange {
-                    change,
-                    result,
-                    waits,
-                });
-            }
-            return;
-        } else if let (Some(change), Some(target)) = (self.changes.pop_front(), &self.target) {
-            self.replay = ChangedReplay::new(target, change);
-            return;
-        } else if let (Some(trials), Some(target)) = (&mut self.trials, &self.target) {
-            let newer = trials.advance(target, left).map(Arc::new);
-            self.findings.cures = newer.or(self.findings.cures.take());
-            return;
         }
+
         if self.attempt.is_none() && self.repairs.is_empty() {
             self.findings.repair.get_or_insert(RepairPlan::Nothing);
+        }
+    }
+
+    fn test_changes(&mut self, left: &mut u64) {
+        let target = self
+            .target
+            .as_ref()
+            .expect("only a target has changes to test");
+        let Some(replay) = &mut self.replay else {
+            if let Some(change) = self.changes.pop_front() {
+                self.replay = ChangedReplay::new(target, change);
+            }
+            return;
+        };
+        let Poll::Ready(result) = replay.advance(target, left) else {
+            return;
+        };
+        let waits = replay.longer_waits(target);
+        let change = replay.change.clone();
+        self.replay = None;
+
+        if let Some(result) = result {
+            if let ChangeResult::Prevented(_) = result {
+                self.changes.retain(|other| !change.covers(other));
+            }
+            self.findings.tried.push(TestedChange {
+                change,
+                result,
+                waits,
+            });
         }
     }
 }

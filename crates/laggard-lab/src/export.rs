@@ -1,5 +1,6 @@
-//! Floor 5: exports runs for other programs. It plays a run's script to the end and writes the whole history as text: the
-//! same preset and seed give the same bytes. Holds the whole run in memory; nothing here judges anything.
+//! Exports runs for other programs. An export plays the script to its end and writes the whole
+//! history as text, so it holds the whole run in memory. The same preset and seed give the same
+//! bytes.
 //!
 //! ```text
 //! shiviz   every event with a vector clock, for ShiViz

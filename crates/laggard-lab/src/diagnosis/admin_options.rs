@@ -6,7 +6,8 @@ use laggard_sim::{
     protocol::sql::{ApplyState, ReceiverState, SqlRole},
 };
 
-/// Sets of orders for `node`, then for all servers; the mildest first. Empty under another protocol.
+/// Returns sets of orders to try, the mildest first: for `node` alone, then for all servers. The
+/// list is empty unless the cluster is a SQL database.
 pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Command>> {
     if simulation.settings().sql().is_none() {
         return Vec::new();
@@ -16,11 +17,16 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
         .flat_map(|node| resumptions(simulation, node))
         .collect();
     let newest = simulation.newest_primary();
-    let successor = newest.is_none().then(|| best_standby(simulation)).flatten();
+    let successor = if newest.is_none() {
+        best_standby(simulation)
+    } else {
+        None
+    };
     let mut candidates = vec![resume.clone()];
     let Some(primary) = newest.or(successor) else {
         return candidates;
     };
+
     let promote = successor.map(|node| Command::Promote(node, PromotionMethod::Hand));
     let others = || simulation.node_ids().filter(move |other| *other != primary);
     for task in [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy] {
@@ -46,6 +52,7 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
             candidates.push([promote.as_slice(), &orders].concat());
         }
     }
+
     let with_resumptions = candidates
         .last()
         .map(|copies| [&resume[..], copies].concat());
@@ -53,27 +60,25 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
     candidates
 }
 
-/// Orders that undo what an administrator has stopped. The simulation refuses those that do not apply.
+/// Returns the orders that restart whatever an administrator has stopped. The simulation refuses
+/// those that do not apply.
 fn resumptions(simulation: &Simulation, node: NodeId) -> impl Iterator<Item = Command> {
-    let view = simulation.sql_view(node);
-    let tasks = [
-        (true, AdminTask::StartDatabase),
-        (true, AdminTask::StartPatroni),
-        (true, AdminTask::HealEtcd),
-        (
-            view.as_ref()
-                .is_some_and(|view| view.apply == ApplyState::Paused),
-            AdminTask::ResumeApply,
-        ),
-        (
-            view.is_some_and(|view| view.receiver == ReceiverState::Paused),
-            AdminTask::ResumeReceive,
-        ),
+    let mut tasks = vec![
+        AdminTask::StartDatabase,
+        AdminTask::StartPatroni,
+        AdminTask::HealEtcd,
     ];
+    if let Some(view) = simulation.sql_view(node) {
+        if view.apply == ApplyState::Paused {
+            tasks.push(AdminTask::ResumeApply);
+        }
+        if view.receiver == ReceiverState::Paused {
+            tasks.push(AdminTask::ResumeReceive);
+        }
+    }
     tasks
         .into_iter()
-        .filter(|(applies, _)| *applies)
-        .map(move |(_, task)| Command::Admin(node, task.into()))
+        .map(move |task| Command::Admin(node, task.into()))
 }
 
 /// The running standby with the most writes in its log.

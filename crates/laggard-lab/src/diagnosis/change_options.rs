@@ -1,5 +1,5 @@
-//! Changes of the preset that might have prevented something. The protocol names its settings; the run shows which clocks,
-//! promotions and clients are worth a try.
+//! Lists the changes of the preset that might have prevented a problem. The protocol suggests
+//! settings, and the run shows which clocks, promotions and clients are worth changing.
 
 use std::collections::VecDeque;
 
@@ -18,7 +18,7 @@ use crate::{
     statistics::{is_spread, right_clocks},
 };
 
-/// The likeliest first.
+/// Returns the changes to test, the most promising first.
 pub(super) fn change_candidates(
     target: &PreventionTarget,
     timeline: &Timeline,
@@ -35,7 +35,8 @@ pub(super) fn change_candidates(
         changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
     }
     changes.extend(right_clocks(scenario, commands()));
-    // Commands may have changed the settings: one may have come too late, another may have done the harm.
+    // Consider both the current and the initial settings. A command may have changed a setting too
+    // late, or the change itself may have done the harm.
     for settings in [timeline.simulation().settings(), &scenario.settings] {
         changes.extend(laggard_preset::protocol_changes(
             settings,
@@ -80,7 +81,7 @@ fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {
         .then_some(change)
 }
 
-/// True for a change of the way of reads, which decides nothing about a write.
+/// Returns true if `change` only affects where or when reads are served, so it cannot save a write.
 fn only_moves_reads(change: &PresetChange) -> bool {
     let keys = [
         "reads_from",
@@ -95,7 +96,8 @@ fn only_moves_reads(change: &PresetChange) -> bool {
         .all(|set| keys.iter().any(|key| set.contains(&format!(".{key}="))))
 }
 
-/// One standby for a client whose reads the balancer spreads, unless a command sets its route.
+/// Returns the change that pins a load-balanced client to one standby. Returns `None` if a command
+/// sets the client's route.
 fn sticky_route(target: &PreventionTarget) -> Option<PresetChange> {
     let client = target.scenario.client(target.client?)?;
     let name = &client.name;
@@ -106,7 +108,7 @@ fn sticky_route(target: &PreventionTarget) -> Option<PresetChange> {
         .then_some(change)
 }
 
-/// What commands have changed of the rules of the target's client.
+/// Returns the changes that commands have made to the settings of the target's client.
 fn client_changes(target: &PreventionTarget) -> impl Iterator<Item = &ClientChange> {
     target.log().filter_map(|logged| match &logged.command {
         Command::SetClient { client, change } if Some(*client) == target.client => Some(change),
@@ -114,7 +116,8 @@ fn client_changes(target: &PreventionTarget) -> impl Iterator<Item = &ClientChan
     })
 }
 
-/// A priority of 0 for each replica that monitors or members chose as the primary.
+/// Returns, for each replica that a failover or an election made the primary, the change that sets
+/// its priority to 0.
 fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
     let exclude = |fact: &Fact| {
         let EventKind::Replication {
@@ -137,7 +140,8 @@ fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pr
         .collect()
 }
 
-/// For a promotion of a replica without the write, or a restart of its primary: the promotion of a replica with it.
+/// Returns changes that promote a replica that had the write. Each replaces a command that promoted
+/// a replica without the write, or that restarted the write's primary.
 fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
     let stored = |fact: &Fact| match fact.kind {
         EventKind::Stored { node, write, .. } if Some(write) == target.write => {
@@ -179,15 +183,15 @@ fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pres
     changes
 }
 
-/// A guarantee that the client lacks. A client that joined later has no place in the preset, so it cannot get any; a
-/// command that changes its guarantees would undo the change.
+/// Returns the change that gives the client the session guarantee it lacked. Returns `None` if the
+/// client joined later (it is not in the preset), or if a command would undo the change.
 fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
     let guarantee = match target.kind {
         TargetKind::Anomaly(AnomalyKind::Broken(guarantee)) => guarantee,
         TargetKind::Anomaly(AnomalyKind::StaleRead) => SessionGuarantee::ReadYourWrites,
         _ => return None,
     };
-    // A SQL database has its own cure for that: `wait_for_own_write`.
+    // A SQL database has its own setting for this: `wait_for_own_write`.
     if guarantee == SessionGuarantee::ReadYourWrites && target.scenario.settings.sql().is_some() {
         return None;
     }
@@ -195,8 +199,8 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
         .scenario
         .client(target.client?)
         .filter(|client| !client.policy.promises(guarantee))?;
-    let is_undone =
-        client_changes(target).any(|it| it.guarantees.is_some() || it.when_unable.is_some());
+    let is_undone = client_changes(target)
+        .any(|change| change.guarantees.is_some() || change.when_unable.is_some());
     let name = &client.name;
     let promise = guarantee_text(guarantee);
     let description =

@@ -1,4 +1,5 @@
-//! Replays the commands before an anomaly under many seeds, as they are and with each change: what does a cure cost?
+//! Measures what each fix costs. The commands before an anomaly are replayed under many seeds, once
+//! unchanged and once with each change.
 
 use std::sync::Arc;
 
@@ -17,18 +18,26 @@ use crate::{
 };
 
 const MAX_SEEDS: u64 = 1_000;
-/// No further seed begins after this many steps: some seconds.
+/// No new seed is started after this many steps in total, which take a few seconds.
 const MAX_TOTAL_STEPS: u64 = 4_000_000;
-/// A longer run would hold up the keys. It ends the trials.
+/// A run with more steps than this would block the user's input, so it ends the trials.
 const MAX_RUN_STEPS: usize = 200_000;
 /// Setting up a run takes as long as this many steps.
 const SETUP_STEPS: u64 = 50;
 
+/// The preset with one change, and the figures of its runs so far.
+#[derive(Debug)]
+struct Variant {
+    change: PresetChange,
+    scenario: Arc<Scenario>,
+    figures: PooledFigures,
+}
+
 #[derive(Debug)]
 pub(super) struct CureTrials {
-    /// The first one changes nothing.
-    variants: Vec<(PresetChange, Arc<Scenario>, PooledFigures)>,
-    /// The figures of the present seed so far. They count once every variant has played it.
+    /// The first variant is the unchanged preset.
+    variants: Vec<Variant>,
+    /// The figures of the current seed. They are pooled once every variant has played that seed.
     round: Vec<RunFigures>,
     steps: u64,
     pub(super) is_over: bool,
@@ -39,20 +48,23 @@ impl CureTrials {
         target: &PreventionTarget,
         changes: impl Iterator<Item = PresetChange>,
     ) -> Self {
-        let unchanged = (
-            PresetChange {
+        let mut variants = vec![Variant {
+            change: PresetChange {
                 set: Vec::new(),
                 description: String::new(),
             },
-            Arc::clone(&target.scenario),
-        );
-        let cured = changes
-            .filter_map(|change| Some((target.scenario.with_changes(&change.set).ok()?, change)));
-        let all = std::iter::once(unchanged)
-            .chain(cured.map(|(scenario, change)| (change, Arc::new(scenario))));
-        let variants = all
-            .map(|(change, scenario)| (change, scenario, PooledFigures::default()))
-            .collect();
+            scenario: Arc::clone(&target.scenario),
+            figures: PooledFigures::default(),
+        }];
+        for change in changes {
+            if let Ok(scenario) = target.scenario.with_changes(&change.set) {
+                variants.push(Variant {
+                    change,
+                    scenario: Arc::new(scenario),
+                    figures: PooledFigures::default(),
+                });
+            }
+        }
         Self {
             variants,
             round: Vec::new(),
@@ -67,8 +79,10 @@ impl CureTrials {
         target: &PreventionTarget,
         left: &mut u64,
     ) -> Option<CureRanking> {
-        let seed = Seed(self.variants[0].2.runs() + 1);
-        let (change, scenario, _) = &self.variants[self.round.len()];
+        let seed = Seed(self.variants[0].figures.runs() + 1);
+        let Variant {
+            change, scenario, ..
+        } = &self.variants[self.round.len()];
         let Some(run) = replay(target, change, Timeline::new(Arc::clone(scenario), seed)) else {
             self.is_over = true;
             return self.ranking();
@@ -76,6 +90,7 @@ impl CureTrials {
         let steps = run.position().step + SETUP_STEPS;
         self.steps += steps;
         *left = left.saturating_sub(steps);
+
         let mut latencies = LatencyRecorder::default();
         run.journal()
             .facts()
@@ -84,8 +99,9 @@ impl CureTrials {
         if self.round.len() < self.variants.len() {
             return None;
         }
-        for ((.., pooled), figures) in self.variants.iter_mut().zip(self.round.drain(..)) {
-            pooled.add(seed, &figures);
+
+        for (variant, figures) in self.variants.iter_mut().zip(self.round.drain(..)) {
+            variant.figures.add(seed, &figures);
         }
         self.is_over = seed.0 == MAX_SEEDS || self.steps >= MAX_TOTAL_STEPS;
         if self.is_over || seed.0.is_power_of_two() {
@@ -96,17 +112,24 @@ impl CureTrials {
     }
 
     fn ranking(&self) -> Option<CureRanking> {
-        let ((.., as_it_is), changed) = self.variants.split_first()?;
+        let (unchanged, changed) = self.variants.split_first()?;
+        let runs = unchanged.figures.runs();
+        if runs == 0 {
+            return None;
+        }
         let played = changed
             .iter()
-            .map(|(change, _, pooled)| (change.clone(), pooled.estimates()));
-        (as_it_is.runs() > 0)
-            .then(|| CureRanking::new(as_it_is.runs(), as_it_is.estimates(), played))
+            .map(|variant| (variant.change.clone(), variant.figures.estimates()));
+        Some(CureRanking::new(
+            runs,
+            unchanged.figures.estimates(),
+            played,
+        ))
     }
 }
 
-/// Gives all commands of the target, goes on to its moment, and lets the run come to rest. `None` if that takes too long,
-/// or if the journal has dropped facts.
+/// Replays the target's commands, advances to the target's time, and lets the run settle. Returns
+/// `None` if that takes too many steps, or if the journal has dropped facts.
 fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Option<Timeline> {
     let mut replay = CommandReplay::new(run);
     let mut steps = MAX_RUN_STEPS;
@@ -117,10 +140,10 @@ fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Op
             .ok()?;
     }
     let moment = target.moment_in(&replay);
-    replay
-        .run
-        .seek_time_within(moment, &mut steps)
-        .then_some(())?;
+    if !replay.run.seek_time_within(moment, &mut steps) {
+        return None;
+    }
+
     let mut run = replay.run;
     if run.simulation().workload_running() {
         run.apply(

@@ -1,4 +1,4 @@
-//! The price of a change: how long operations take, and how many reads a SQL primary answers.
+//! The cost of a change: how long operations take, and how many reads a SQL primary answers.
 
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
@@ -8,7 +8,7 @@ use laggard_sim::{
 
 use crate::sentences::ChangeCost;
 
-/// The successful operations of a run up to its playhead.
+/// The costs of a run's successful operations, up to its playhead.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OperationCosts {
     slowest: SlowestOperations,
@@ -18,7 +18,7 @@ pub(super) struct OperationCosts {
 }
 
 impl OperationCosts {
-    /// `None` under another protocol.
+    /// Returns `None` unless the cluster is a SQL database.
     pub(super) fn of(run: &Timeline) -> Option<Self> {
         let primary: NodeId = run.simulation().settings().sql()?.servers.initial_primary;
         let is_promotion = |fact: &Fact| {
@@ -45,7 +45,7 @@ impl OperationCosts {
         })
     }
 
-    /// Those of these costs that are higher than `before`.
+    /// Returns the costs that are higher than in `before`.
     pub(super) fn beyond(self, before: Self) -> ChangeCost {
         let reads = self.reads_at_primary.zip(before.reads_at_primary);
         ChangeCost {

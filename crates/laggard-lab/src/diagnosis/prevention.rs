@@ -1,5 +1,6 @@
-//! Replays the same seed and the same commands with one change from the beginning: does the same anomaly happen? A
-//! change counts only if the operation still succeeds.
+//! Replays a run from the start with the same seed, the same commands and one change, to see
+//! whether the same anomaly happens. A change counts as a prevention only if the operation still
+//! succeeds.
 
 use std::{sync::Arc, task::Poll};
 
@@ -22,10 +23,10 @@ use crate::{
     snapshot::freshness::find_conflicts,
 };
 
-/// The steps of one replay.
+/// The maximum number of steps in one replay.
 const MAX_STEPS: u64 = 200_000;
 
-/// The run with one change.
+/// A replay of the run with one change.
 #[derive(Debug)]
 pub(super) struct ChangedReplay {
     pub(super) change: PresetChange,
@@ -63,19 +64,15 @@ impl ChangedReplay {
                 .change
                 .applied_to(&timed.original.command, &target.scenario);
             let mut steps = usize::try_from(MAX_STEPS.min(*left)).unwrap_or(usize::MAX);
-            // Without a limit of time, only the steps can run out. Then the next round goes on.
+            // There is no time limit, so this fails only if the steps run out. The next iteration
+            // resumes.
             let _ = self
                 .replay
                 .repeat((timed, command), SimTime(u64::MAX), &mut steps);
-            *left = left.saturating_sub(
-                self.replay
-                    .run
-                    .position()
-                    .step
-                    .saturating_sub(before)
-                    .max(1),
-            );
+            let taken = self.replay.run.position().step.saturating_sub(before);
+            *left = left.saturating_sub(taken.max(1));
         }
+
         let ops: Vec<_> = target
             .operations
             .iter()
@@ -134,12 +131,12 @@ impl ChangedReplay {
         match target.kind {
             TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain) => {
                 let write = self.ended.iter().flatten().find_map(RunOperation::write);
-                let is_on_its_way = |write| {
+                let is_in_flight = |write| {
                     run.ledger()
                         .is_only_on_its_way(target.key, write, run.simulation())
                 };
                 run.position().at >= moment
-                    && !write.is_some_and(is_on_its_way)
+                    && !write.is_some_and(is_in_flight)
                     && run.simulation().settled()
             }
             TargetKind::Conflict => run.next_at().is_none_or(|next| next > moment),
@@ -158,7 +155,7 @@ impl ChangedReplay {
             .operations
             .iter()
             .enumerate()
-            .any(|(index, it)| it.must_succeed && has_failed(index))
+            .any(|(index, operation)| operation.must_succeed && has_failed(index))
         {
             let is_conflict = target.kind == TargetKind::Conflict;
             return Some(if is_conflict {
@@ -167,19 +164,22 @@ impl ChangedReplay {
                 ChangeResult::Refused
             });
         }
+
         let happens = match target.kind {
             TargetKind::Anomaly(AnomalyKind::Unavailable) => has_failed(0),
             TargetKind::Anomaly(kind) => self.has_anomaly(kind)?,
             TargetKind::Conflict => self.has_conflict(target),
             // A write without an answer may have happened.
             TargetKind::Overwrite => answer(1)
-                .filter(|it| it.is_ok() || it.is_refusal())?
+                .filter(|outcome| outcome.is_ok() || outcome.is_refusal())?
                 .is_ok(),
         };
+
         let tally = self.replay.run.ledger().tally;
         let failed = (tally.refused + tally.timed_out).saturating_sub(target.failed);
         let costs = OperationCosts::of(&self.replay.run).zip(target.costs);
-        // A rewind ends a stale read by dropping the write that it misses. That is no cure.
+        // A rewind can avoid a stale read by dropping the write that the read missed. That does not
+        // count as a fix.
         let happens =
             happens || costs.is_some_and(|(now, before)| now.lost_writes > before.lost_writes);
         let cost = ChangeCost {
@@ -195,7 +195,7 @@ impl ChangedReplay {
         })
     }
 
-    /// `None` if the anomaly may be among the forgotten ones.
+    /// Returns whether the same anomaly happened, or `None` if the ledger may have forgotten it.
     fn has_anomaly(&self, kind: AnomalyKind) -> Option<bool> {
         let operation = self.ended.iter().flatten().next();
         let is_same = |other: &Anomaly| {
@@ -209,13 +209,12 @@ impl ChangedReplay {
                 }
         };
         let anomalies = self.replay.run.ledger().anomalies();
-        let happens = anomalies.iter().any(|other| is_same(other));
-        (happens
-            || anomalies
-                .iter()
-                .next()
-                .is_none_or(|first| first.number == 1))
-        .then_some(happens)
+        if anomalies.iter().any(|other| is_same(other)) {
+            return Some(true);
+        }
+        let oldest = anomalies.iter().next();
+        let is_complete = oldest.is_none_or(|oldest| oldest.number == 1);
+        is_complete.then_some(false)
     }
 
     /// A change that ends the conflict sooner, or picks another winner, has not prevented it.

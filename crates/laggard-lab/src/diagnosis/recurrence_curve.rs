@@ -1,6 +1,7 @@
-//! How often an anomaly returns if the run goes on with other luck from each moment, and what follows from that.
+//! How often an anomaly recurs when the run continues with new seeds from each of several moments.
 //!
-//! Every moment uses the same seeds. So two moments differ only in the draws between them, and runs compare in pairs.
+//! Every moment uses the same seeds. Two moments therefore differ only in the random draws between
+//! them, and their runs can be compared in pairs.
 
 use std::cmp::Reverse;
 
@@ -11,12 +12,14 @@ use crate::sentences::{RecurrenceFinding, recurrence_heading, recurrence_text};
 
 /// The number of moments that are spread evenly over the steps.
 const EVEN_MOMENTS: usize = 24;
-/// With those that narrow down a change.
+/// The maximum number of moments, including those that are added to narrow down a change.
 const MAX_MOMENTS: usize = 64;
 
+/// A moment of the run, and the results of the runs that continued from it with new seeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecurrenceMoment {
-    /// `None`: before the run began, when not even the phases of its timers were drawn.
+    /// The position of the moment. `None` means before the start, when not even the phases of the
+    /// timers had been drawn.
     pub at: Option<RunPosition>,
     /// One bit for each run: set if the anomaly returned.
     pub(super) outcomes: u128,
@@ -26,17 +29,20 @@ pub struct RecurrenceMoment {
 pub(super) enum SurveyState {
     Running,
     Complete,
-    /// A run with the luck of the line missed the anomaly.
+    /// The control run, which uses the original seed, did not show the anomaly.
     Unrepeatable,
 }
 
+/// The share of runs in which an anomaly recurs, for each moment that a survey has tried.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecurrenceCurve {
+    /// The kind of the anomaly.
     pub kind: AnomalyKind,
+    /// The position of the anomaly in the original run.
     pub anomaly_at: RunPosition,
     /// The number of runs from each moment; at most 128.
     pub runs: u32,
-    /// In the order of the line.
+    /// The moments, earliest first.
     pub moments: Vec<RecurrenceMoment>,
     pub(super) state: SurveyState,
 }
@@ -54,28 +60,43 @@ impl RecurrenceMoment {
 
 /// Two neighbouring moments.
 #[derive(Debug, Clone, Copy)]
-struct MomentPair(RecurrenceMoment, RecurrenceMoment);
+struct MomentPair {
+    before: RecurrenceMoment,
+    after: RecurrenceMoment,
+}
+
+/// The steps between two neighbouring moments.
+#[derive(Debug, Clone, Copy)]
+struct Gap {
+    length: u64,
+    middle: u64,
+}
 
 impl MomentPair {
     fn rise(self) -> i64 {
-        i64::from(self.1.returns()) - i64::from(self.0.returns())
+        i64::from(self.after.returns()) - i64::from(self.before.returns())
     }
 
-    /// True if the share changes by a tenth or more, and by three standard deviations of a sign test (`McNemar`'s).
+    /// Returns true if the share changes by at least a tenth, and by at least three standard
+    /// deviations of a sign test (`McNemar`'s).
     fn is_significant(self, runs: u32) -> bool {
-        let differing = i64::from((self.0.outcomes ^ self.1.outcomes).count_ones());
+        let differing = i64::from((self.before.outcomes ^ self.after.outcomes).count_ones());
         self.rise().abs() * 10 >= i64::from(runs) && self.rise().pow(2) >= 9 * differing
     }
 
-    /// The number of steps between them, and the one in the middle. `None` if there is none.
-    fn gap(self) -> Option<(u64, u64)> {
-        let from = self.0.step()?;
-        let to = self.1.step()?;
-        (to - from > 1).then(|| (to - from, from.midpoint(to)))
+    /// Returns `None` if no step lies between the two moments.
+    fn gap(self) -> Option<Gap> {
+        let from = self.before.step()?;
+        let to = self.after.step()?;
+        (to - from > 1).then(|| Gap {
+            length: to - from,
+            middle: from.midpoint(to),
+        })
     }
 }
 
 impl RecurrenceCurve {
+    /// Returns the conclusion that the curve supports so far.
     pub fn finding(&self) -> RecurrenceFinding {
         let since = self
             .moments
@@ -93,14 +114,15 @@ impl RecurrenceCurve {
             return RecurrenceFinding::Always { runs, since };
         }
         match self.greatest_rise().filter(|pair| pair.gap().is_none()) {
-            Some(MomentPair(before, after @ RecurrenceMoment { at: Some(at), .. })) => {
-                RecurrenceFinding::TurningPoint {
-                    at,
-                    returns: (before.returns(), after.returns()),
-                    runs,
-                    since,
-                }
-            }
+            Some(MomentPair {
+                before,
+                after: after @ RecurrenceMoment { at: Some(at), .. },
+            }) => RecurrenceFinding::TurningPoint {
+                at,
+                returns: (before.returns(), after.returns()),
+                runs,
+                since,
+            },
             _ => RecurrenceFinding::NoSingleStep { runs, since },
         }
     }
@@ -114,7 +136,7 @@ impl RecurrenceCurve {
         }
     }
 
-    /// What the curve shows, and what follows from it.
+    /// Returns a heading for the curve and a sentence with its conclusion.
     pub fn sentences(&self) -> [String; 2] {
         [
             recurrence_heading(self.kind, self.anomaly_at.at),
@@ -123,45 +145,46 @@ impl RecurrenceCurve {
     }
 
     fn pairs(&self) -> impl Iterator<Item = MomentPair> {
-        self.moments
-            .windows(2)
-            .map(|pair| MomentPair(pair[0], pair[1]))
+        self.moments.windows(2).map(|pair| MomentPair {
+            before: pair[0],
+            after: pair[1],
+        })
     }
 
     fn significant_pairs(&self) -> impl Iterator<Item = MomentPair> {
         self.pairs().filter(|pair| pair.is_significant(self.runs))
     }
 
-    /// The first of equal ones.
+    /// Returns the pair with the greatest significant rise. Among equal ones, the earliest wins.
     fn greatest_rise(&self) -> Option<MomentPair> {
         self.significant_pairs()
             .filter(|pair| pair.rise() > 0)
             .min_by_key(|pair| Reverse(pair.rise()))
     }
 
-    /// The step to try next: within the greatest rise, else in the widest gap, else within any other change.
+    /// Returns the step to try next: within the greatest rise, else in the widest gap, else within
+    /// any other significant change.
     pub(super) fn next_step(&self) -> Option<u64> {
-        let widest = || {
-            self.pairs()
-                .filter_map(MomentPair::gap)
-                .min_by_key(|(steps, _)| Reverse(*steps))
-        };
-        let gap = self.greatest_rise().and_then(MomentPair::gap);
-        let gap = gap
-            .or_else(|| widest().filter(|(steps, _)| *steps > self.steps() / EVEN_MOMENTS as u64));
-        let gap = gap.or_else(|| self.significant_pairs().find_map(MomentPair::gap));
-        gap.filter(|_| self.moments.len() < MAX_MOMENTS)
-            .map(|(_, middle)| middle)
+        if self.moments.len() >= MAX_MOMENTS {
+            return None;
+        }
+        if let Some(gap) = self.greatest_rise().and_then(MomentPair::gap) {
+            return Some(gap.middle);
+        }
+        let gaps = self.pairs().filter_map(MomentPair::gap);
+        if let Some(widest) = gaps.min_by_key(|gap| Reverse(gap.length))
+            && widest.length > self.steps() / EVEN_MOMENTS as u64
+        {
+            return Some(widest.middle);
+        }
+        let gap = self.significant_pairs().find_map(MomentPair::gap)?;
+        Some(gap.middle)
     }
 
-    /// From the first moment to the anomaly.
+    /// Returns the number of steps from the first moment to the anomaly.
     fn steps(&self) -> u64 {
-        self.anomaly_at.step
-            - self
-                .moments
-                .first()
-                .and_then(|first| first.step())
-                .unwrap_or(0)
+        let first_step = self.moments.first().and_then(|first| first.step());
+        self.anomaly_at.step - first_step.unwrap_or(0)
     }
 
     pub(super) fn insert(&mut self, moment: RecurrenceMoment) {

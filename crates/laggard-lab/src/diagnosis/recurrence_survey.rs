@@ -1,12 +1,13 @@
-//! When was an anomaly decided? From moments before it, the run goes on many times with the same commands and other luck.
+//! Finds out when an anomaly became inevitable. From several moments before it, the run continues
+//! many times with the same commands and new seeds.
 //!
 //! ```text
-//! line    ──w────┬────────┬──r──⚑
+//! run     ──w────┬────────┬──r──⚑
 //!                │        └──r──⚑ ⚑ ⚑ ⚑     from here it returns in every run
 //!                └───────────r──⚑ · · ·     from here in one of four
 //! ```
 //!
-//! Each moment begins with a control: a run with the luck of the line, which must show the anomaly.
+//! Each moment begins with a control run, which uses the original seed and must show the anomaly.
 
 use std::task::Poll;
 
@@ -21,22 +22,27 @@ use crate::comparison::{command_replay::CommandReplay, command_timing::TimedComm
 
 /// The first moment lies at most this many steps before the anomaly.
 const MAX_WINDOW: u64 = 10_000;
-/// A run may take as many steps more than the line as the window has, and at least this many.
+/// A trial may take more steps than the original run: as many as the window has, and at least this
+/// many.
 const MIN_EXTRA_STEPS: u64 = 1_000;
-/// The runs of one moment take about this many steps, within the limits of [`RUNS`].
+/// The runs of one moment take about this many steps in total.
 const MOMENT_STEPS: u64 = 200_000;
-const RUNS: (u32, u32) = (40, 100);
-/// No further moment begins after this many steps.
+const MIN_RUNS: u32 = 40;
+const MAX_RUNS: u32 = 100;
+/// No new moment is started after this many steps in total.
 const MAX_TOTAL_STEPS: usize = 12_000_000;
-/// Setting up a run takes as long as this many steps, and one more for this much of its weight.
-const SETUP_COST: (u64, u64) = (50, 8);
+/// Setting up a run takes as long as this many steps.
+const SETUP_STEPS: u64 = 50;
+/// Copying this much of a run's weight takes as long as one step.
+const WEIGHT_PER_STEP: u64 = 8;
 
+/// The experiment that measures a [`RecurrenceCurve`], in slices of work.
 #[derive(Debug)]
 pub struct RecurrenceSurvey {
     curve: RecurrenceCurve,
     pattern: AnomalyPattern,
-    /// A copy of the line. Its playhead goes to each moment.
-    line: CommandReplay,
+    /// A copy of the original run. Its playhead is moved to each moment in turn.
+    original: CommandReplay,
     /// The moments that every survey tries, last first. `None` is the one before the run began.
     first_moments: Vec<Option<u64>>,
     /// The anomalies up to this number came too early to count.
@@ -45,9 +51,9 @@ pub struct RecurrenceSurvey {
     /// The commands between the first moment and the anomaly, and the number of those before.
     commands: Vec<TimedCommand>,
     earlier_commands: usize,
-    /// The commands before this index know the message that they name.
+    /// The commands before this index have been given the details of the message they refer to.
     described: usize,
-    /// By command: where its waits ended on the line.
+    /// For each command, the positions at which its waits ended in the original run.
     wait_ends: Vec<Vec<RunPosition>>,
     moment: Option<MomentInProgress>,
     steps: usize,
@@ -63,22 +69,33 @@ struct MomentInProgress {
 }
 
 impl RecurrenceSurvey {
-    /// The anomaly lies before the playhead of `line`. Fails if the line has forgotten that time.
-    pub fn new(line: &Timeline, anomaly: &Anomaly) -> Result<Self, CannotTravel> {
-        let pattern = AnomalyPattern::new(line, anomaly);
+    /// Prepares a survey of `anomaly`, which must lie before the playhead of `original`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the timeline can no longer go back to the step before the anomaly.
+    pub fn new(original: &Timeline, anomaly: &Anomaly) -> Result<Self, CannotTravel> {
+        let pattern = AnomalyPattern::new(original, anomaly);
         let end = anomaly.at.step;
-        line.check_reachable(RunPosition {
+        original.check_reachable(RunPosition {
             step: end.saturating_sub(1),
             ..anomaly.at
         })?;
-        let twin = pattern.earlier_match(line);
-        let start = end.saturating_sub(MAX_WINDOW).max(line.beginning().step);
+        let twin = pattern.earlier_match(original);
+        let start = end
+            .saturating_sub(MAX_WINDOW)
+            .max(original.beginning().step);
         let start = start.max(twin.map_or(0, |twin| twin.at.step));
-        let mut commands = TimedCommand::all_before(line, end);
+        let mut commands = TimedCommand::all_before(original, end);
         let earlier_commands = commands.partition_point(|timed| timed.original.at.step < start);
         let runs = u32::try_from(MOMENT_STEPS / (end - start).max(1))
             .unwrap_or(0)
-            .clamp(RUNS.0, RUNS.1);
+            .clamp(MIN_RUNS, MAX_RUNS);
+        let mut first_moments = vec![Some(start), Some(end)];
+        if start == 0 {
+            first_moments.insert(0, None);
+        }
+
         let kind = anomaly.kind;
         let state = SurveyState::Running;
         Ok(Self {
@@ -89,12 +106,8 @@ impl RecurrenceSurvey {
                 moments: Vec::new(),
                 state,
             },
-            line: CommandReplay::new(line.clone()),
-            first_moments: (start == 0)
-                .then_some(None)
-                .into_iter()
-                .chain([Some(start), Some(end)])
-                .collect(),
+            original: CommandReplay::new(original.clone()),
+            first_moments,
             earlier_anomalies: twin.map_or(0, |twin| twin.number),
             last_step: end + (end - start).max(MIN_EXTRA_STEPS),
             commands: commands.split_off(earlier_commands),
@@ -107,26 +120,30 @@ impl RecurrenceSurvey {
         })
     }
 
+    /// Returns the curve as far as it has been measured.
     pub fn curve(&self) -> &RecurrenceCurve {
         &self.curve
     }
 
+    /// Returns true if this survey examines `anomaly`.
     pub fn is_about(&self, anomaly: &Anomaly) -> bool {
         self.pattern.anomaly.number == anomaly.number
     }
 
-    /// True if `line` still leads to the anomaly in the same way.
-    pub fn belongs_to(&self, line: &Timeline) -> bool {
-        let own = &self.line.run;
+    /// Returns true if `original` still leads to the anomaly by the same commands.
+    pub fn belongs_to(&self, original: &Timeline) -> bool {
+        let own = &self.original.run;
         let at = self.curve.anomaly_at;
-        own.generation() == line.generation() || line.fork_point(own.log(), at).step >= at.step
+        own.generation() == original.generation()
+            || original.fork_point(own.log(), at).step >= at.step
     }
 
+    /// Returns true if the survey has ended.
     pub fn is_over(&self) -> bool {
         self.curve.state != SurveyState::Running
     }
 
-    /// Goes on for about `steps` steps of the simulation.
+    /// Works for about `steps` simulation steps.
     pub fn advance(&mut self, steps: usize) {
         let mut left = steps;
         while left > 0 && !self.is_over() {
@@ -139,11 +156,11 @@ impl RecurrenceSurvey {
     fn work(&mut self, left: &mut usize) {
         if let Some(timed) = self.commands.get_mut(self.described) {
             if let Command::Message { id, .. } = timed.original.command {
-                if !self.line.run.seek_within(timed.original.at, left) {
+                if !self.original.run.seek_within(timed.original.at, left) {
                     return;
                 }
                 timed.message = self
-                    .line
+                    .original
                     .run
                     .simulation()
                     .messages()
@@ -152,19 +169,21 @@ impl RecurrenceSurvey {
             self.described += 1;
             return;
         }
+
         if let Some(timed) = self.commands.get(self.wait_ends.len()) {
             let previous = self.end_of_previous(self.wait_ends.len());
             self.wait_ends
-                .extend(self.line.wait_ends(timed, previous, left));
+                .extend(self.original.wait_ends(timed, previous, left));
             return;
         }
+
         let Some(mut moment) = self.moment.take().or_else(|| self.next_moment()) else {
             self.curve.state = SurveyState::Complete;
             return;
         };
         self.advance_moment(&mut moment, left);
         if moment.finished > self.curve.runs {
-            let at = moment.step.map(|_| self.line.run.position());
+            let at = moment.step.map(|_| self.original.run.position());
             self.curve.insert(RecurrenceMoment {
                 at,
                 outcomes: moment.outcomes,
@@ -175,13 +194,11 @@ impl RecurrenceSurvey {
     }
 
     fn next_moment(&mut self) -> Option<MomentInProgress> {
-        let later = || {
-            self.curve
-                .next_step()
-                .filter(|_| self.steps < MAX_TOTAL_STEPS)
-                .map(Some)
+        let step = match self.first_moments.pop() {
+            Some(step) => step,
+            None if self.steps >= MAX_TOTAL_STEPS => return None,
+            None => Some(self.curve.next_step()?),
         };
-        let step = self.first_moments.pop().or_else(later)?;
         Some(MomentInProgress {
             step,
             finished: 0,
@@ -191,30 +208,23 @@ impl RecurrenceSurvey {
     }
 
     fn advance_moment(&mut self, moment: &mut MomentInProgress, left: &mut usize) {
-        let line = &mut self.line.run;
+        let original = &mut self.original.run;
         let step = moment.step.unwrap_or(0);
         let has_begun = moment.finished > 0 || moment.trial.is_some();
-        // The clock stays at the time of the step.
-        if !has_begun
-            && !line.seek_within(
-                RunPosition {
-                    step,
-                    at: SimTime::ZERO,
-                },
-                left,
-            )
-        {
+        // With a time of zero, the clock stops at the time of the step.
+        let position = RunPosition {
+            step,
+            at: SimTime::ZERO,
+        };
+        if !has_begun && !original.seek_within(position, left) {
             return;
         }
-        let next = line.applied_commands() - self.earlier_commands;
+
+        let next = original.applied_commands() - self.earlier_commands;
         let trial = moment
             .trial
             .get_or_insert_with(|| self.start_trial(moment.step, moment.finished, left));
-        let progress = trial.advance(
-            &self.pattern,
-            (&self.commands[next..], self.last_step),
-            left,
-        );
+        let progress = trial.advance(&self.pattern, &self.commands[next..], self.last_step, left);
         let Poll::Ready(returns) = progress else {
             return;
         };
@@ -227,28 +237,29 @@ impl RecurrenceSurvey {
         moment.trial = None;
     }
 
-    /// A run from the playhead of the line, or from before its beginning. Number 0 is the control.
+    /// Starts a run from the playhead of the original, or from before its start if `step` is
+    /// `None`. Run number 0 is the control.
     fn start_trial(&self, step: Option<u64>, number: u32, left: &mut usize) -> RecurrenceTrial {
-        let line = &self.line.run;
+        let original = &self.original.run;
         let other = Seed(
-            line.seed()
+            original
+                .seed()
                 .stream(RandomPurpose::Prediction, [u64::MAX - 1, number.into()])
                 .bits(),
         );
-        let luck = if number == 0 { line.seed() } else { other };
+        let seed = if number == 0 { original.seed() } else { other };
         let run = if step.is_some() {
-            line.fork_with_new_seed(luck)
+            original.fork_with_new_seed(seed)
         } else {
-            line.restarted_with_new_seed(luck)
+            original.restarted_with_new_seed(seed)
         };
-        let cost = SETUP_COST.0 + run.weight() / SETUP_COST.1;
+        let cost = SETUP_STEPS + run.weight() / WEIGHT_PER_STEP;
         *left = left.saturating_sub(usize::try_from(cost).unwrap_or(usize::MAX));
-        let next = line.applied_commands() - self.earlier_commands;
-        let ends = self
-            .wait_ends
-            .get(next)
-            .filter(|_| step.is_some())
-            .map_or(&[][..], Vec::as_slice);
+        let next = original.applied_commands() - self.earlier_commands;
+        let ends: &[RunPosition] = match self.wait_ends.get(next) {
+            Some(ends) if step.is_some() => ends,
+            _ => &[],
+        };
         let replay = CommandReplay::resume(
             run,
             self.end_of_previous(next),
@@ -260,9 +271,9 @@ impl RecurrenceSurvey {
 
     /// The position after the command before `commands[index]`.
     fn end_of_previous(&self, index: usize) -> RunPosition {
-        let line = &self.line.run;
-        let previous = line.log()[..self.earlier_commands + index].last();
-        previous.map_or(line.beginning(), |logged| RunPosition {
+        let original = &self.original.run;
+        let previous = original.log()[..self.earlier_commands + index].last();
+        previous.map_or(original.beginning(), |logged| RunPosition {
             step: logged.at.step + 1,
             ..logged.at
         })

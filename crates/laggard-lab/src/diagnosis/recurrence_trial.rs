@@ -1,4 +1,5 @@
-//! One run with other luck: it receives the remaining commands of the line. Does the same anomaly return?
+//! One run with a new seed. It receives the remaining commands of the original run and reports
+//! whether the same anomaly recurs.
 
 use std::task::Poll;
 
@@ -14,31 +15,40 @@ use crate::{
     snapshot::events::shows_in_answer,
 };
 
-/// Recognizes an anomaly of the line in another run: by its kind, and by its operation or else by the operation of its write.
+/// Recognizes an anomaly of the original run in another run. It compares the kind, and either the
+/// operation that showed the anomaly or the one that made the write.
 #[derive(Debug)]
 pub(super) struct AnomalyPattern {
     pub(super) anomaly: Anomaly,
-    /// On the line. `None` for a split brain, and for a write that the history has forgotten.
+    /// The operation's id in the original run. `None` for a split brain, and for a write that the
+    /// history has forgotten.
     op: Option<OperationId>,
 }
 
 #[derive(Debug)]
 pub(super) struct RecurrenceTrial {
     replay: CommandReplay,
-    /// The number of anomalies of the run that are known to be other ones.
+    /// The number of anomalies that have been checked and do not match.
     checked: u64,
-    /// Known once the run has all commands: its own id of the pattern's operation, and its last instant.
-    ending: Option<(Option<OperationId>, SimTime)>,
+    /// Set once the run has received all commands.
+    ending: Option<TrialEnding>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct TrialEnding {
+    /// The id that the pattern's operation has in this run.
+    op: Option<OperationId>,
+    deadline: SimTime,
 }
 
 impl AnomalyPattern {
-    pub(super) fn new(line: &Timeline, anomaly: &Anomaly) -> Self {
+    pub(super) fn new(original: &Timeline, anomaly: &Anomaly) -> Self {
         let op = match anomaly.kind {
             AnomalyKind::SplitBrain => None,
             kind if shows_in_answer(kind) => anomaly.op,
             _ => anomaly
                 .write
-                .and_then(|write| writing_operation(line, write)),
+                .and_then(|write| writing_operation(original, write)),
         };
         Self {
             anomaly: anomaly.clone(),
@@ -46,17 +56,18 @@ impl AnomalyPattern {
         }
     }
 
-    /// The last anomaly of the line that this one cannot be told from, such as an earlier split brain.
-    pub(super) fn earlier_match<'a>(&self, line: &'a Timeline) -> Option<&'a Anomaly> {
-        let earlier = line
+    /// Returns the last earlier anomaly that also matches the pattern, such as an earlier split
+    /// brain.
+    pub(super) fn earlier_match<'a>(&self, original: &'a Timeline) -> Option<&'a Anomaly> {
+        let earlier = original
             .ledger()
             .anomalies()
             .iter()
             .rev()
-            .filter(|it| it.at.step < self.anomaly.at.step);
+            .filter(|other| other.at.step < self.anomaly.at.step);
         earlier
-            .map(|it| &**it)
-            .find(|it| self.matches(it, self.op, line))
+            .map(|other| &**other)
+            .find(|other| self.matches(other, self.op, original))
     }
 
     /// `op` is the id of the pattern's operation in `run`.
@@ -81,11 +92,13 @@ impl RecurrenceTrial {
         }
     }
 
-    /// Ready with true if the anomaly has returned, and with false if it has not by the step `last_step`.
+    /// Returns `Ready(true)` if the anomaly has recurred, and `Ready(false)` if it has not by
+    /// `last_step`.
     pub(super) fn advance(
         &mut self,
         pattern: &AnomalyPattern,
-        (commands, last_step): (&[TimedCommand], u64),
+        commands: &[TimedCommand],
+        last_step: u64,
         left: &mut usize,
     ) -> Poll<bool> {
         while let Some(timed) = commands.get(self.replay.repeated.len()) {
@@ -101,13 +114,15 @@ impl RecurrenceTrial {
                 return Poll::Pending;
             }
         }
-        let (op, end) = *self.ending.get_or_insert_with(|| {
-            let end = self.replay.run.position().at.max(pattern.anomaly.at.at) + TIME_LIMIT;
-            (pattern.op.and_then(|op| self.replay.own_operation(op)), end)
+
+        let TrialEnding { op, deadline } = *self.ending.get_or_insert_with(|| TrialEnding {
+            op: pattern.op.and_then(|op| self.replay.own_operation(op)),
+            deadline: self.replay.run.position().at.max(pattern.anomaly.at.at) + TIME_LIMIT,
         });
         if pattern.op.is_some() && op.is_none() {
             return Poll::Ready(false);
         }
+
         let run = &mut self.replay.run;
         while *left > 0 {
             *left -= 1;
@@ -116,7 +131,7 @@ impl RecurrenceTrial {
                 let mut new = anomalies
                     .iter()
                     .rev()
-                    .take_while(|it| it.number > self.checked);
+                    .take_while(|other| other.number > self.checked);
                 if new.any(|other| pattern.matches(other, op, run)) {
                     return Poll::Ready(true);
                 }
@@ -127,10 +142,10 @@ impl RecurrenceTrial {
                     && run
                         .history()
                         .operation(op)
-                        .is_none_or(|it| it.answer.is_some())
+                        .is_none_or(|operation| operation.answer.is_some())
             };
             let is_decided = shows_in_answer(pattern.anomaly.kind) && op.is_some_and(has_ended);
-            if is_decided || run.position().step >= last_step || !run.step_within(end) {
+            if is_decided || run.position().step >= last_step || !run.step_within(deadline) {
                 return Poll::Ready(false);
             }
         }

@@ -1,5 +1,5 @@
-//! Tries on a copy of the run whether a replica receives the writes that it misses, or whether all replicas come to
-//! agree: by themselves, or after some commands.
+//! Tests on a copy of the run whether a replica receives the writes it misses, or whether all
+//! replicas converge, either by themselves or after some commands.
 
 use std::{sync::Arc, task::Poll};
 
@@ -17,29 +17,35 @@ use laggard_sim::{
 
 use crate::snapshot::freshness::conflicts_in;
 
+/// What a diagnosis explains.
 #[derive(Debug, Clone, PartialEq)]
 pub enum DiagnosisSubject {
     /// The state of a key at a replica.
     Replica(NodeId, KeyId),
+    /// An anomaly that the checker has found.
     Anomaly(Arc<Anomaly>),
     /// A write that replaced another one, which its client had not read.
     Overwrite(BlindOverwrite),
 }
 
+/// A write that replaced another client's write without having read it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BlindOverwrite {
+    /// The key of both writes.
     pub key: KeyId,
-    /// The operations of the two writes.
+    /// The operation that made the first write.
     pub replaced: OperationId,
+    /// The operation that made the second write.
     pub replacing: OperationId,
-    /// The client of the second.
+    /// The client that made the second write.
     pub client: ClientId,
+    /// The position at which the first write was replaced.
     pub at: RunPosition,
 }
 
 impl DiagnosisSubject {
-    /// An anomaly at `node` in the step of the playhead, else a lost write or split brain at any replica in the same
-    /// instant, else the state of `key`.
+    /// Chooses the subject at the playhead. In order of preference, it is an anomaly at `node` in
+    /// this step, a lost write or split brain anywhere in this instant, or the state of `key`.
     pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
         let log = timeline.ledger().anomalies();
         let now = timeline.position();
@@ -51,13 +57,13 @@ impl DiagnosisSubject {
         };
         let in_step = log
             .in_step(now.step)
-            .filter(|it| it.node == node || concerns_all(it))
+            .filter(|anomaly| anomaly.node == node || concerns_all(anomaly))
             .last();
         let in_instant = || {
             log.iter()
                 .rev()
-                .take_while(|it| it.at.at == now.at)
-                .find(|it| concerns_all(it))
+                .take_while(|anomaly| anomaly.at.at == now.at)
+                .find(|anomaly| concerns_all(anomaly))
         };
         let anomaly = in_step.or_else(in_instant);
         anomaly.map_or(Self::Replica(node, key), |anomaly| {
@@ -106,10 +112,12 @@ impl SimulationFork {
     }
 }
 
-/// The steps of one attempt.
+/// The maximum number of steps in one attempt.
 const MAX_STEPS: u64 = 40_000;
-/// An attempt takes at most this time, or this number of the longest periodic rounds if they take longer.
-const TIME_LIMIT: (SimDuration, u64) = (SimDuration::secs(120), 60);
+/// An attempt ends after this much simulated time, unless repairs are known to be slower.
+const TIME_LIMIT: SimDuration = SimDuration::secs(120);
+/// An attempt has time for at least this many rounds of the slowest periodic repair.
+const MIN_ROUNDS: u64 = 60;
 /// After this many steps, the attempt checks whether anything can still change.
 const REACHABILITY_INTERVAL: u64 = 64;
 
@@ -117,13 +125,13 @@ const REACHABILITY_INTERVAL: u64 = 64;
 pub(super) enum RepairGoal {
     /// The replica has received these writes.
     Caught(MissingWrites),
-    /// The replica holds the same as `other`, and is in conflict with no replica.
+    /// The replica holds the same state as `other`, and is not in conflict with any replica.
     ConflictEnded {
         node: NodeId,
         other: NodeId,
         key: KeyId,
     },
-    /// All replicas hold the same of every key. `outlier` is a replica with the rarest state.
+    /// All replicas hold the same state of every key. `outlier` is a replica with the rarest state.
     Convergence { outlier: NodeId },
 }
 
@@ -182,7 +190,9 @@ pub(super) struct MissingWrites {
 
 impl MissingWrites {
     pub(super) fn at(here: &SimulationFork, node: NodeId, key: KeyId) -> Option<Self> {
-        here.simulation.is_owner(node, key).then_some(())?;
+        if !here.simulation.is_owner(node, key) {
+            return None;
+        }
         let staleness =
             here.ledger
                 .staleness(key, here.simulation.held(node, key), &here.simulation)?;
@@ -193,13 +203,11 @@ impl MissingWrites {
         })
     }
 
-    /// True if the replica shows all of them, or later writes.
-    fn have_arrived(
-        &self,
-        SimulationFork {
+    /// Returns true if the replica shows all of these writes, or later ones.
+    fn have_arrived(&self, copy: &SimulationFork) -> bool {
+        let SimulationFork {
             simulation, ledger, ..
-        }: &SimulationFork,
-    ) -> bool {
+        } = copy;
         let is_lost = |write: &WriteId| {
             let mut anomalies = ledger.anomalies().iter();
             anomalies.any(|anomaly| {
@@ -245,14 +253,9 @@ impl RepairAttempt {
             return None;
         }
         let began = copy.simulation.position().at;
-        let rounds = longest_round(&copy.simulation)
-            .0
-            .saturating_mul(TIME_LIMIT.1);
-        let until = began
-            + TIME_LIMIT
-                .0
-                .max(SimDuration(rounds))
-                .max(longest_catch_up(&copy.simulation));
+        let rounds = longest_round(&copy.simulation).0.saturating_mul(MIN_ROUNDS);
+        let catch_up = longest_catch_up(&copy.simulation);
+        let until = began + TIME_LIMIT.max(SimDuration(rounds)).max(catch_up);
         Some(Self {
             copy,
             commands,
@@ -298,14 +301,12 @@ fn longest_round(simulation: &Simulation) -> SimDuration {
     let settings = simulation.settings();
     let gossip = settings.anti_entropy.map(|gossip| gossip.every);
     let hints = settings.protocol.hints().map(|hints| hints.replay_every);
-    [gossip, hints, settings.protocol.retransmit()]
-        .into_iter()
-        .flatten()
-        .max()
-        .unwrap_or(SimDuration::ZERO)
+    let longest = gossip.max(hints).max(settings.protocol.retransmit());
+    longest.unwrap_or(SimDuration::ZERO)
 }
 
-/// A SQL standby may need minutes to connect anew, and any time to apply its log.
+/// Returns the time that a SQL standby may need to reconnect and apply its log, which can be
+/// minutes.
 fn longest_catch_up(simulation: &Simulation) -> SimDuration {
     let Some(policy) = simulation.settings().sql() else {
         return SimDuration::ZERO;
@@ -329,7 +330,8 @@ fn longest_catch_up(simulation: &Simulation) -> SimDuration {
     )
 }
 
-/// True for a SQL server that may have its data, but answers nobody yet.
+/// Returns true for a SQL server that is starting. It may have its data, but it does not answer
+/// yet.
 fn is_starting(simulation: &Simulation, node: NodeId) -> bool {
     simulation
         .sql_view(node)

@@ -18,10 +18,10 @@ use crate::{
     sentences::{DeliveryEffect, values_text},
 };
 
-/// The number of messages, and of replicas, that are tried one by one.
+/// At most this many deliveries and this many recoveries are tried one at a time.
 const MAX_SINGLE_REPAIRS: usize = 8;
 
-/// Sets of commands to try, from none at all to everything at once.
+/// Returns the sets of commands to try, from none at all to everything at once.
 pub(super) fn repair_candidates(
     simulation: &Simulation,
     goal: &RepairGoal,
@@ -35,6 +35,7 @@ pub(super) fn repair_candidates(
     let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
     let first = recovery(goal.node());
     recoveries.shared_sort_by_key(|command| Some(command) != first.as_ref());
+
     let held = simulation
         .messages()
         .filter(|message| matches!(message.blocked_by, Some(BlockedBy::Held(_))));
@@ -44,13 +45,15 @@ pub(super) fn repair_candidates(
             fault: MessageFault::Deliver,
         })
         .collect();
+
     let is_partitioned = !simulation.partitions().active().is_empty();
     let no_loss = LinkChange::Loss(Probability::NEVER);
     let nodes = || simulation.node_ids();
     let network = simulation.network();
     let loses = |a, b| a != b && network.profile(a, b).loss != Probability::NEVER;
     let loses_messages = nodes().any(|a| nodes().any(|b| loses(a, b)));
-    // A replica that follows a leader takes its data from there, so nobody can repair it by hand.
+    // A replica that follows a leader gets its data from the leader, so it cannot be repaired by
+    // hand.
     let can_repair = simulation.settings().protocol.has_no_leader();
     let single = [
         is_partitioned.then_some(Command::Heal(HealTarget::All)),
@@ -63,6 +66,7 @@ pub(super) fn repair_candidates(
         best_successor(simulation).map(|node| Command::Promote(node, PromotionMethod::Hand)),
     ];
     let [heal, repair, repair_all, stop_loss, promote] = single.each_ref().map(Option::as_slice);
+
     let deliver = &*deliveries;
     let recover = &*recoveries;
     let mut candidates = vec![Vec::new()];
@@ -74,6 +78,7 @@ pub(super) fn repair_candidates(
                 .map(|command| vec![command.clone()]),
         );
     }
+
     for parts in [
         [heal, recover].as_slice(),
         &[heal, repair],
@@ -89,6 +94,7 @@ pub(super) fn repair_candidates(
     ] {
         candidates.push(parts.concat());
     }
+
     let orders = admin_candidates(simulation, goal.node());
     for first in [Vec::new(), [heal, recover].concat()] {
         candidates.extend(orders.iter().map(|orders| [&first[..], orders].concat()));
@@ -98,7 +104,9 @@ pub(super) fn repair_candidates(
 
 /// The running replica with the longest log, if no primary runs.
 fn best_successor(simulation: &Simulation) -> Option<NodeId> {
-    simulation.primaries().next().is_none().then_some(())?;
+    if simulation.primaries().next().is_some() {
+        return None;
+    }
     let replicas = simulation.node_ids().zip(simulation.view().replicas);
     let running = replicas.filter(|(_, replica)| replica.status == NodeStatus::Up);
     running
@@ -133,7 +141,8 @@ impl ObservedState {
     }
 }
 
-/// The effects of a message if it arrived now, or in its turn if its link keeps order. Empty if nobody would see any.
+/// Returns the effects that a message would have if it arrived now, or in its turn if its link
+/// preserves order. The list is empty if no effect would be visible.
 pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
     let mut copy = SimulationFork::of(timeline);
     let Some(message) = copy.simulation.messages().find(|message| message.id == id) else {
@@ -161,17 +170,22 @@ pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
         if !copy.step(at) {
             return Vec::new();
         }
-        let drop_reason = |fact: &Fact| match fact.kind {
-            EventKind::Delivered { message, .. } if message == id => Some(None),
-            EventKind::Dropped {
-                message, reason, ..
-            } if message == id => Some(Some(reason)),
-            _ => None,
-        };
-        match copy.facts.iter().find_map(drop_reason) {
-            Some(Some(DropReason::Down)) => return vec![DeliveryEffect::FindsDown(node)],
-            Some(_) => return observed_effects(&copy, node, before),
-            None => {}
+        for fact in &copy.facts {
+            match fact.kind {
+                EventKind::Dropped {
+                    message,
+                    reason: DropReason::Down,
+                    ..
+                } if message == id => {
+                    return vec![DeliveryEffect::FindsDown(node)];
+                }
+                EventKind::Delivered { message, .. } | EventKind::Dropped { message, .. }
+                    if message == id =>
+                {
+                    return observed_effects(&copy, node, before);
+                }
+                _ => {}
+            }
         }
     }
 }
@@ -231,7 +245,7 @@ mod tests {
 
     use super::*;
 
-    /// What each message on its way at 10 ms would do.
+    /// Returns the effects of each message that is in flight at 10 ms.
     fn effects(replication: &str, script: &str) -> Vec<Vec<DeliveryEffect>> {
         let yaml = format!(
             "

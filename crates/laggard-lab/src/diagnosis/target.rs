@@ -1,4 +1,4 @@
-//! The thing that must not happen again in a run with one change: an anomaly, a conflict, or a blind overwrite.
+//! The problem that a change should prevent: an anomaly, a conflict or a blind overwrite.
 
 use std::sync::Arc;
 
@@ -27,11 +27,11 @@ pub(super) const TIME_LIMIT: SimDuration = SimDuration::secs(120);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TargetKind {
-    /// Of one operation; a split brain has none.
+    /// An anomaly of one operation, or a split brain, which has no operation.
     Anomaly(AnomalyKind),
-    /// Between two writes.
+    /// A conflict between two writes.
     Conflict,
-    /// Of the first write by the second.
+    /// The second write replaced the first without having read it.
     Overwrite,
 }
 
@@ -51,9 +51,9 @@ pub(super) struct PreventionTarget {
     pub(super) key: KeyId,
     /// The write that was missed or lost.
     pub(super) write: Option<WriteId>,
-    /// The commands before it.
+    /// The commands that came before the problem.
     pub(super) commands: Vec<TimedCommand>,
-    /// The operations that had failed by the present moment.
+    /// The number of operations that had failed up to the playhead.
     pub(super) failed: u64,
     pub(super) costs: Option<OperationCosts>,
     pub(super) slowest: SlowestOperations,
@@ -67,7 +67,7 @@ impl PreventionTarget {
         if timeline.pruned().is_some() {
             return None;
         }
-        let as_on_line = |op| {
+        let as_in_original = |op| {
             let answer = timeline
                 .history()
                 .operation(op)
@@ -116,7 +116,7 @@ impl PreventionTarget {
                     op: replacing,
                     must_succeed: false,
                 };
-                let operations = vec![as_on_line(replaced), replacing];
+                let operations = vec![as_in_original(replaced), replacing];
                 let client = Some(client);
                 Some(Self {
                     operations,
@@ -131,7 +131,7 @@ impl PreventionTarget {
                 };
                 let writes = [conflict.here.id, conflict.there.id].into_iter();
                 let operations =
-                    writes.map(|write| writing_operation(timeline, write).map(as_on_line));
+                    writes.map(|write| writing_operation(timeline, write).map(as_in_original));
                 let operations = operations.collect::<Option<_>>()?;
                 let now = timeline.position();
                 Some(Self {
@@ -142,7 +142,7 @@ impl PreventionTarget {
         }
     }
 
-    /// Without operations, client and write.
+    /// Returns a target that has no operations, client or write yet.
     fn new(timeline: &Timeline, kind: TargetKind, key: KeyId, at: RunPosition) -> Self {
         let operations = Vec::new();
         let commands = TimedCommand::all_before(timeline, at.step);
@@ -167,7 +167,7 @@ impl PreventionTarget {
         }
     }
 
-    /// The target is a read that would be stale now.
+    /// Returns a target for an imagined read of the replica, if that read would be stale now.
     fn for_stale_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
         let (read, op) = stale_read_here(timeline, node, key)?;
         let at = timeline.position();
@@ -199,7 +199,8 @@ impl PreventionTarget {
         Some(target)
     }
 
-    /// Its time in another run: as long after the last command as on the line.
+    /// Returns the target's time in another run: as long after the last command as in the original
+    /// run.
     pub(super) fn moment_in(&self, other: &CommandReplay) -> SimTime {
         let last = other.repeated.last();
         last.map_or(self.at.at, |last| {
@@ -220,19 +221,23 @@ pub(super) fn writing_operation(timeline: &Timeline, write: WriteId) -> Option<O
         .map(|operation| operation.op)
 }
 
-/// A read of this replica that would be stale now, and the operation that it would be.
+/// Returns a read of this replica that would be stale now, with the id that it would get.
 fn stale_read_here(
     timeline: &Timeline,
     node: NodeId,
     key: KeyId,
 ) -> Option<(ClientOperation, OperationId)> {
     let simulation = timeline.simulation();
-    simulation.is_owner(node, key).then_some(())?;
-    let clients = simulation.clients().iter().enumerate();
-    let clients = clients.map(|(index, client)| (client.node != node, ClientId::at(index)));
-    let (_, client) = clients
-        .filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id))
-        .min()?;
+    if !simulation.is_owner(node, key) {
+        return None;
+    }
+
+    // Prefer a client that is connected to this replica.
+    let clients = simulation.clients();
+    let client = (0..clients.len())
+        .map(ClientId::at)
+        .filter(|id| simulation.has_client(*id) && !simulation.is_waiting(*id))
+        .min_by_key(|id| clients[id.index()].node != node)?;
     let action = KeyOperation::Read;
     let node = Some(node);
     let read = ClientOperation {
@@ -243,11 +248,14 @@ fn stale_read_here(
         level: None,
         wait: None,
     };
+
     let mut copy = SimulationFork::of(timeline);
     let op = simulation.next_op();
     let until = simulation.position().at + TIME_LIMIT;
-    copy.apply(&Command::Submit(read.clone())).then_some(())?;
+    if !copy.apply(&Command::Submit(read.clone())) {
+        return None;
+    }
     while copy.ledger.answered(op).is_none() && copy.step(until) {}
-    copy.ledger.answered(op)?.staleness.as_ref()?;
-    Some((read, op))
+    let is_stale = copy.ledger.answered(op)?.staleness.is_some();
+    is_stale.then_some((read, op))
 }

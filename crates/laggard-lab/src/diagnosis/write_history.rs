@@ -1,5 +1,5 @@
-//! The life of one write: who made it, where it showed, who read it, and what ended it. The ledger and the journal forget,
-//! so a copy of the run is replayed from its beginning.
+//! The history of one write: who made it, where it was stored, who read it, and what removed it.
+//! The ledger and the journal forget old events, so a copy of the run is replayed from the start.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -13,10 +13,12 @@ use laggard_sim::{
 use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use crate::sentences::{WriteEnding, WriteFinding};
 
+/// What happened to one write, from its request up to the playhead.
 #[derive(Debug)]
 pub struct WriteHistory {
+    /// The version that the write created.
     pub version: Arc<Version>,
-    /// In the order in which they are told.
+    /// The findings, in the order in which they are printed.
     pub findings: Vec<WriteFinding>,
     /// The subject for experiments: a replica that still misses the write, or the write that replaced it unseen.
     pub subject: Option<DiagnosisSubject>,
@@ -33,22 +35,52 @@ struct ObservedRequest {
     has_read: Option<bool>,
 }
 
+/// A write that a replica has accepted.
+struct AcceptedWrite {
+    version: Arc<Version>,
+    request: ObservedRequest,
+    at: RunPosition,
+}
+
+/// A read that returned the observed write.
+#[derive(Clone, Copy)]
+struct ObservedRead {
+    client: ClientId,
+    node: NodeId,
+    at: SimTime,
+}
+
+/// The removal of the observed write from one replica.
+struct Removal {
+    ending: WriteEnding,
+    node: NodeId,
+    at: RunPosition,
+}
+
+/// A write that replaced the observed one, from a client that had not read it.
+struct UnseenReplacement {
+    finding: WriteFinding,
+    /// `None` if a conditional write could not have helped.
+    subject: Option<DiagnosisSubject>,
+}
+
 /// Follows the facts about the key of one write.
 struct WriteObserver {
     version: Arc<Version>,
     open: BTreeMap<OperationId, ObservedRequest>,
-    /// The writes of the key, each with its request and the moment at which a replica accepted it.
-    writes: BTreeMap<WriteId, (Arc<Version>, ObservedRequest, RunPosition)>,
+    /// All writes of the key.
+    writes: BTreeMap<WriteId, AcceptedWrite>,
     /// The clients that have read the key, and whether they ever got this write.
     readers: BTreeMap<ClientId, bool>,
-    /// The answers to the writes of the key. A replica may accept a write after its client has given up.
+    /// The answers to the writes of the key. A replica may accept a write after its client has
+    /// given up.
     answers: BTreeMap<OperationId, (OperationOutcome, SimTime)>,
-    /// By replica.
+    /// For each replica, whether it holds the write.
     holds: Vec<bool>,
     arrivals: Vec<(NodeId, SimTime)>,
-    first_read: Option<(ClientId, NodeId, SimTime)>,
+    first_read: Option<ObservedRead>,
     reads: u64,
-    endings: Vec<(WriteEnding, NodeId, RunPosition)>,
+    endings: Vec<Removal>,
 }
 
 impl WriteHistory {
@@ -72,7 +104,8 @@ impl WriteHistory {
         })
     }
 
-    /// Up to the playhead; `None` if no such write was made by then, or if the beginning of the run is forgotten.
+    /// Returns the history of `write` up to the playhead. Returns `None` if the write was not made
+    /// by then, or if the timeline has dropped the start of the run.
     pub fn of(timeline: &Timeline, write: WriteId) -> Option<Self> {
         if timeline.pruned().is_some() {
             return None;
@@ -91,10 +124,10 @@ impl WriteHistory {
 
 /// Calls `find` at the beginning and with the facts of each step up to the playhead, until it has a result.
 fn replay<T>(
-    line: &Timeline,
+    original: &Timeline,
     mut find: impl FnMut(&Simulation, &[&Fact]) -> Option<T>,
 ) -> Option<T> {
-    let mut run = line.restarted();
+    let mut run = original.restarted();
     let mut seen = 0;
     loop {
         let mut facts: Vec<_> = run
@@ -106,7 +139,7 @@ fn replay<T>(
         facts.reverse();
         let found = find(run.simulation(), &facts);
         seen = run.position().step;
-        if found.is_some() || run.replay_step(line.log(), line.position()) != Ok(true) {
+        if found.is_some() || run.replay_step(original.log(), original.position()) != Ok(true) {
             return found;
         }
     }
@@ -163,16 +196,32 @@ impl WriteObserver {
             if is_held && !was_held {
                 self.arrivals.push((node, fact.at.at));
             } else if !is_held && (was_held || is_rejected) {
-                // A crash is the cause of the loss that follows it in the same step.
-                let mut later = facts
-                    .iter()
-                    .filter_map(|fact| self.possible_ending(&fact.kind, simulation));
-                let ending = ending
-                    .or_else(|| later.find_map(|(other, ending)| ending.filter(|_| other == node)));
-                self.endings
-                    .push((ending.unwrap_or(WriteEnding::DiskLost), node, fact.at));
+                let ending = ending.unwrap_or_else(|| self.ending_in_step(node, facts, simulation));
+                self.endings.push(Removal {
+                    ending,
+                    node,
+                    at: fact.at,
+                });
             }
         }
+    }
+
+    /// Returns why `node` lost the write in a step with a fault. Unless another fact of the step
+    /// gives a reason, the fault destroyed the disk.
+    fn ending_in_step(
+        &self,
+        node: NodeId,
+        facts: &[&Fact],
+        simulation: &Simulation,
+    ) -> WriteEnding {
+        for fact in facts {
+            if let Some((other, Some(ending))) = self.possible_ending(&fact.kind, simulation)
+                && other == node
+            {
+                return ending;
+            }
+        }
+        WriteEnding::DiskLost
     }
 
     fn is_held(&self, simulation: &Simulation, node: NodeId) -> bool {
@@ -215,8 +264,12 @@ impl WriteObserver {
                     node: *node,
                     ..*request
                 };
-                self.writes
-                    .insert(version.id, (Arc::clone(version), request, fact.at));
+                let write = AcceptedWrite {
+                    version: Arc::clone(version),
+                    request,
+                    at: fact.at,
+                };
+                self.writes.insert(version.id, write);
             }
             EventKind::Answered {
                 op,
@@ -228,8 +281,11 @@ impl WriteObserver {
                 let has_it = found.shows(&self.version);
                 *self.readers.entry(request.client).or_default() |= has_it;
                 if has_it {
-                    self.first_read
-                        .get_or_insert((request.client, request.node, fact.at.at));
+                    self.first_read.get_or_insert(ObservedRead {
+                        client: request.client,
+                        node: request.node,
+                        at: fact.at.at,
+                    });
                     self.reads += 1;
                 }
             }
@@ -252,9 +308,9 @@ impl WriteObserver {
                 .held(node, self.version.key)
                 .all_versions()
                 .iter()
-                .find(|it| it.id == *write);
-            held.or(self.writes.get(write).map(|(version, ..)| version))
-                .cloned()
+                .find(|version| version.id == *write);
+            let accepted = self.writes.get(write).map(|accepted| &accepted.version);
+            held.or(accepted).cloned()
         };
         Some(match event {
             EventKind::Stored {
@@ -280,57 +336,55 @@ impl WriteObserver {
     }
 
     fn finish(self, timeline: &Timeline) -> WriteHistory {
-        let own = self
-            .writes
-            .get(&self.version.id)
-            .map(|(_, request, accepted)| (*request, *accepted));
+        let own = self.writes.get(&self.version.id);
         let is_merged = timeline.simulation().settings().is_crdt(self.version.key);
-        let mut findings = match own {
-            // A counter or a set does not keep its first version apart from the updates.
-            None if is_merged => {
-                let findings = vec![WriteFinding::Initial];
-                return WriteHistory {
-                    version: self.version,
-                    findings,
-                    subject: None,
-                };
-            }
-            None => vec![WriteFinding::Initial],
-            Some((
-                ObservedRequest {
-                    op, client, node, ..
-                },
-                accepted,
-            )) => vec![
-                WriteFinding::Written {
-                    client,
-                    node,
-                    at: accepted.at,
-                },
-                WriteFinding::Answer {
-                    client,
-                    node,
-                    answer: self.answers.get(&op).cloned(),
-                },
-            ],
-        };
-        findings.extend(
-            (!self.arrivals.is_empty()).then(|| WriteFinding::Stored(self.arrivals.clone())),
-        );
-        let read = |(client, node, at)| WriteFinding::Read {
-            client,
-            node,
-            at,
-            later_reads: self.reads - 1,
-        };
-        findings.extend(self.first_read.filter(|_| !is_merged).map(read));
+        // A counter or a set does not keep its initial version apart from the updates.
+        if own.is_none() && is_merged {
+            return WriteHistory {
+                version: self.version,
+                findings: vec![WriteFinding::Initial],
+                subject: None,
+            };
+        }
+
+        let mut findings = Vec::new();
+        if let Some(own) = own {
+            let ObservedRequest {
+                op, client, node, ..
+            } = own.request;
+            let answer = self.answers.get(&op).cloned();
+            findings.push(WriteFinding::Written {
+                client,
+                node,
+                at: own.at.at,
+            });
+            findings.push(WriteFinding::Answer {
+                client,
+                node,
+                answer,
+            });
+        } else {
+            findings.push(WriteFinding::Initial);
+        }
+        if !self.arrivals.is_empty() {
+            findings.push(WriteFinding::Stored(self.arrivals.clone()));
+        }
+        if !is_merged && let Some(ObservedRead { client, node, at }) = self.first_read {
+            findings.push(WriteFinding::Read {
+                client,
+                node,
+                at,
+                later_reads: self.reads - 1,
+            });
+        }
         findings.extend(self.grouped_endings());
-        let overwrite = own.and_then(|own| self.blind_overwrite(own));
-        findings.extend(overwrite.iter().map(|(finding, _)| finding.clone()));
+
+        let mut subject = self.stale_replica(timeline);
+        if let Some(replacement) = own.and_then(|own| self.blind_overwrite(own)) {
+            findings.push(replacement.finding);
+            subject = subject.or(replacement.subject);
+        }
         findings.extend(self.present_state(timeline.simulation()));
-        let subject = self
-            .stale_replica(timeline)
-            .or(overwrite.and_then(|(_, subject)| subject));
         WriteHistory {
             version: self.version,
             findings,
@@ -341,7 +395,7 @@ impl WriteObserver {
     /// One finding for each cause, with each replica once.
     fn grouped_endings(&self) -> impl Iterator<Item = WriteFinding> {
         let mut groups: Vec<(WriteEnding, Vec<(NodeId, SimTime)>)> = Vec::new();
-        for (ending, node, at) in &self.endings {
+        for Removal { ending, node, at } in &self.endings {
             match groups.iter_mut().find(|(other, _)| other == ending) {
                 Some((_, places)) if places.iter().any(|(other, _)| other == node) => {}
                 Some((_, places)) => places.push((*node, at.at)),
@@ -354,42 +408,37 @@ impl WriteObserver {
     }
 
     /// The first write that replaced this one, if it came from another client that had not read this one.
-    fn blind_overwrite(
-        &self,
-        (own, accepted): (ObservedRequest, RunPosition),
-    ) -> Option<(WriteFinding, Option<DiagnosisSubject>)> {
+    fn blind_overwrite(&self, own: &AcceptedWrite) -> Option<UnseenReplacement> {
         let (replacing, at) = self
             .endings
             .iter()
-            .find_map(|(ending, _, at)| match ending {
-                WriteEnding::ReplacedBy(version) => Some((version.id, *at)),
+            .find_map(|removal| match &removal.ending {
+                WriteEnding::ReplacedBy(version) => Some((version.id, removal.at)),
                 _ => None,
             })?;
-        let (version, other, arrived) = self.writes.get(&replacing)?;
-        (other.client != own.client && other.has_read != Some(true)).then_some(())?;
-        let client = other.client;
-        let key = self.version.key;
-        let was_overtaken = other.at < own.at && *arrived > accepted;
+        let other = self.writes.get(&replacing)?;
+        let client = other.request.client;
+        if client == own.request.client || other.request.has_read == Some(true) {
+            return None;
+        }
+
         let finding = WriteFinding::Unseen {
             client,
-            version: Arc::clone(version),
-            sent: other.at,
-            was_overtaken,
+            version: Arc::clone(&other.version),
+            sent: other.request.at,
+            was_overtaken: other.request.at < own.request.at && other.at > own.at,
         };
         let overwrite = BlindOverwrite {
-            key,
-            replaced: own.op,
-            replacing: other.op,
+            key: self.version.key,
+            replaced: own.request.op,
+            replacing: other.request.op,
             client,
             at,
         };
-        // A condition needs a version that the client has read.
-        Some((
-            finding,
-            other
-                .has_read
-                .map(|_| DiagnosisSubject::Overwrite(overwrite)),
-        ))
+        // A conditional write needs a version that the client has read.
+        let has_read_key = other.request.has_read.is_some();
+        let subject = has_read_key.then_some(DiagnosisSubject::Overwrite(overwrite));
+        Some(UnseenReplacement { finding, subject })
     }
 
     fn present_state(&self, simulation: &Simulation) -> Vec<WriteFinding> {
@@ -417,12 +466,17 @@ impl WriteObserver {
             })
         };
         let beside = showing.iter().find_map(sibling);
-        let shown = (!showing.is_empty()).then_some(WriteFinding::Shown(showing));
-        let hidden = (!hiding.is_empty()).then_some(WriteFinding::Hidden(hiding));
-        [shown, beside, hidden, logged]
-            .into_iter()
-            .flatten()
-            .collect()
+
+        let mut findings = Vec::new();
+        if !showing.is_empty() {
+            findings.push(WriteFinding::Shown(showing));
+        }
+        findings.extend(beside);
+        if !hiding.is_empty() {
+            findings.push(WriteFinding::Hidden(hiding));
+        }
+        findings.extend(logged);
+        findings
     }
 
     /// The first replica that is stale for lack of this write.

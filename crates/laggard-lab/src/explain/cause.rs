@@ -1,4 +1,5 @@
-//! Finds the plain cause of what an explanation is about. `sentences::CauseStep` has the words.
+//! Finds the cause of the problem that is being explained. `sentences::CauseStep` puts it into
+//! words.
 
 use laggard_run::check::{
     Anomaly, AnomalyKind,
@@ -25,7 +26,8 @@ const MAX_STEPS: usize = 3;
 const MAX_CHIPS: usize = 2;
 
 impl Snapshot {
-    /// Returns the plain cause of what is explained; `None` if nothing is.
+    /// Returns the cause of the problem that is being explained, or `None` if there is no such
+    /// problem.
     pub fn cause(&self) -> Option<Cause> {
         let mut cause = match self.explanation.subject.as_ref()? {
             DiagnosisSubject::Anomaly(anomaly) => self.anomaly_cause(anomaly),

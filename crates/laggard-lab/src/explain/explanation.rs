@@ -1,4 +1,5 @@
-//! The facts behind an explanation: how a replica stands, what the experiments found, and which steps a script lacks.
+//! Builds an explanation from the state of a replica and the results of the experiments. Also
+//! explains why a script would wait for ever.
 
 use std::sync::Arc;
 
@@ -27,23 +28,27 @@ use crate::{
     statistics::CureRanking,
 };
 
-/// Messages whose delivery is tried for a preview.
+/// The maximum number of messages that get a delivery preview.
 const MAX_PREVIEWS: usize = 32;
 
+/// Why something went wrong, what will repair it, and what would have prevented it.
 #[derive(Debug, Clone, Default)]
 pub struct Explanation {
+    /// The whole explanation as sentences.
     pub lines: Vec<String>,
     /// The changes that would have prevented it, for a comparison with the run.
     pub preventions: Vec<PresetChange>,
-    /// All changes with their prices, once the user has asked for them.
+    /// All changes with their costs, once the user has asked for them.
     pub cures: Option<Arc<CureRanking>>,
-    /// The read that it is about.
+    /// The read that the question was about, if any.
     pub read: Option<OperationId>,
+    /// True if the subject is an anomaly.
     pub is_about_anomaly: bool,
+    /// What is being explained.
     pub subject: Option<DiagnosisSubject>,
-    /// The first of `lines`, which need no experiment.
+    /// The leading entries of `lines`, which are known without an experiment.
     pub facts: Vec<String>,
-    /// What will repair the replica, unless time alone does.
+    /// What will repair the replica. `None` if it recovers by itself or no repair is known yet.
     pub repair: Option<String>,
     /// The results of the experiments so far.
     pub tried: Vec<TestedChange>,
@@ -62,7 +67,7 @@ impl Explanation {
     }
 }
 
-/// Tries each of the first messages on their way: what would it do if it arrived now?
+/// Describes, for each of the next messages to arrive, what it would do if it arrived now.
 pub(crate) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
     let names = timeline.simulation().names();
     let mut messages = timeline.simulation().view().messages;
@@ -77,15 +82,15 @@ pub(crate) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryP
 }
 
 impl Narrator<'_> {
-    /// Why it is so, what will repair it and what would have prevented it, as far as the experiments have come.
-    /// A question about a `read` begins with that read.
+    /// Explains `subject` with the results that the experiments have produced so far. If `read` is
+    /// given, the explanation begins with that read.
     pub fn explanation(
         self,
         subject: &DiagnosisSubject,
         read: Option<OperationId>,
         findings: &DiagnosisResult,
     ) -> Explanation {
-        let story = |node, key| {
+        let report = |node, key| {
             explain(
                 node,
                 key,
@@ -98,34 +103,32 @@ impl Narrator<'_> {
             .unwrap_or_default();
         match subject {
             DiagnosisSubject::Replica(node, key) => {
-                lines.extend(self.staleness_lines(&story(*node, *key)));
+                lines.extend(self.staleness_lines(&report(*node, *key)));
             }
             DiagnosisSubject::Anomaly(anomaly) => {
                 lines.push(format!("{}.", anomaly.told()));
-                let story = story(anomaly.node, anomaly.key);
-                if story.staleness.is_some() {
-                    lines.extend(self.staleness_lines(&story));
+                let report = report(anomaly.node, anomaly.key);
+                if report.staleness.is_some() {
+                    lines.extend(self.staleness_lines(&report));
                 }
             }
-            // The history of the write tells it.
+            // `WriteHistory` describes an overwrite.
             DiagnosisSubject::Overwrite(_) => {}
         }
+
         let names = self.timeline.simulation().names();
         let facts = lines.clone();
         let repair = match &findings.repair {
             None | Some(RepairPlan::ByItself(_)) => None,
             Some(plan) => Some(repair_text(plan, &names)),
         };
-        lines.extend(
-            findings
-                .repair
-                .as_ref()
-                .map(|repair| repair_text(repair, &names)),
-        );
+        if let Some(plan) = &findings.repair {
+            lines.push(repair_text(plan, &names));
+        }
         let tried: Vec<_> = findings
             .tried
             .iter()
-            .map(|it| (&*it.change.description, it.result))
+            .map(|tested| (&*tested.change.description, tested.result))
             .collect();
         lines.extend(prevention_lines(&tried));
         lines.extend(
@@ -134,6 +137,7 @@ impl Narrator<'_> {
                 .as_ref()
                 .map(|change| format!("Trying: {change} …")),
         );
+
         let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));
         let preventions = findings
             .tried
@@ -156,31 +160,33 @@ impl Narrator<'_> {
         }
     }
 
-    /// The answer to a read. `None` if the subject is the read's own anomaly, or once the run has forgotten the answer.
+    /// Describes the answer to a read. Returns `None` if the subject is the read's own anomaly, or
+    /// if the run has forgotten the answer.
     fn read_lines(self, read: OperationId, subject: &DiagnosisSubject) -> Option<Vec<String>> {
         let is_own =
             matches!(subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.op == Some(read));
-        self.timeline.ledger().answered(read).filter(|_| !is_own)?;
+        if is_own || self.timeline.ledger().answered(read).is_none() {
+            return None;
+        }
         let is_answer =
             |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op, .. } if op == read);
         let line = self.line(self.timeline.journal().facts().rev().find(is_answer)?)?;
-        let verdict = (line.category == EventCategory::Read).then(|| FRESH_READ.to_owned());
-        Some(
-            std::iter::once(read_text(&line.text, line.at.at))
-                .chain(verdict)
-                .collect(),
-        )
+        let mut lines = vec![read_text(&line.text, line.at.at)];
+        if line.category == EventCategory::Read {
+            lines.push(FRESH_READ.to_owned());
+        }
+        Some(lines)
     }
 
-    /// How a replica stands, then where the copies of the writes are that it misses.
-    fn staleness_lines(self, story: &StalenessExplanation) -> Vec<String> {
+    /// Describes the state of a replica, and then where each write that it misses is now.
+    fn staleness_lines(self, report: &StalenessExplanation) -> Vec<String> {
         let simulation = self.timeline.simulation();
         let now = self.timeline.position().at;
-        let node = story.node;
+        let node = report.node;
         let names = simulation.names();
-        let owners: Vec<NodeId> = simulation.owners(story.key).collect();
-        let conflicts = find_conflicts(self.timeline, story.key);
-        let text = |finding: ReplicaFinding| finding.text((node, story.key), &names);
+        let owners: Vec<NodeId> = simulation.owners(report.key).collect();
+        let conflicts = find_conflicts(self.timeline, report.key);
+        let text = |finding: ReplicaFinding| finding.text((node, report.key), &names);
         if !owners.contains(&node) {
             return vec![text(ReplicaFinding::NoCopy { owners })];
         }
@@ -191,32 +197,29 @@ impl Narrator<'_> {
                 there,
             })];
         }
-        let lost_disk = story.lost_disk.map(ReplicaFinding::LostDisk).map(text);
-        let Some(staleness) = &story.staleness else {
+
+        let lost_disk = report.lost_disk.map(ReplicaFinding::LostDisk).map(text);
+        let Some(staleness) = &report.staleness else {
             let leads =
                 lost_disk.is_none() && simulation.primaries().any(|primary| primary == node);
-            let role = simulation
-                .settings()
-                .protocol
-                .leader_role()
-                .filter(|_| leads);
-            let leader = role.map(|role| ReplicaFinding::Leader {
-                role,
-                later: simulation.promoted_after(node),
-            });
-            let state = lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh));
-            return [state].into_iter().chain(leader.map(text)).collect();
+            let mut lines = vec![lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh))];
+            if leads && let Some(role) = simulation.settings().protocol.leader_role() {
+                let later = simulation.promoted_after(node);
+                lines.push(text(ReplicaFinding::Leader { role, later }));
+            }
+            return lines;
         };
+
         let versions = staleness.versions;
         let time = now.since(staleness.since);
         let mut lines = vec![text(ReplicaFinding::Stale { versions, time })];
         lines.extend(lost_disk);
         let stranded = self.timeline.ledger().stranded_writes(simulation);
         let newest = simulation.newest_primary();
-        for trace in &story.traces {
+        for trace in &report.traces {
             lines.push(missing_write_text(node, trace, now, &names));
-            if let Some(newest) = newest.filter(|_| stranded.iter().any(|it| it.id == trace.write))
-            {
+            let is_stranded = stranded.iter().any(|write| write.id == trace.write);
+            if is_stranded && let Some(newest) = newest {
                 lines.push(format!(
                     "{} is stranded: {}.",
                     names.version(trace.name),
@@ -230,7 +233,8 @@ impl Narrator<'_> {
         lines
     }
 
-    /// That replicas will differ for ever, and what would change that; `None` if they come to agree by themselves.
+    /// Returns the message that the replicas will never converge, with the commands that would
+    /// help. Returns `None` if they converge by themselves.
     pub(crate) fn never_converges(self, findings: &DiagnosisResult) -> Option<StatusMessage> {
         let (helps, words) = match findings.repair.as_ref() {
             None => (Vec::new(), String::new()),
@@ -250,7 +254,8 @@ impl Narrator<'_> {
         Some(StatusMessage::NeverConverges { helps, words })
     }
 
-    /// Why a script that waits until replicas agree would wait for ever, and which steps before that would help.
+    /// Explains why a script would wait for convergence for ever, and which earlier steps would
+    /// help.
     pub(crate) fn endless_wait_text(self, helps: &[Command]) -> String {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
@@ -261,9 +266,9 @@ impl Narrator<'_> {
             .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
         let missing = copies
             .map(|(node, key)| explain(node, key, simulation, ledger))
-            .find_map(|story| {
-                let text = missing_write_text(story.node, story.traces.first()?, now, &names);
-                Some((names.node(story.node), text))
+            .find_map(|report| {
+                let text = missing_write_text(report.node, report.traces.first()?, now, &names);
+                Some((names.node(report.node), text))
             });
         let step = |help: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), help)?));
         let steps: Option<Vec<String>> = helps.iter().map(step).collect();
@@ -283,8 +288,8 @@ mod tests {
     use super::*;
     use crate::diagnosis::Diagnosis;
 
-    /// The story of a replica of x after a script, in a cluster of two that gossips.
-    fn told(node: u16, script: &str) -> String {
+    /// Runs `script` on two replicas that gossip, and explains the state of key `x` at `node`.
+    fn explained(node: u16, script: &str) -> String {
         let yaml = format!(
             "
 title: Disks
@@ -312,28 +317,28 @@ script:
     }
 
     #[test]
-    fn two_that_wrote_apart_are_in_conflict_and_neither_is_fresh() {
+    fn replicas_with_concurrent_writes_are_in_conflict_and_neither_is_fresh() {
         let apart = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - write: {by: ben, key: x, value: 2}\n";
         for (node, holds) in [
             (0, "a is IN CONFLICT: it holds 1 (v2), b holds 2 (v3)"),
             (1, "b is IN CONFLICT"),
         ] {
-            let story = told(node, apart);
+            let report = explained(node, apart);
             assert!(
-                story.starts_with(holds) && !story.contains("fresh"),
-                "{story}"
+                report.starts_with(holds) && !report.contains("fresh"),
+                "{report}"
             );
         }
     }
 
     #[test]
-    fn who_keeps_no_copy_is_neither_stale_nor_fresh() {
+    fn a_replica_without_a_copy_is_neither_stale_nor_fresh() {
         let yaml = "title: Few\ncluster: {replicas: [a, b, c], replication: {leaderless: {n: 1}}}\ndata: {x: 0}\n\
                     script:\n  - write: {by: you, key: x, value: 1}\n";
         let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
         let seed = scenario.seed;
         let timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
-        let told = |node| {
+        let explained = |node| {
             let subject = DiagnosisSubject::Replica(node, KeyId(0));
             let findings = Diagnosis::new(&timeline, &subject).finish();
             Narrator {
@@ -343,33 +348,33 @@ script:
             .lines
             .join(" ")
         };
-        let stories = [0, 1, 2].map(|node| told(NodeId(node)));
-        let without = stories
+        let reports = [0, 1, 2].map(|node| explained(NodeId(node)));
+        let without = reports
             .iter()
-            .filter(|story| story.contains("keeps no copy of x; its replicas are "));
-        assert_eq!(without.count(), 2, "{stories:?}");
+            .filter(|report| report.contains("keeps no copy of x; its replicas are "));
+        assert_eq!(without.count(), 2, "{reports:?}");
         assert!(
-            !stories.iter().any(|story| story.contains("STALE")),
-            "{stories:?}"
+            !reports.iter().any(|report| report.contains("STALE")),
+            "{reports:?}"
         );
     }
 
     #[test]
-    fn who_lost_its_disk_is_not_called_fresh() {
-        let story = told(1, "  - destroy: b\n");
+    fn a_replica_that_lost_its_disk_is_not_called_fresh() {
+        let report = explained(1, "  - destroy: b\n");
         assert!(
-            story.starts_with("b is STALE") && story.contains("it lost its disk, and is down."),
-            "{story}"
+            report.starts_with("b is STALE") && report.contains("it lost its disk, and is down."),
+            "{report}"
         );
     }
 
     #[test]
-    fn what_nobody_has_any_more_is_not_put_down_to_a_lack_of_repair() {
+    fn a_write_lost_everywhere_is_not_blamed_on_missing_repair() {
         let lost = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - pause: 1s\n  - destroy: a\n  - heal: all\n";
-        let story = told(1, lost);
+        let report = explained(1, lost);
         assert!(
-            story.contains("b is fresh") && !story.contains("nothing repairs"),
-            "{story}"
+            report.contains("b is fresh") && !report.contains("nothing repairs"),
+            "{report}"
         );
     }
 }

@@ -1,5 +1,5 @@
-//! The event list of a run: which facts have a line, of what category, and with the key or script line that caused them.
-//! `sentences` words the line.
+//! Builds the event list of a run. It decides which facts get a line, their category, and which key
+//! or script line caused them. `sentences` writes the text.
 
 use std::sync::Arc;
 
@@ -26,12 +26,15 @@ use crate::sentences::{
 /// One line of the event list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EventLine {
+    /// The position of the event in the run.
     pub at: RunPosition,
+    /// The kind of the event.
     pub category: EventCategory,
+    /// The description of the event.
     pub text: String,
-    /// The key that caused it, or the script line.
+    /// The key press or script line that caused the event.
     pub cause: Option<Arc<str>>,
-    /// The value it is about, for its colour and shape.
+    /// The value that the event is about, which determines its colour and shape.
     pub value: Option<String>,
     /// The version that a read returned. `None` for a counter or a set, and for other events.
     pub number: Option<u32>,
@@ -43,25 +46,35 @@ pub struct EventLine {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EventCategory {
+    /// A replica accepted a write.
     Write,
+    /// A client received the acknowledgement of a write.
     Acknowledged,
+    /// A read returned a fresh value.
     Read,
+    /// A read missed an acknowledged write.
     StaleRead,
+    /// A replica stored data that it received or saved.
     Stored,
     /// A write, or a request, waits for an earlier write.
     HeldBack,
     /// A replica keeps a write for another, or has handed it back.
     Hinted,
-    /// A coordinator did something beyond asking and answering.
+    /// A coordinator did extra work, beyond sending requests and answering the client.
     Effort,
-    /// A write gave way to a concurrent one.
+    /// A replica discarded a write, for example in favour of a concurrent one.
     Dropped,
+    /// The network dropped a message.
     Died,
+    /// An operation failed, or a replica is suspected to have failed.
     Failed,
-    /// Something went wrong that the line itself names.
+    /// An anomaly, whose kind the text names.
     Anomaly,
+    /// A partition began.
     Partition,
+    /// A partition was healed.
     Healed,
+    /// A setting, a role or a client's connection changed, or the user interfered with a message.
     Knob,
     /// The new status of a replica, or what another believes it to be.
     #[serde(untagged)]
@@ -71,11 +84,12 @@ pub enum EventCategory {
 /// Makes event lines from the facts of a timeline.
 #[derive(Debug, Clone, Copy)]
 pub struct Narrator<'a> {
+    /// The run to describe.
     pub timeline: &'a Timeline,
 }
 
 impl Narrator<'_> {
-    /// The line for a fact, or `None` if people need not see it.
+    /// Returns the line for `fact`, or `None` if the event list does not show such a fact.
     pub fn line(self, fact: &Fact) -> Option<EventLine> {
         self.line_without_text(fact).map(|line| EventLine {
             text: self.text(fact),
@@ -127,9 +141,11 @@ impl Narrator<'_> {
             Answered { op, outcome } => {
                 let operation = ledger.answered(*op);
                 match outcome {
-                    // An answer at once needs no second line.
+                    // A write that is acknowledged at once needs no second line.
                     OperationOutcome::Written(_) => {
-                        operation.filter(|operation| operation.answered > operation.at)?;
+                        if operation.is_none_or(|operation| operation.answered <= operation.at) {
+                            return None;
+                        }
                         EventCategory::Acknowledged
                     }
                     OperationOutcome::Waited { .. } => EventCategory::Acknowledged,
@@ -155,18 +171,25 @@ impl Narrator<'_> {
                 let is_own = ledger
                     .find(*write)
                     .is_some_and(|record| record.coordinator == *node);
-                (!is_own).then_some(EventCategory::Stored)?
+                if is_own {
+                    return None;
+                }
+                EventCategory::Stored
             }
             HeldBack { .. } | Redirected { .. } | Deferred { .. } => EventCategory::HeldBack,
             Dropped {
                 kind, to, carries, ..
             } => {
-                // Gossip that brought nothing new. All replicas have a write that the ledger has forgotten.
+                // Hide dropped gossip that carried nothing new. If the ledger has forgotten a
+                // write, all replicas have it.
                 let record = carries.and_then(|write| ledger.find(write));
                 let had = |since| since <= fact.at.at;
                 let is_redundant =
                     || record.is_none_or(|record| record.reflected(*to).is_some_and(had));
-                (!(kind.is_gossip() && is_redundant())).then_some(EventCategory::Died)?
+                if kind.is_gossip() && is_redundant() {
+                    return None;
+                }
+                EventCategory::Died
             }
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
@@ -246,23 +269,13 @@ impl Narrator<'_> {
     }
 
     fn written(self, write: WriteId) -> Option<Value> {
-        // The initial values have the first names, in the order of the preset.
-        let initial = || {
-            Some(
-                self.timeline
-                    .simulation()
-                    .scenario()
-                    .initial
-                    .get(write.index())?
-                    .1
-                    .clone(),
-            )
-        };
-        self.timeline
-            .ledger()
-            .find(write)
-            .map(|record| record.version.value.clone())
-            .or_else(initial)
+        if let Some(record) = self.timeline.ledger().find(write) {
+            return Some(record.version.value.clone());
+        }
+        // The initial values have the lowest write ids, in the order of the preset.
+        let scenario = self.timeline.simulation().scenario();
+        let (_, value) = scenario.initial.get(write.index())?;
+        Some(value.clone())
     }
 
     /// Why a replica kept one of two versions.
@@ -289,7 +302,8 @@ impl Narrator<'_> {
         }
         let stamp = |write| Some(ledger.find(write)?.version.stamp);
         let equal_stamps = stamp(winner).is_some() && stamp(winner) == stamp(loser);
-        // Replicas compare the contexts of two writes; the ledger knows their clients and the clocks, too.
+        // Replicas compare only the contexts of two writes. The ledger also knows their clients and
+        // clocks.
         match (ledger.overwrite_reason(winner, loser), relation) {
             (Some(LossReason::Rewritten), _) => OverwriteReason::SameClient,
             (Some(LossReason::ClockSkew), _) | (_, Before | After) => {
@@ -300,7 +314,7 @@ impl Narrator<'_> {
         }
     }
 
-    /// A partition with its sides, also once it is healed.
+    /// Describes a partition and its sides, even after it has been healed.
     pub(crate) fn partition(self, id: PartitionId) -> String {
         let simulation = self.timeline.simulation();
         let active = simulation
@@ -316,7 +330,8 @@ impl Narrator<'_> {
         partition_text(id, (made.0.as_deref(), made.1), &simulation.names())
     }
 
-    /// The key or script line behind a fact: behind its operation, or behind the command of its step.
+    /// Returns the key press or script line that started the fact's operation, or that gave the
+    /// command of its step.
     fn cause(self, fact: &Fact, op: Option<OperationId>) -> Option<Arc<str>> {
         let logged = match op {
             Some(op) => self.timeline.logged_op(op),

@@ -1,7 +1,8 @@
 //! Finds the latest notable event of a run, for the caption. `sentences::News` has the words.
 //!
-//! The newest of the last anomaly, operation, fault and promotion is the event. A state that follows
-//! from it, such as a conflict or convergence, takes its place. A busy run reports totals instead.
+//! The event is the newest of the last anomaly, operation, fault and promotion. If it has led to a
+//! notable state, such as a conflict or convergence, that state is reported instead. A busy run
+//! reports totals.
 
 use std::sync::{Arc, PoisonError};
 
@@ -23,7 +24,7 @@ use crate::{
     snapshot::cache::BusyNews,
 };
 
-/// A run is busy if so many operations began within the last [`BUSY_WINDOW`].
+/// A run is busy if this many operations began within the last [`BUSY_WINDOW`].
 const BUSY_OPERATIONS: usize = 12;
 const BUSY_WINDOW: SimDuration = SimDuration::secs(2);
 /// The caption of a busy run stays for this time, and longer if the clock runs fast.
@@ -69,12 +70,12 @@ impl Snapshot {
         state.unwrap_or_else(|| self.event_news(event))
     }
 
-    /// Returns the step of the event that [`Self::news`] tells; 0 if nothing has happened.
+    /// Returns the step of the event that [`Self::news`] reports, or 0 if nothing has happened.
     pub fn news_step(&self) -> u64 {
         self.latest_event().map_or(0, |event| event.at().step)
     }
 
-    /// Returns true while the clock runs and too much happens to tell each event.
+    /// Returns true while the clock runs and too much happens to report each event.
     pub fn is_busy(&self) -> bool {
         if !self.is_running() {
             return false;
@@ -98,13 +99,13 @@ impl Snapshot {
         let promotion = self
             .promotions(MAX_FACTS)
             .next()
-            .filter(|it| self.is_leader(it.node));
-        // Of several events in one step, the last of this list is told.
+            .filter(|promotion| self.is_leader(promotion.node));
+        // If several events share a step, the last one in this list is reported.
         let events = [
             operation,
             self.latest_fault().map(Event::Fault),
             promotion.map(Event::Promotion),
-            self.latest_told_anomaly().map(Event::Anomaly),
+            self.latest_reported_anomaly().map(Event::Anomaly),
         ];
         events
             .into_iter()
@@ -117,17 +118,22 @@ impl Snapshot {
         faults.find(|fault| !matches!(fault.kind, FaultKind::Turned(_)))
     }
 
-    /// A failed operation and split brain have news of their own.
-    fn latest_told_anomaly(&self) -> Option<&Anomaly> {
-        let is_told = |anomaly: &&Arc<Anomaly>| {
+    /// Returns the latest anomaly to report. Failed operations and split brain are left out,
+    /// because they have their own captions.
+    fn latest_reported_anomaly(&self) -> Option<&Anomaly> {
+        let is_reported = |anomaly: &&Arc<Anomaly>| {
             !matches!(
                 anomaly.kind,
                 AnomalyKind::Unavailable | AnomalyKind::SplitBrain
             )
         };
         let anomalies = self.run.ledger().anomalies();
-        let last = anomalies.iter().rev().take(MAX_LOOKBACK).find(is_told)?;
-        let in_step = anomalies.in_step(last.at.step).filter(is_told);
+        let last = anomalies
+            .iter()
+            .rev()
+            .take(MAX_LOOKBACK)
+            .find(is_reported)?;
+        let in_step = anomalies.in_step(last.at.step).filter(is_reported);
         let rank = |anomaly: &&Arc<Anomaly>| {
             let is_main = matches!(
                 anomaly.kind,
@@ -218,7 +224,7 @@ impl Snapshot {
                 .is_none_or(|sql| sql.process == ProcessState::Running)
     }
 
-    /// Each region has a leader of its own, so only two leaders of one group are news.
+    /// Reports two leaders in the same group. Leaders of different regions are normal.
     fn two_leaders(&self) -> Option<News> {
         let policy = self.view.settings.primary();
         let share_group = |one: NodeId, other: NodeId| {
@@ -235,6 +241,7 @@ impl Snapshot {
                 .find(|second| *second > first && share_group(*first, **second))?;
             Some((*first, *second))
         })?;
+
         let promoted = self
             .promotions(MAX_FACTS)
             .next()
@@ -246,8 +253,8 @@ impl Snapshot {
             .iter()
             .rev()
             .take(MAX_LOOKBACK);
-        let both_wrote =
-            anomalies.any(|it| it.kind == AnomalyKind::SplitBrain && Some(it.at) >= promoted);
+        let both_wrote = anomalies
+            .any(|anomaly| anomaly.kind == AnomalyKind::SplitBrain && Some(anomaly.at) >= promoted);
         Some(News::TwoLeaders {
             first: self.short_replica_name(first),
             second: self.short_replica_name(second),
@@ -316,6 +323,7 @@ impl Snapshot {
         if value == missed.text {
             value = format!("an older {value}");
         }
+
         let record = self.run.ledger().record(version.key, version.id);
         let answered_at = anomaly.at.at;
         let lacked_it = |node: &NodeId| {
@@ -337,6 +345,7 @@ impl Snapshot {
         } else {
             Vec::new()
         };
+
         let copy = match self.copy_state(version, stale.replica) {
             // The replica had the write, so the answer came from elsewhere or had left before.
             CopyState::CaughtUp(Some(at)) if at < answered_at && answered.is_empty() => {
@@ -535,7 +544,7 @@ impl Snapshot {
                 Some(self.fault_news(fault))
             }
             _ => self
-                .latest_told_anomaly()
+                .latest_reported_anomaly()
                 .map(|anomaly| self.anomaly_news(anomaly)),
         }
     }

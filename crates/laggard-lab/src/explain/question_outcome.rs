@@ -1,4 +1,5 @@
-//! The right answer to a question for the class, taken from how its read or write really ended, or from a `judge` step.
+//! Finds the correct answer to a question for the class, from the outcome of its read or write, or
+//! from a `judge` step.
 
 use laggard_sim::{
     data::Value,
@@ -7,8 +8,8 @@ use laggard_sim::{
 
 use crate::{Snapshot, class::participants::AnswerState, snapshot::step_focus::answering_step};
 
-/// `after` is the step after the question. The result is worded like a choice if it equals one, and `None` until the
-/// operation is done.
+/// Returns the correct answer to the question just before script step `after`, or `None` until the
+/// operation has ended. An answer that equals one of the choices has that choice's wording.
 pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let steps = snapshot.scenario.script.iter().enumerate().skip(after);
     let mut steps =
@@ -20,6 +21,7 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
         return (*step == index && snapshot.script.next > index)
             .then(|| AnswerState::Known(choice.clone()));
     }
+
     let Some((index, read, expected)) = answering_step(&snapshot.scenario.script, after) else {
         return Some(AnswerState::Unspecified);
     };
@@ -35,6 +37,7 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
             (operation.client, operation.key) == (read.client, read.key)
                 && *operation.act == read.action
         })?;
+
     let right = operation
         .answer
         .as_ref()
@@ -47,13 +50,14 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
                 StepAction::Predict { choices, .. } => Some(choices),
                 _ => None,
             });
+        let offered = offered.map_or(&[][..], |choices| &choices[..]);
         let chosen = offered
-            .into_iter()
-            .flatten()
+            .iter()
             .map(|choice| &*choice.text)
             .find(|text| right.contains(text));
         return Some(AnswerState::Known(chosen.unwrap_or(general).into()));
     }
+
     let sorted = |mut values: Vec<Value>| {
         values.sort();
         values
@@ -63,7 +67,7 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
         .iter()
         .flat_map(|version| version.value.elements());
     let found = sorted(found.cloned().collect());
-    // The preset has the values in the order of the choice.
+    // Prefer the preset's list, because it has the values in the same order as the choice.
     let expected = expected.filter(|expected| sorted(expected.to_vec()) == found);
     Some(AnswerState::Known(
         PredictionChoice::describe(expected.unwrap_or(&found)).into(),

@@ -5,7 +5,7 @@ use laggard_sim::action::Condition;
 
 use crate::{Narrator, StatusMessage, diagnosis::Diagnosis};
 
-/// People wait for this diagnosis, so it is short.
+/// The step limit of the diagnosis. It is low, because the user waits for the result.
 const MAX_DIAGNOSIS_STEPS: u64 = 10_000;
 
 pub(crate) fn quiescence_message(timeline: &Timeline) -> Option<StatusMessage> {
@@ -27,7 +27,8 @@ pub(crate) fn is_quiescent(timeline: &Timeline) -> bool {
         && !simulation.status_may_change()
 }
 
-/// Why `condition` can hold only after a command. `None` if it holds already, or may hold later by itself.
+/// Explains why `condition` cannot become true without a command. Returns `None` if it holds
+/// already, or may come to hold by itself.
 pub fn why_never(condition: &Condition, timeline: &Timeline) -> Option<StatusMessage> {
     let simulation = timeline.simulation();
     // Purging a tombstone can make a condition true.

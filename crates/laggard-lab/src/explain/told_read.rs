@@ -1,4 +1,5 @@
-//! What people mean when they ask why: the latest anomaly, or the read that the script just judged.
+//! Chooses what to explain when the user asks why: the latest anomaly, or the read that the script
+//! has just judged.
 
 use std::sync::Arc;
 
@@ -10,13 +11,16 @@ use laggard_sim::{KeyId, NodeId, OperationId, action::KeyOperation};
 
 use crate::{diagnosis::DiagnosisSubject, snapshot::freshness::find_conflicts};
 
+/// The read that was reported to the user last, and that a question may refer to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ToldRead {
+    /// The read operation.
     pub op: OperationId,
     /// The replica that answered. Routing and redirection may lead away from the client's own.
     pub node: NodeId,
+    /// The key that was read.
     pub key: KeyId,
-    /// The present sentence of the script is about it.
+    /// True if the script's current sentence is about this read.
     pub is_judged: bool,
 }
 
@@ -24,7 +28,9 @@ impl ToldRead {
     /// `None` unless the operation is a read that has ended.
     pub fn of(timeline: &Timeline, op: OperationId) -> Option<Self> {
         let operation = timeline.history().operation(op)?;
-        (*operation.act == KeyOperation::Read && operation.returned.is_some()).then_some(())?;
+        if *operation.act != KeyOperation::Read || operation.returned.is_none() {
+            return None;
+        }
         Some(Self {
             op,
             node: *operation.contacts.last()?,
@@ -51,30 +57,32 @@ impl ToldRead {
                 .in_step(now.step)
                 .next()
                 .is_some();
-        let is_told = (operation.returned?.at.at == now.at || is_kept) && !has_other_news;
-        Self::of(timeline, logged.op).filter(|_| is_told)
+        let is_current = operation.returned?.at.at == now.at || is_kept;
+        if !is_current || has_other_news {
+            return None;
+        }
+        Self::of(timeline, logged.op)
     }
 
-    /// The anomaly of the read, else the present state of its replica.
+    /// Returns the anomaly of the read if it has one, and otherwise the current state of its
+    /// replica.
     pub fn subject(&self, timeline: &Timeline) -> DiagnosisSubject {
         let returned = timeline
             .history()
             .operation(self.op)
             .and_then(|operation| operation.returned);
-        let anomalies = returned
-            .into_iter()
-            .flat_map(|it| timeline.ledger().anomalies().in_step(it.at.step));
-        let is_own = |anomaly: &&Arc<Anomaly>| anomaly.op == Some(self.op);
-        let anomaly = anomalies.filter(is_own).last().cloned();
-        anomaly.map_or_else(
-            || DiagnosisSubject::at(timeline, self.node, self.key),
-            DiagnosisSubject::Anomaly,
-        )
+        if let Some(returned) = returned {
+            let in_step = timeline.ledger().anomalies().in_step(returned.at.step);
+            if let Some(own) = in_step.filter(|anomaly| anomaly.op == Some(self.op)).last() {
+                return DiagnosisSubject::Anomaly(Arc::clone(own));
+            }
+        }
+        DiagnosisSubject::at(timeline, self.node, self.key)
     }
 }
 
-/// Returns the anomaly that a question without a subject is about: that of the told read, or else
-/// the latest one. Returns `None` if a conflict or a read that the script judged is newer.
+/// Returns the anomaly to explain when the user names no subject: that of the reported read, or
+/// else the latest one. Returns `None` if a conflict or a read that the script judged is newer.
 pub(crate) fn anomaly_to_explain(
     timeline: &Timeline,
     told: Option<ToldRead>,

@@ -22,9 +22,9 @@ use crate::{
     text::clip,
 };
 
-/// The columns that a sentence spends on a value at most.
+/// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;
-/// The same for the name of a replica, a client or a key.
+/// The maximum width of the name of a replica, a client or a key, in columns.
 const NAME_WIDTH: usize = 12;
 /// A search for a conflict compares at most this many different states.
 const MAX_COMPARED_STATES: usize = 8;
@@ -136,8 +136,8 @@ impl Snapshot {
     pub(crate) fn copy_state(&self, version: &Version, node: NodeId) -> CopyState {
         let simulation = self.run.simulation();
         let ledger = self.run.ledger();
-        let story = explain(node, version.key, simulation, ledger);
-        let is_missing = story
+        let report = explain(node, version.key, simulation, ledger);
+        let is_missing = report
             .staleness
             .is_some_and(|stale| stale.missing.contains(&version.id));
         let rule = simulation.settings().conflict_resolution(version.key);
@@ -155,7 +155,7 @@ impl Snapshot {
                 CopyState::NotApplied
             }
             NodeStatus::Up => {
-                let trace = story.traces.iter().find(|trace| trace.write == version.id);
+                let trace = report.traces.iter().find(|trace| trace.write == version.id);
                 trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(trace))
             }
         }
@@ -194,8 +194,11 @@ impl Snapshot {
         };
         let missed = if let Some(staleness) = &read.staleness {
             let operations = self.operations.operations.iter().rev();
-            let mut writes = operations
-                .filter(|it| it.write().is_some_and(|id| staleness.missing.contains(&id)));
+            let mut writes = operations.filter(|write| {
+                write
+                    .write()
+                    .is_some_and(|id| staleness.missing.contains(&id))
+            });
             match writes.clone().find(|write| write.client == read.client) {
                 Some(own) => Some((own, MissedWrite::Own)),
                 None => writes

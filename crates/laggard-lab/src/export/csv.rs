@@ -1,5 +1,5 @@
-//! CSV by RFC 4180: a header, then a line for each operation, ended by CR LF; a field with a comma, a quote or a line
-//! break stands in quotes. Blanks separate the items of a list, and an unknown value is empty. Times are nanoseconds.
+//! Writes CSV as in RFC 4180: a header, then one line for each operation, each ended by CR LF.
+//! Spaces separate the items of a list, an unknown value is empty, and times are in nanoseconds.
 
 use laggard_run::check::run_history::{RunHistory, RunOperation};
 use laggard_sim::{DisplayNames, KeyId, OperationOutcome};
@@ -10,64 +10,86 @@ use super::words;
 type CsvColumn = (&'static str, fn(&RunOperation, &DisplayNames) -> String);
 
 const COLUMNS: [CsvColumn; 23] = [
-    ("op", |one, _| one.op.0.to_string()),
-    ("client", |one, names| words::client_name(one.client, names)),
-    ("key", |one, names| names.key(one.key).to_owned()),
-    ("action", |one, _| one.act.verb().to_owned()),
-    ("value", |one, _| or_empty(one.act.argument())),
-    ("level", |one, _| one.level.to_string()),
-    ("required", |one, _| one.required.to_string()),
-    ("contacts", |one, names| {
-        names.nodes(&one.contacts).join(" ")
+    ("op", |operation, _| operation.op.0.to_string()),
+    ("client", |operation, names| {
+        words::client_name(operation.client, names)
     }),
-    ("coordinator", |one, names| {
-        or_empty(one.coordinator.map(|node| names.node(node)))
+    ("key", |operation, names| {
+        names.key(operation.key).to_owned()
     }),
-    ("asked", |one, names| names.nodes(&one.asked).join(" ")),
-    ("answered", |one, names| {
-        names.nodes(&one.answered).join(" ")
+    ("action", |operation, _| operation.act.verb().to_owned()),
+    ("value", |operation, _| or_empty(operation.act.argument())),
+    ("level", |operation, _| operation.level.to_string()),
+    ("required", |operation, _| operation.required.to_string()),
+    ("contacts", |operation, names| {
+        names.nodes(&operation.contacts).join(" ")
     }),
-    ("invoked_step", |one, _| one.invoked.at.step.to_string()),
-    ("invoked_ns", |one, _| one.invoked.at.at.0.to_string()),
-    ("returned_step", |one, _| {
-        or_empty(one.returned.map(|returned| returned.at.step))
+    ("coordinator", |operation, names| {
+        or_empty(operation.coordinator.map(|node| names.node(node)))
     }),
-    ("returned_ns", |one, _| {
-        or_empty(one.returned.map(|returned| returned.at.at.0))
+    ("asked", |operation, names| {
+        names.nodes(&operation.asked).join(" ")
     }),
-    ("outcome", |one, _| {
-        words::outcome_name(one.outcome()).to_owned()
+    ("answered", |operation, names| {
+        names.nodes(&operation.answered).join(" ")
     }),
-    ("answer", |one, _| {
-        or_empty(one.answer.as_ref().map(crate::sentences::outcome_name))
+    ("invoked_step", |operation, _| {
+        operation.invoked.at.step.to_string()
     }),
-    ("result", |one, _| match &one.answer {
+    ("invoked_ns", |operation, _| {
+        operation.invoked.at.at.0.to_string()
+    }),
+    ("returned_step", |operation, _| {
+        or_empty(operation.returned.map(|returned| returned.at.step))
+    }),
+    ("returned_ns", |operation, _| {
+        or_empty(operation.returned.map(|returned| returned.at.at.0))
+    }),
+    ("outcome", |operation, _| {
+        words::outcome_name(operation.outcome()).to_owned()
+    }),
+    ("answer", |operation, _| {
+        or_empty(
+            operation
+                .answer
+                .as_ref()
+                .map(crate::sentences::outcome_name),
+        )
+    }),
+    ("result", |operation, _| match &operation.answer {
         Some(OperationOutcome::Found(held)) => {
             list(held.versions().iter().map(|version| &version.value))
         }
         _ => String::new(),
     }),
-    ("versions", |one, _| {
-        list(one.versions().iter().map(|version| version.id))
+    ("versions", |operation, _| {
+        list(operation.versions().iter().map(|version| version.id))
     }),
-    ("write", |one, _| or_empty(one.write())),
-    ("context", |one, names| {
+    ("write", |operation, _| or_empty(operation.write())),
+    ("context", |operation, names| {
         let entry = |(actor, counter): (String, u32)| format!("{actor}:{counter}");
         let entries = |vector| list(words::vector_entries(vector, names).into_iter().map(entry));
         list(
-            one.versions()
+            operation
+                .versions()
                 .iter()
                 .map(|version| format!("{{{}}}", entries(&version.context))),
         )
     }),
-    ("stale_versions", |one, _| {
-        or_empty(one.staleness.as_ref().map(|staleness| staleness.versions))
-    }),
-    ("stale_ns", |one, _| {
+    ("stale_versions", |operation, _| {
         or_empty(
-            one.staleness
+            operation
+                .staleness
                 .as_ref()
-                .map(|late| one.invoked.at.at.since(late.since).0),
+                .map(|staleness| staleness.versions),
+        )
+    }),
+    ("stale_ns", |operation, _| {
+        or_empty(
+            operation
+                .staleness
+                .as_ref()
+                .map(|late| operation.invoked.at.at.since(late.since).0),
         )
     }),
 ];
@@ -95,7 +117,7 @@ fn row(fields: &[String; 23]) -> String {
     fields.each_ref().map(|field| csv_field(field)).join(",") + "\r\n"
 }
 
-/// In quotes if RFC 4180 asks for them.
+/// Returns `text` as a CSV field, quoted if RFC 4180 requires it.
 pub fn csv_field(text: &str) -> String {
     let is_plain = !text.contains([',', '"', '\r', '\n']);
     if is_plain {
