@@ -7,7 +7,7 @@ use std::{
 };
 
 use laggard_lab::search::{
-    FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script,
+    FaultKind, FoundPreset, ScriptSearch, SearchError, SearchOptions, SearchOutcome, without_script,
 };
 use laggard_preset::{
     document::is_forbidden,
@@ -34,7 +34,7 @@ const OTHER_NAME: &str = "remove it, or give -o another name";
 const MAX_NAME_PART: usize = 40;
 
 pub(super) fn find(args: &FindArgs) -> CliResult {
-    let error = |why: String| format!("error: {why}");
+    let error = |why: SearchError| format!("error: {why}");
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));
     if let Some(path) = args
@@ -105,7 +105,7 @@ fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
     }
 }
 
-fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, String> {
+fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, SearchError> {
     if !io::stderr().is_terminal() {
         return search.run(&|_| ());
     }

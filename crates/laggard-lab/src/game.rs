@@ -1,16 +1,23 @@
-//! `laggard play`: the script of a level tells a story, and the player disturbs it as a network would.
+//! The game `laggard play`. A level runs a script, and the player disturbs it as a network would.
 //!
 //! ```text
-//! turn      what is about to happen            moves     what the player may do then, as commands
-//! run       the story, step by step            position  a run at a turn; a move or a pass gives the next one
-//! search    every way to spend the moves       defence   the same attack with another setting, and the price
-//! check     is a level what it claims?         levels    the levels that come with the program
-//! words     turns and moves as text            log       what has happened, for newcomers
-//! breach    why an attack works
-//! session   a player's way through the levels  page      each stage of it as text and choices
+//! levels    a level and its name
+//! turn      the event that is about to happen
+//! moves     what the player may do at a turn, as commands
+//! run       runs the script step by step
+//! position  a run at a turn; a move or a pass gives the next position
+//! search    tries every sequence of moves
+//! defence   repeats an attack against a changed setting, and measures its cost
+//! check     verifies what a level claims about itself
+//! breach    explains why an attack works
+//! words     describes turns and moves
+//! log       lists the events in words for beginners
+//! session   a player's progress through the levels
+//! page      presents each stage of a session as text and choices
 //! ```
 //!
-//! A level has few turns and few moves, so the search is complete: it plays the same positions as the player.
+//! A level has few turns and few moves, so the search can try every position that the player can
+//! reach.
 
 mod breach;
 mod check;

@@ -13,4 +13,4 @@ pub(crate) mod goal_attempt;
 mod submission;
 mod yaml_values;
 
-pub use challenge::{Challenge, GradeResult, SubmissionGrade};
+pub use challenge::{Challenge, ChallengeError, GradeResult, SubmissionGrade};

@@ -2,10 +2,11 @@
 //! preset.
 //!
 //! ```text
-//! preset ── cluster ──► random schedules ── goal holds ──► shrink, search again with less ──► text ── lab::run ──► proven
+//! preset ─► its cluster ─► random schedules ─► goal holds ─► shrink ─► new preset ─► verify
 //! ```
 
 mod cluster;
+mod error;
 mod fault_kind;
 mod finder;
 mod found_preset;
@@ -15,5 +16,6 @@ mod schedule;
 mod shrink;
 
 pub use cluster::without_script;
+pub use error::{GoalProblem, SearchError};
 pub use fault_kind::FaultKind;
 pub use finder::{FoundPreset, ScriptSearch, SearchOptions, SearchOutcome};

@@ -1,4 +1,5 @@
-//! Floor 5: what many runs add up to. Sums are integers, so the same runs give the same figures on every machine.
+//! Statistics over many runs. Sums are integers, so the same runs give the same figures on every
+//! machine.
 //!
 //! ```text
 //! one run ──► RunFigures ──► PooledFigures ──► FigureEstimates ──► FigureTable, BarPlot, CureRanking

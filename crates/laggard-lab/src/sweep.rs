@@ -1,4 +1,5 @@
-//! Floor 6: plays settings against seeds on all cores, in shards that survive a kill. `docs/many-runs.md` has the rules.
+//! Plays every combination of settings and seeds on all cores. The work can be split into shards,
+//! which resume after their process is killed.
 //!
 //! ```text
 //! SweepPlan ──► runs, by seed and then by setting ──► a shard's file ──► ShardSet ──┐
@@ -11,6 +12,6 @@ mod row;
 mod shard_file;
 
 pub use merge::{MergeError, ShardSet};
-pub use plan::{SeedRange, ShardIndex, SweepAxis, SweepPlan, SweepVariant};
+pub use plan::{SeedRange, ShardIndex, SweepArgumentError, SweepAxis, SweepPlan, SweepVariant};
 pub use row::{RowFormat, SweepRow, VariantSettings, columns};
 pub use shard_file::{ShardName, ShardWriter};

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    BlockedBy, DropReason, EventKind, Fact, MessageId, NodeId, Probability, SharedSort, Simulation,
+    BlockedBy, DropReason, EventKind, MessageId, NodeId, Probability, SharedSort, Simulation,
     action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
     net::{LinkChange, LinkSelector},
 };

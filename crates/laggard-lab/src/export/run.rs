@@ -12,9 +12,14 @@ use serde::Deserialize;
 use super::{csv, edn, json, shiviz};
 use crate::Snapshot;
 
+/// The file format of an export.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
+#[expect(
+    missing_docs,
+    reason = "doc comments on the variants would change the JSON Schema of the HTTP interface"
+)]
 pub enum ExportFormat {
     Shiviz,
     Edn,
@@ -26,7 +31,9 @@ pub enum ExportFormat {
 /// A run with its whole history.
 #[derive(Debug)]
 pub struct ExportedRun {
+    /// The run at its end.
     pub timeline: Timeline,
+    /// All operations and faults of the run.
     pub history: RunHistory,
     shiviz: Option<String>,
 }
@@ -34,13 +41,19 @@ pub struct ExportedRun {
 /// Why a run cannot be exported.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ExportError {
-    /// The preset has no key of that name; with the keys that it has.
+    /// The preset has no key with the requested name. The list holds the keys that it has.
     NoSuchKey(Vec<Arc<str>>),
+    /// The history does not fit any model that the EDN format can express.
     Unmodelled(Unmodelled),
     /// The timeline has forgotten the beginning of the run.
     CannotReplay(CannotTravel),
 }
 
+/// Returns the key called `name`.
+///
+/// # Errors
+///
+/// Fails if the simulation has no such key.
 pub fn find_key(simulation: &Simulation, name: &str) -> Result<KeyId, ExportError> {
     let keys = simulation.keys();
     let index = keys.iter().position(|key| **key == *name);
@@ -58,6 +71,10 @@ impl ExportedRun {
     }
 
     /// Replays a session up to the present instant.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the timeline has dropped the start of the run.
     pub fn from_snapshot(snapshot: &Snapshot, format: ExportFormat) -> Result<Self, ExportError> {
         let log = snapshot
             .commands_so_far()
@@ -93,7 +110,12 @@ impl ExportedRun {
         }
     }
 
-    /// The run as text. `key` limits it to one key's operations, in formats that have operations.
+    /// Returns the run as text. `key` limits it to one key's operations, except in the ShiViz
+    /// format.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `key` does not exist, or if EDN cannot express the history.
     pub fn text(&self, format: ExportFormat, key: Option<&str>) -> Result<String, ExportError> {
         let simulation = self.timeline.simulation();
         let key = key.map(|name| find_key(simulation, name)).transpose()?;

@@ -1,5 +1,6 @@
-//! ShiViz: two lines for each event, its text and then its host with a vector clock. The first line of the file is the
-//! expression that parses it, the second is empty (it would separate several runs).
+//! Writes a log for ShiViz. Each event has two lines: its text, then its host with a vector clock.
+//! The first line of the file is the regular expression that parses it. The second line is empty,
+//! because the file holds only one run.
 //!
 //! ```text
 //! alice  asks ────┐                        ┌──── hears        clients and replicas are hosts; a client stands
@@ -24,8 +25,9 @@ use crate::{
     sentences::{outcome_name, partition_name},
 };
 
-/// Anchored, for an event's text might look like a host with its clock. No part may be empty, so that a pasted file parses
-/// like an uploaded one: there, the first two lines belong to the text.
+/// The expression is anchored, because an event's text might look like a host with its clock. No
+/// group may match the empty string, so that the two header lines are skipped if a user pastes the
+/// file instead of uploading it.
 const PARSER_REGEX: &str = r"^(?<event>.+)\n(?<host>\S+) (?<clock>\{.*\})$";
 
 /// For each host, the number of its events that are known.
@@ -34,14 +36,21 @@ type VectorClock = BTreeMap<usize, u64>;
 /// Turns the facts of a run into events.
 #[derive(Debug, Default)]
 pub(super) struct ShivizLog {
-    /// Replicas, then clients: names without blanks, each once.
+    /// The unique names of the replicas and then of the clients, without spaces.
     hosts: Vec<String>,
     replicas: usize,
     clocks: Vec<VectorClock>,
-    events: Vec<(String, usize, VectorClock)>,
-    /// The send event of each message on its way.
+    events: Vec<ShivizEvent>,
+    /// The index of the send event of each message in flight.
     sent: BTreeMap<MessageId, usize>,
     pending: BTreeMap<OperationId, PendingOperation>,
+}
+
+#[derive(Debug)]
+struct ShivizEvent {
+    text: String,
+    host: usize,
+    clock: VectorClock,
 }
 
 /// An operation that has not been answered.
@@ -94,17 +103,20 @@ impl ShivizLog {
         self.replicas + usize::from(client.0)
     }
 
-    /// Adds an event on `host`, which gets to know everything that was known at the event `after`.
+    /// Adds an event on `host` that causally follows the event `after`. Returns its index.
     fn add_event(&mut self, host: usize, text: &str, after: Option<usize>) -> usize {
-        if let Some((_, _, known)) = after.and_then(|event| self.events.get(event)) {
-            for (other, count) in known {
+        if let Some(cause) = after.and_then(|event| self.events.get(event)) {
+            for (other, count) in &cause.clock {
                 let own = self.clocks[host].entry(*other).or_default();
                 *own = (*own).max(*count);
             }
         }
         *self.clocks[host].entry(host).or_default() += 1;
-        self.events
-            .push((one_line(text), host, self.clocks[host].clone()));
+        self.events.push(ShivizEvent {
+            text: one_line(text),
+            host,
+            clock: self.clocks[host].clone(),
+        });
         self.events.len() - 1
     }
 
@@ -120,7 +132,8 @@ impl ShivizLog {
         );
     }
 
-    /// The first event on the replica that the client asked follows the request.
+    /// Returns the client's request event if `node` is the replica that it asked and has not
+    /// reacted yet.
     fn take_request_event(&mut self, op: OperationId, node: NodeId) -> Option<usize> {
         self.pending
             .get_mut(&op)
@@ -223,8 +236,8 @@ impl ShivizLog {
                     .sent
                     .remove(message)
                     .and_then(|event| self.events.get_mut(event));
-                if let Some((text, ..)) = event {
-                    let _ = write!(text, " ({end})");
+                if let Some(event) = event {
+                    let _ = write!(event.text, " ({end})");
                 }
             }
             EventKind::Answered { op, outcome } => self.record_answer(*op, outcome),
@@ -258,7 +271,7 @@ impl ShivizLog {
             OperationOutcome::Found(held) => {
                 let versions = held.versions().iter();
                 let values: Vec<String> = versions
-                    .map(|it| format!("{} ({})", it.value, it.id))
+                    .map(|version| format!("{} ({})", version.value, version.id))
                     .collect();
                 if values.is_empty() {
                     "nothing is there".to_owned()
@@ -292,7 +305,12 @@ impl ShivizLog {
 
     pub(super) fn text(&self) -> String {
         let mut text = format!("{PARSER_REGEX}\n\n");
-        for (event, host, clock) in &self.events {
+        for ShivizEvent {
+            text: event,
+            host,
+            clock,
+        } in &self.events
+        {
             // A clock begins with its host's own count.
             let own = clock.iter().filter(|(other, _)| *other == host);
             let others = clock.iter().filter(|(other, _)| *other != host);

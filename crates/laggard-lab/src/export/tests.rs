@@ -1,4 +1,4 @@
-//! Written runs, read back by readers of their own.
+//! Exports runs and reads them back with independent parsers.
 
 use std::{collections::BTreeMap, num::NonZeroUsize, sync::Arc};
 
@@ -28,7 +28,8 @@ fn written(scenario: &Arc<Scenario>, format: ExportFormat) -> String {
         .unwrap_or_else(|refused| panic!("{refused:?}"))
 }
 
-/// What ShiViz finds in a text: all that the expression matches, one match after another, lines being lines.
+/// Returns the events that ShiViz finds in `text`: all successive matches of `expression` in
+/// multi-line mode.
 fn matched(expression: &str, text: &str) -> String {
     let expression = regex_lite::Regex::new(&format!("(?m){expression}")).expect("an expression");
     let event = |found: regex_lite::Captures<'_>| {
@@ -44,13 +45,13 @@ fn matched(expression: &str, text: &str) -> String {
         .join("\n")
 }
 
-/// The rules of ShiViz, by somebody who knows nothing of how a log is made. Gives hosts and events.
+/// Checks `log` against the rules of ShiViz. Returns the numbers of hosts and of events.
 #[track_caller]
-fn is_for_shiviz(log: &str) -> (usize, usize) {
+fn check_shiviz_log(log: &str) -> (usize, usize) {
     let (expression, rest) = log.split_once('\n').expect("an expression");
     let uploaded = rest.strip_prefix('\n').expect("no delimiter");
-    // An upload puts the two lines away. Who pastes the file leaves them in the text, and maybe the expression that is
-    // there already.
+    // An upload strips the two header lines. Pasting keeps them in the text, and may use ShiViz's
+    // default expression.
     let own = r"(?<event>.*)\n(?<host>\S*) (?<clock>\{.*\})";
     for (expression, text) in [(expression, uploaded), (expression, log), (own, log)] {
         assert_eq!(matched(expression, text), uploaded.trim_end());
@@ -82,7 +83,7 @@ fn is_for_shiviz(log: &str) -> (usize, usize) {
         assert!(clock.values().all(|count| *count > 0), "zeros are left out");
         *before = clock.clone();
         for (other, count) in clock {
-            // Whoever knows of an event comes after it, and so knows all that it knew.
+            // A clock can only refer to events that appeared earlier in the log.
             let known = last
                 .get(&other)
                 .and_then(|theirs| theirs.get(&other))
@@ -106,7 +107,7 @@ fn is_for_shiviz(log: &str) -> (usize, usize) {
 #[test]
 fn every_preset_is_a_log_that_shiviz_reads() {
     for (name, scenario) in presets().filter(|(_, scenario)| scenario.workload.is_none()) {
-        let (hosts, events) = is_for_shiviz(&written(&scenario, ExportFormat::Shiviz));
+        let (hosts, events) = check_shiviz_log(&written(&scenario, ExportFormat::Shiviz));
         assert!(
             hosts >= 2 && events >= 10,
             "{name}: {hosts} hosts, {events} events"
@@ -114,7 +115,7 @@ fn every_preset_is_a_log_that_shiviz_reads() {
     }
 }
 
-/// What a receiver knows of the sender is at least the sending itself.
+/// The clock of a receive event includes the clock of its send event.
 #[test]
 fn a_receive_comes_after_its_send() {
     let log = written(
@@ -164,7 +165,7 @@ fn names_with_blanks_and_names_given_twice_are_hosts_of_their_own() {
     }
     scenario.clients[0].name = "c".into();
     scenario.clients[1].name = "".into();
-    let (hosts, _) = is_for_shiviz(&written(&Arc::new(scenario), ExportFormat::Shiviz));
+    let (hosts, _) = check_shiviz_log(&written(&Arc::new(scenario), ExportFormat::Shiviz));
     assert_eq!(hosts, 5);
 }
 
@@ -210,7 +211,9 @@ fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
                 .unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
             assert_eq!(verdicts(modelled.model, read.operations), itself, "{name}");
             judged += 1;
-            violated += usize::from(itself.iter().any(|(_, verdict)| *verdict == "violated"));
+            if itself.iter().any(|(_, verdict)| *verdict == "violated") {
+                violated += 1;
+            }
         }
     }
     assert!(
@@ -258,8 +261,9 @@ fn a_process_whose_outcome_is_unknown_does_nothing_more() {
             .parse::<u64>()
             .expect("a number")
     };
-    // Two clients and who writes the first value: three threads. alice is 0, then 3, then 6.
-    let told: Vec<(u64, bool)> = mine
+    // The two clients and the writer of the initial value make three threads, so alice's process
+    // number goes from 0 to 3 to 6.
+    let exported: Vec<(u64, bool)> = mine
         .iter()
         .map(|line| (process(line), line.contains(":type :info")))
         .collect();
@@ -274,9 +278,9 @@ fn a_process_whose_outcome_is_unknown_does_nothing_more() {
         (1, false),
         (6, false),
     ];
-    assert_eq!(told[..9], expected, "{text}");
+    assert_eq!(exported[..9], expected, "{text}");
     let mut ended = Vec::new();
-    for (process, unknown) in told {
+    for (process, unknown) in exported {
         assert!(!ended.contains(&process), "{process} goes on");
         if unknown {
             ended.push(process);
@@ -292,14 +296,19 @@ fn a_process_whose_outcome_is_unknown_does_nothing_more() {
 #[test]
 fn a_history_knows_who_was_asked_and_who_answered() {
     let run = ExportedRun::from_scenario(&scenario(TIMEOUTS), Seed(1), ExportFormat::Json);
-    let told: Vec<String> = run.history.operations.iter().map(who).collect();
+    let exported: Vec<String> = run
+        .history
+        .operations
+        .iter()
+        .map(describe_replicas)
+        .collect();
     let expected = [
         "n0 asks 0 1 2, hears 0 1: Unknown",
         "n0 asks 0 1 2, hears 0 1: Unknown",
         "n2 asks 2 0 1, hears 2: Unknown",
     ];
-    assert_eq!(told[..3], expected);
-    let last = told.last().expect("operations");
+    assert_eq!(exported[..3], expected);
+    let last = exported.last().expect("operations");
     assert!(
         last.starts_with("n2 asks 2 0 1, hears 2 ") && last.ends_with(": Ok"),
         "{last}"
@@ -307,7 +316,7 @@ fn a_history_knows_who_was_asked_and_who_answered() {
     assert_eq!(run.history.faults.len(), 4);
 }
 
-fn who(operation: &RunOperation) -> String {
+fn describe_replicas(operation: &RunOperation) -> String {
     let list = |nodes: &[laggard_sim::NodeId]| {
         nodes
             .iter()
@@ -326,7 +335,7 @@ fn who(operation: &RunOperation) -> String {
     )
 }
 
-/// A reader of RFC 4180.
+/// Parses CSV as in RFC 4180.
 fn table(text: &str) -> Vec<Vec<String>> {
     let mut rows = Vec::new();
     let mut row = vec![String::new()];
@@ -371,35 +380,38 @@ fn every_preset_is_json_that_names_its_schema_and_agrees_with_the_history() {
     for (name, scenario) in presets() {
         let run = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Json);
         let text = run.text(ExportFormat::Json, None).expect("JSON");
-        let told: serde_json::Value = serde_json::from_str(&text).expect("JSON");
-        assert_eq!(told["schema"], "laggard-history/2");
-        let operations = told["operations"].as_array().expect("operations");
+        let exported: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+        assert_eq!(exported["schema"], "laggard-history/2");
+        let operations = exported["operations"].as_array().expect("operations");
         assert_eq!(operations.len(), run.history.operations.len(), "{name}");
         assert_eq!(
-            told["faults"].as_array().map(Vec::len),
+            exported["faults"].as_array().map(Vec::len),
             Some(run.history.faults.len())
         );
         let tally = run.timeline.ledger().tally;
         let count = |test: &dyn Fn(&serde_json::Value) -> bool| {
-            operations.iter().filter(|one| test(one)).count() as u64
+            operations
+                .iter()
+                .filter(|operation| test(operation))
+                .count() as u64
         };
         assert_eq!(
-            count(&|one| one["action"] == "read" && one["outcome"] == "ok"),
+            count(&|operation| operation["action"] == "read" && operation["outcome"] == "ok"),
             tally.reads,
             "{name}"
         );
         assert_eq!(
-            count(&|one| one["action"] != "read" && one["outcome"] == "ok"),
+            count(&|operation| operation["action"] != "read" && operation["outcome"] == "ok"),
             tally.writes,
             "{name}"
         );
         assert_eq!(
-            count(&|one| !one["staleness"].is_null()),
+            count(&|operation| !operation["staleness"].is_null()),
             tally.stale_reads,
             "{name}"
         );
         assert_eq!(
-            count(&|one| one["outcome"] == "fail"),
+            count(&|operation| operation["outcome"] == "fail"),
             tally.refused,
             "{name}"
         );
@@ -411,17 +423,22 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
     for (name, scenario) in presets() {
         let history =
             ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Json).history;
-        let failed = |one: &&RunOperation| one.outcome() == laggard_history::HistoryOutcome::Fail;
+        let failed = |operation: &&RunOperation| {
+            operation.outcome() == laggard_history::HistoryOutcome::Fail
+        };
         assert!(
             history
                 .operations
                 .iter()
                 .filter(failed)
-                .all(|one| one.accepted.is_none()),
+                .all(|operation| operation.accepted.is_none()),
             "{name}"
         );
-        let invoked = history.operations.iter().map(|one| one.invoked);
-        let returned = history.operations.iter().filter_map(|one| one.returned);
+        let invoked = history.operations.iter().map(|operation| operation.invoked);
+        let returned = history
+            .operations
+            .iter()
+            .filter_map(|operation| operation.returned);
         let mut points: Vec<_> = invoked
             .chain(returned)
             .chain(history.faults.iter().map(|fault| fault.at))

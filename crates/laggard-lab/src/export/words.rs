@@ -1,4 +1,4 @@
-//! Names and short words for what a history has.
+//! Names and short descriptions that the export formats share.
 
 use std::fmt::Write as _;
 
@@ -8,7 +8,7 @@ use laggard_sim::{ClientId, DisplayNames, KeyId, action::Command, data::VersionV
 
 use crate::sentences::{config_text, partition_name, partition_text};
 
-/// `ann#2` is the second client of that name.
+/// Returns a unique name for a client. The second client called `ann` is `ann#2`.
 pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
     let name = names.client(client);
     match (0..client.index())
@@ -47,7 +47,7 @@ pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
     }
 }
 
-/// The name of a fault, and what it hit.
+/// Returns the name of a fault and a description of what it affected.
 pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
     match kind {
         FaultKind::Partition { id, name, shape } => (

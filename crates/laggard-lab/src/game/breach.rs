@@ -357,7 +357,7 @@ impl Breach<'_> {
         Some(text)
     }
 
-    /// Says which replicas stood behind the acknowledgement of `write`.
+    /// Describes which replicas had `write` when it was acknowledged.
     fn confirmation(&self, write: WriteId) -> Option<String> {
         let (operation, version) = self.write(write)?;
         let returned = operation.returned?.at;
@@ -390,7 +390,9 @@ impl Breach<'_> {
     }
 
     fn write(&self, write: WriteId) -> Option<(&RunOperation, &Arc<Version>)> {
-        let operation = self.operations().find(|it| it.write() == Some(write))?;
+        let operation = self
+            .operations()
+            .find(|operation| operation.write() == Some(write))?;
         Some((operation, &operation.accepted.as_ref()?.version))
     }
 
@@ -400,8 +402,9 @@ impl Breach<'_> {
         client: Option<ClientId>,
     ) -> Option<&RunOperation> {
         self.operations()
-            .filter(|it| it.act.kind() == kind && client.is_none_or(|client| it.client == client))
-            .max_by_key(|it| it.returned)
+            .filter(|operation| operation.act.kind() == kind)
+            .filter(|operation| client.is_none_or(|client| operation.client == client))
+            .max_by_key(|operation| operation.returned)
     }
 
     fn operations(&self) -> impl DoubleEndedIterator<Item = &RunOperation> {

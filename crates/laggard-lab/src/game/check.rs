@@ -1,4 +1,5 @@
-//! `laggard check` and `laggard play --solve` for a level: the search judges what the level claims.
+//! Checks the claims of a level with a complete search, for `laggard check` and `laggard play
+//! --solve`.
 
 use std::{fmt::Write as _, sync::Arc};
 
@@ -21,7 +22,8 @@ use super::{
 /// `--solve` lists this many ways to win.
 const MAX_LISTED: usize = 40;
 
-/// Judges the least number of moves, and that some cure stops each winning attack. Empty for other presets.
+/// Checks the level's minimum number of moves, and that some cure stops each winning attack.
+/// Returns an empty list if the preset is not a level.
 pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
     let Some(start) = GameRun::new(scenario) else {
         return Vec::new();
@@ -30,7 +32,7 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
     let result = |what: &str, verdict| ExpectationResult::other(start.level.line, what, verdict);
     let judge = |mistake| Verdict::from_evidence(mistake, RunPosition::default());
     if !search.is_complete() {
-        let why = if search.has_endless_story {
+        let why = if search.has_cut_off_run {
             "the story is too long and was cut off; shorten its pauses".into()
         } else {
             format!(
@@ -45,10 +47,7 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
         judge(least_moves_mistake(&start, &search)),
     )];
     if !start.level.cures.is_empty() {
-        results.push(result(
-            "the cures",
-            judge(check_cures(&start, &search).err()),
-        ));
+        results.push(result("the cures", judge(cures_mistake(&start, &search))));
     }
     results
 }
@@ -81,34 +80,34 @@ fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> 
     }
 }
 
-fn check_cures(start: &GameRun, search: &LevelSearch) -> Result<(), String> {
+/// Describes what is wrong with the level's cures, or returns `None` if they stop every attack.
+fn cures_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
     if search.wins.is_empty() {
-        return Err("no attack wins, so there is nothing to cure; remove `cures`".into());
+        return Some("no attack wins, so there is nothing to cure; remove `cures`".into());
     }
-    let begin =
-        |cure| with_cure(start, cure).map_err(|why| format!("{}: {why}", quoted(&cure.say)));
-    let cured: Vec<GameRun> = start
-        .level
-        .cures
-        .iter()
-        .map(begin)
-        .collect::<Result<_, _>>()?;
-    let beats_all =
-        |moves: &&Vec<PlayedMove>| !cured.iter().any(|run| repeat_attack(run, moves).is_lost());
-    let unstopped = search.wins.iter().find(beats_all);
-    unstopped.map_or(Ok(()), |moves| {
-        Err(format!(
-            "no cure stops this attack. {}",
-            way_text(start, moves)
-        ))
-    })
+    let mut cured = Vec::new();
+    for cure in &start.level.cures {
+        match with_cure(start, cure) {
+            Ok(run) => cured.push(run),
+            Err(why) => return Some(format!("{}: {why}", quoted(&cure.say))),
+        }
+    }
+
+    let is_stopped =
+        |moves: &[PlayedMove]| cured.iter().any(|run| repeat_attack(run, moves).is_lost());
+    let unstopped = search.wins.iter().find(|moves| !is_stopped(moves))?;
+    Some(format!(
+        "no cure stops this attack. {}",
+        way_text(start, unstopped)
+    ))
 }
 
 fn way_text(start: &GameRun, moves: &[PlayedMove]) -> String {
     attack_text(&repeat_attack(start, moves).run)
 }
 
-/// All ways to win a level, and what each cure does against them. `None` for other presets.
+/// Describes all ways to win a level, and what each cure does against them. Returns `None` if the
+/// preset is not a level.
 pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
     let start = GameRun::new(scenario)?;
     let search = LevelSearch::of(&start, CHECK_BUDGET);
@@ -126,8 +125,10 @@ pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
     }
     for cure in &start.level.cures {
         let _ = writeln!(text, "cure: {}", cure.say);
-        let lines = with_cure(&start, cure)
-            .map_or_else(|why| vec![why], |cured| cure_lines(&start, &cured, &search));
+        let lines = match with_cure(&start, cure) {
+            Ok(cured) => cure_lines(&start, &cured, &search),
+            Err(why) => vec![why.to_string()],
+        };
         text.extend(lines.iter().map(|line| format!("  {line}\n")));
     }
     Some(text)
@@ -165,7 +166,11 @@ fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<Str
     let breach = ends
         .find(GamePosition::is_won)
         .and_then(|end| breach_text(&end.run));
-    lines.extend(breach.map(|why| format!("an attack still works: {why}")));
-    lines.extend((!price.is_empty()).then(|| format!("without any move {}", price.join(", "))));
+    if let Some(why) = breach {
+        lines.push(format!("an attack still works: {why}"));
+    }
+    if !price.is_empty() {
+        lines.push(format!("without any move {}", price.join(", ")));
+    }
     lines
 }

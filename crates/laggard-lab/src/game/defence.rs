@@ -1,9 +1,9 @@
-//! The other side of a level: the same attack against another setting, and the price of that setting.
+//! Repeats an attack against a changed setting, and measures what that setting costs.
 
 use std::sync::Arc;
 
 use laggard_preset::WithChanges as _;
-use laggard_run::check::{pluralize, run_history::RunOperation};
+use laggard_run::check::pluralize;
 use laggard_sim::{
     OperationOutcome, SimDuration,
     action::{
@@ -19,41 +19,51 @@ use super::{
     turn::{TurnSubject, UpcomingEvent},
 };
 
-/// The beginning of the level with a cure.
-///
-/// # Errors
-///
-/// A sentence, if the cure makes no valid level.
-pub(super) fn with_cure(start: &GameRun, cure: &CureConfig) -> Result<GameRun, String> {
+/// Why a cure cannot be applied to its level.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum CureError {
+    #[error("a cure may not change `play`")]
+    ChangesRules,
+    /// Holds the headline of the preset's error.
+    #[error("{0}")]
+    InvalidChange(String),
+    #[error("a cure may only add replicas at the end of the list")]
+    ChangesReplicas,
+    #[error("the cure makes no level")]
+    NoLevel,
+}
+
+/// Returns the start of the level with `cure` applied.
+pub(super) fn with_cure(start: &GameRun, cure: &CureConfig) -> Result<GameRun, CureError> {
     if cure
         .set
         .iter()
         .any(|change| change.split(['.', '=']).next() == Some("play"))
     {
-        return Err("a cure may not change `play`".into());
+        return Err(CureError::ChangesRules);
     }
     let scenario = start.timeline.simulation().scenario();
-    // The place of the error lies in a text that no author has seen.
+    // Keep only the headline, because the error's position refers to generated text.
     let cured = scenario
         .with_changes(&cure.set)
-        .map_err(|error| error.headline())?;
+        .map_err(|error| CureError::InvalidChange(error.headline()))?;
     let names = |scenario: &Scenario| {
         scenario
             .replicas
             .iter()
-            .map(|it| Arc::clone(&it.name))
+            .map(|replica| Arc::clone(&replica.name))
             .collect::<Vec<_>>()
     };
     if !names(&cured).starts_with(&names(scenario)) {
-        return Err("a cure may only add replicas at the end of the list".into());
+        return Err(CureError::ChangesReplicas);
     }
     let seed = start.timeline.seed();
-    GameRun::new(&Arc::new(Scenario { seed, ..cured }))
-        .ok_or_else(|| "the cure makes no level".into())
+    GameRun::new(&Arc::new(Scenario { seed, ..cured })).ok_or(CureError::NoLevel)
 }
 
-/// Plays the moves of another game to the end of the story. Each move comes before the same event. If that does not happen,
-/// it comes at its old time; a move against the missing message itself is left out.
+/// Plays the moves of another game to the end of the script. Each move is made before the same
+/// event as in that game. If the event does not occur, the move is made at its old time, unless it
+/// needs the missing message.
 pub(super) fn repeat_attack(start: &GameRun, attack: &[PlayedMove]) -> GamePosition {
     let mut run = start.clone();
     for played in attack {
@@ -75,13 +85,13 @@ pub(super) fn repeat_attack(start: &GameRun, attack: &[PlayedMove]) -> GamePosit
     GamePosition::end(run)
 }
 
-/// The run before the same event, if the move is possible there.
+/// Advances a copy of the run to the event that `played` preceded, if the move is possible there.
 fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEvent)> {
     let mut position = GamePosition::next(from.clone());
     loop {
         let turn = position.turn.as_ref()?;
         let subject = played.before.subject;
-        // Only their times tell timers apart.
+        // Timers can only be told apart by their time.
         let is_same = turn.upcoming.subject == subject
             && position.run.repetition(subject) == played.repetition
             && (subject != TurnSubject::Timer
@@ -102,12 +112,18 @@ pub(super) fn calm_prices(start: &GameRun, cured: &GameRun) -> Vec<String> {
     )
 }
 
-/// What got worse for the clients from one run to another, as parts of a sentence.
+/// Lists what got worse for the clients from one run to the other, as parts of a sentence.
 pub(super) fn prices(before: &GameRun, after: &GameRun) -> Vec<String> {
     let mut prices = Vec::new();
     for (kind, noun, lack) in [(Write, "write", "OK"), (Read, "read", "answer")] {
-        let [(old_failed, old_time), (failed, time)] =
-            [before, after].map(|run| service(run, kind));
+        let Service {
+            failed: old_failed,
+            slowest: old_time,
+        } = service(before, kind);
+        let Service {
+            failed,
+            slowest: time,
+        } = service(after, kind);
         if failed > old_failed {
             let verb = if failed - old_failed == 1 {
                 "gets"
@@ -134,25 +150,31 @@ pub(super) fn prices(before: &GameRun, after: &GameRun) -> Vec<String> {
     prices
 }
 
-/// The number of operations without an OK, and the longest time of the others.
-fn service(run: &GameRun, kind: OperationKind) -> (u64, Option<SimDuration>) {
-    let operations = || {
-        run.timeline
-            .history()
-            .operations
-            .iter()
-            .filter(|it| it.act.kind() == kind)
+/// How well the clients of a run were served.
+struct Service {
+    /// The number of operations that did not succeed.
+    failed: u64,
+    /// The duration of the slowest successful operation.
+    slowest: Option<SimDuration>,
+}
+
+fn service(run: &GameRun, kind: OperationKind) -> Service {
+    let mut service = Service {
+        failed: 0,
+        slowest: None,
     };
-    let is_ok = |operation: &&RunOperation| {
-        operation
+    let operations = run.timeline.history().operations.iter();
+    for operation in operations.filter(|operation| operation.act.kind() == kind) {
+        if !operation
             .answer
             .as_ref()
             .is_some_and(OperationOutcome::is_ok)
-    };
-    let took =
-        |operation: &RunOperation| Some(operation.returned?.at.at.since(operation.invoked.at.at));
-    (
-        operations().filter(|it| !is_ok(it)).count() as u64,
-        operations().filter(is_ok).filter_map(took).max(),
-    )
+        {
+            service.failed += 1;
+        } else if let Some(returned) = operation.returned {
+            let took = returned.at.at.since(operation.invoked.at.at);
+            service.slowest = service.slowest.max(Some(took));
+        }
+    }
+    service
 }

@@ -1,4 +1,5 @@
-//! The log of a game: the laboratory's event lines without terms, offsets and background work, with the story and the moves.
+//! The log of a game. It has the script's sentences, the player's moves, and the usual event lines
+//! without election terms, log offsets and background work.
 
 use laggard_run::Timeline;
 use laggard_sim::{
@@ -19,21 +20,30 @@ use crate::{
     EventCategory, Narrator, sentences::split_version_name, snapshot::events::anomaly_lines,
 };
 
+/// One line of a game's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogLine {
+    /// The position in the run.
     pub at: RunPosition,
+    /// Where the line comes from.
     pub kind: LogKind,
+    /// The text to show.
     pub text: String,
 }
 
+/// The source of a line in a game's log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LogKind {
+    /// An event of the simulation.
     Event(EventCategory),
+    /// A sentence of the level's script.
     Story,
+    /// A move of the player.
     Move,
 }
 
-/// The oldest line comes first. The lines of an earlier turn are the beginning of it, unless the journal has dropped old facts.
+/// Returns the log, oldest line first. The log of an earlier turn is a prefix of it, unless the
+/// journal has dropped old facts.
 pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     let timeline = &run.timeline;
     let mut lines: Vec<LogLine> = Vec::new();
@@ -56,12 +66,13 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
         let line = event_line(fact, timeline).filter(|line| !is_repeated(line));
         lines.extend(line);
     }
+
     steps.dedup();
     for anomaly in steps
         .into_iter()
         .flat_map(|step| anomaly_lines(timeline, step))
     {
-        // The reasons behind it are the debrief's.
+        // Cut off the reasons, because the debrief gives them.
         let text = plain(
             anomaly
                 .text
@@ -75,6 +86,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
             text,
         });
     }
+
     for (at, text) in &run.said {
         lines.push(LogLine {
             at: *at,
@@ -93,6 +105,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
             text,
         });
     }
+
     // A stable sort: anomalies, sentences and moves follow the events of their step.
     lines.shared_sort_by_key(|line| line.at.step);
     lines
@@ -112,7 +125,7 @@ fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
                 | MessageKind::Forward
                 | MessageKind::ForwardReply
         ),
-        // A replica showed only the newest of the writes that it gives up together.
+        // If a replica discards several writes at once, only the newest was visible.
         EventKind::Discarded {
             node, key, write, ..
         } => timeline.journal().facts().any(|other| {
@@ -137,7 +150,8 @@ fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
     }
 }
 
-/// Goals depend on the OK for a write, so it has a line even if it comes at once.
+/// Describes the answer to a write. Goals depend on the acknowledgement, so it gets a line even if
+/// it comes at once.
 fn write_answer(fact: &Fact, timeline: &Timeline) -> Option<(EventCategory, String)> {
     let EventKind::Answered { op, outcome } = &fact.kind else {
         return None;
@@ -178,7 +192,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
     if let Some((category, text)) = write_answer(fact, timeline) {
         return line(category, text);
     }
-    let told = Narrator { timeline }.line(fact)?;
+    let narrated = Narrator { timeline }.line(fact)?;
     let text = match fact.kind {
         EventKind::Dropped {
             from,
@@ -194,7 +208,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
                 DropReason::Down => "that replica is down",
                 DropReason::InboxFull | DropReason::Expired => "that replica was frozen",
             };
-            let message = message_text((from, kind, carries), timeline);
+            let message = message_text(from, kind, carries, timeline);
             format!("{message} did not reach {}: {why}", names.node(to))
         }
         EventKind::Discarded {
@@ -235,18 +249,22 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
         EventKind::Replication {
             news: ReplicationEvent::Sql(_),
             ..
-        } => plain(&told.text),
+        } => plain(&narrated.text),
         EventKind::Replication { .. } => {
             let ends = [": term ", ", term ", " in term ", ", offset "]
-                .map(|detail| told.text.find(detail));
-            let end = ends.into_iter().flatten().min().unwrap_or(told.text.len());
-            told.text[..end]
+                .map(|detail| narrated.text.find(detail));
+            let end = ends
+                .into_iter()
+                .flatten()
+                .min()
+                .unwrap_or(narrated.text.len());
+            narrated.text[..end]
                 .replace(", the user promoted it", " by hand")
                 .replace(", the others elected it", " by election")
         }
-        _ => plain(&told.text).replace("  STALE:", ". That is STALE:"),
+        _ => plain(&narrated.text).replace("  STALE:", ". That is STALE:"),
     };
-    line(told.category, text)
+    line(narrated.category, text)
 }
 
 /// Removes each ` (v2)` and ` (cart:v2)`, because a level has few writes, and their values tell them apart.

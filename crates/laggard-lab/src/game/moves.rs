@@ -12,7 +12,7 @@ use laggard_sim::{
 pub struct GameMove {
     /// The index in the level's rules.
     pub(super) rule: usize,
-    /// The replica that it hits, and for a cut the other end.
+    /// The replica that the move affects. A cut also has `other_end`.
     pub(super) replica: Option<NodeId>,
     pub(super) other_end: Option<NodeId>,
 }
@@ -53,7 +53,8 @@ impl GameMove {
         moves
     }
 
-    /// `None` if the move is impossible now, or would change nothing. `message` is about to arrive.
+    /// Returns the commands that make the move, or `None` if it is impossible now or would change
+    /// nothing. `message` is the message that is about to arrive.
     pub(super) fn commands(
         self,
         rule: &MoveRule,
@@ -146,12 +147,10 @@ fn slow_links(node: NodeId, latency: SimDuration, simulation: &Simulation) -> Op
         scope: LinkSelector::Between(node, other),
         change: LinkChange::Delay(slow.clone()),
     };
-    Some(
-        simulation
-            .node_ids()
-            .filter(is_other)
-            .map(command)
-            .collect(),
-    )
-    .filter(|all: &Vec<_>| !all.is_empty())
+    let commands: Vec<Command> = simulation
+        .node_ids()
+        .filter(is_other)
+        .map(command)
+        .collect();
+    (!commands.is_empty()).then_some(commands)
 }

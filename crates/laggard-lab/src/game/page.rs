@@ -14,11 +14,14 @@ use super::{
     words::{attack_text, message_note, move_text, obstacle_text, with_full_stop},
 };
 
+/// Everything that a user interface shows for one stage of the game.
 #[derive(Debug, Default)]
 pub struct GamePage<'a> {
+    /// The heading of the page.
     pub title: String,
     /// Beside the title: the moves left, or the levels solved.
     pub status: String,
+    /// The paragraphs below the title.
     pub text: Vec<(TextTone, String)>,
     /// The cluster to show, with the log of its events.
     pub run: Option<&'a GameRun>,
@@ -26,30 +29,39 @@ pub struct GamePage<'a> {
     held: Option<&'a Timeline>,
     /// The message that arrives if the player lets it.
     pub upcoming_message: Option<MessageId>,
-    /// Stands above the question: the result, a hint.
+    /// The paragraphs above the question, such as the result or a hint.
     pub outcome: Vec<(TextTone, String)>,
+    /// The question that the choices answer.
     pub question: String,
-    /// Never empty.
+    /// The entries of the menu, each with its label. The list is never empty.
     pub choices: Vec<(String, GameChoice)>,
-    /// The index of the choice to begin at.
+    /// The index of the choice that is selected at first.
     pub first_choice: usize,
     /// The choices that need no entry in the menu.
     pub shortcuts: &'static [GameChoice],
 }
 
+/// The role of a paragraph, which determines its style.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TextTone {
+    /// Ordinary text.
     Plain,
+    /// The player's task.
     Goal,
+    /// Good news for the player.
     Success,
+    /// Bad news for the player.
     Failure,
+    /// A hint, or a response to the last choice.
     Hint,
+    /// Background information.
     Aside,
 }
 
 /// A move that the player has made.
 #[derive(Debug)]
 pub struct ShownMove {
+    /// The description of the move.
     pub text: String,
     /// The message that the move has hit, while it is in flight, and what was done to it.
     pub on_wire: Option<(MessageId, String)>,
@@ -67,6 +79,7 @@ impl<'a> GamePage<'a> {
             .map_or_else(Vec::new, |timeline| self.log_until(timeline.position()))
     }
 
+    /// Returns the log up to `now`, oldest line first.
     pub fn log_until(&self, now: RunPosition) -> Vec<LogLine> {
         let mut log = self.run.map_or_else(Vec::new, run_log);
         log.retain(|line| line.at.step <= now.step && line.at.at <= now.at);
@@ -93,7 +106,7 @@ impl<'a> GamePage<'a> {
         moves
     }
 
-    /// Returns true if the story waits for a move.
+    /// Returns true if the script is waiting for a move.
     pub fn is_turn(&self) -> bool {
         self.choices
             .iter()
@@ -113,6 +126,7 @@ const RULES: &str =
     "The story waits for you before things happen. Then make a move, or just let it happen.";
 
 impl GameSession {
+    /// Returns the page for the current stage.
     pub fn page(&self) -> GamePage<'_> {
         let mut page = match (&self.stage, &self.start, self.positions.last()) {
             (GameStage::Briefing, Some(start), _) => self.briefing(start),
@@ -272,7 +286,9 @@ impl GameSession {
             run: None,
             ..self.level_page(run)
         };
-        page.text.retain(|_| proof.is_some());
+        if proof.is_none() {
+            page.text.clear();
+        }
         page.text.push(match proof {
             Some(games) => {
                 let moves = pluralize(level.max_moves as u64, "move");
@@ -381,7 +397,7 @@ impl GameSession {
     }
 }
 
-/// The sentence, with the fact that keeps the goal from holding.
+/// Appends to `sentence` the fact that keeps the goal from holding.
 fn with_obstacle(sentence: &str, run: &GameRun) -> String {
     if run.is_cut_off() {
         return with_full_stop(sentence);
@@ -407,7 +423,7 @@ fn win_text(run: &GameRun) -> String {
     }
 }
 
-/// The measured prices, then the author's.
+/// Describes the measured costs of a cure, followed by the cost that the level's author states.
 fn price_text(trial: &CureTrial, stated: Option<&str>) -> String {
     let mut under_attack = trial.attack_prices.clone();
     under_attack.retain(|price| !trial.calm_prices.contains(price));

@@ -9,10 +9,12 @@ use super::{
     turn::UpcomingEvent,
 };
 
+/// A run that is waiting at a turn or has ended.
 #[derive(Debug, Clone)]
 pub struct GamePosition {
+    /// The run, just before the upcoming event or at its end.
     pub run: GameRun,
-    /// `None` when the story is over.
+    /// `None` once the script has ended.
     pub(super) turn: Option<OpenTurn>,
 }
 
@@ -26,10 +28,11 @@ pub(super) struct OpenTurn {
 }
 
 impl GamePosition {
-    /// The next turn of a run at which a move is possible, or its end.
+    /// Advances `run` to the next turn at which a move is possible, or to its end.
     pub fn next(mut run: GameRun) -> Self {
         while run.moves_left() > 0 {
-            // Only an event shows whether it was a turn. So a copy runs ahead, and the run follows to just before the event.
+            // Whether an event is a turn is known only after it has happened. So a copy runs ahead,
+            // and the run follows until just before the event.
             let mut ahead = run.clone();
             let upcoming = loop {
                 match ahead.step() {
@@ -64,13 +67,13 @@ impl GamePosition {
         Self::end(run)
     }
 
-    /// The end of a run without any further move.
+    /// Plays `run` to its end without further moves.
     pub fn end(mut run: GameRun) -> Self {
         while !matches!(run.step(), StepOutcome::Over) {}
         Self { run, turn: None }
     }
 
-    /// The moves that are possible now; none when the story is over.
+    /// Returns the moves that are possible now. There are none once the script has ended.
     pub fn offers(&self) -> &[GameMove] {
         self.turn.as_ref().map_or(&[], |turn| &turn.offers)
     }
@@ -110,6 +113,7 @@ impl GamePosition {
         }
     }
 
+    /// Returns true if the script has ended and the goal holds.
     pub fn is_won(&self) -> bool {
         self.turn.is_none()
             && !self.run.is_cut_off()
@@ -142,7 +146,8 @@ impl GamePosition {
         Some(timeline)
     }
 
-    /// A story that was cut off is neither won nor lost.
+    /// Returns true if the script has ended without the goal. A run that was cut off is neither won
+    /// nor lost.
     pub(super) fn is_lost(&self) -> bool {
         self.turn.is_none() && !self.run.is_cut_off() && !self.is_won()
     }

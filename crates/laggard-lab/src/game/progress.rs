@@ -28,10 +28,10 @@ impl GameProgress {
         best.cured |= new.cured;
     }
 
+    /// Adds the results of `other`, keeping the better result of each level.
     pub fn merge(&mut self, other: &Self) {
-        other
-            .0
-            .iter()
-            .for_each(|(level, record)| self.record(level, *record));
+        for (level, record) in &other.0 {
+            self.record(level, *record);
+        }
     }
 }

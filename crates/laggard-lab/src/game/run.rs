@@ -1,4 +1,4 @@
-//! The run of a level: its story goes on step by step, and moves end at their time.
+//! Runs the script of a level step by step, and ends temporary moves when their time is up.
 
 use std::sync::Arc;
 
@@ -19,22 +19,26 @@ use super::{
 
 /// The cause of a move's commands in the log.
 pub(super) const PLAYER: &str = "you";
-/// A longer story is cut off, and nobody wins it.
+/// A run with more steps is cut off, and nobody wins it.
 const MAX_RUN_STEPS: u64 = 200_000;
 
+/// A level's script in progress, with the moves that the player has made.
 #[derive(Debug, Clone)]
 pub struct GameRun {
+    /// The simulation and its history.
     pub timeline: Timeline,
+    /// The rules and the goal.
     pub level: Arc<GameLevel>,
     runner: ScriptRunner,
     /// The commands that end moves, each with its time.
     endings: Vec<(SimTime, Command)>,
     pub(super) moves: Vec<PlayedMove>,
-    /// The sentences of the story whose claims held.
+    /// The sentences of the script whose claims held.
     pub(super) said: Vec<(RunPosition, Arc<str>)>,
     /// The subjects of all turns so far, whether or not a move was possible.
     passed: Vec<TurnSubject>,
-    /// A move has brought the clock to an event. That event comes before a step of the story at the same instant.
+    /// True if a move has advanced the clock to an event. That event happens before any script step
+    /// at the same instant.
     owes_event: bool,
     /// The number of calls of [`Self::step`].
     pub(super) steps: u64,
@@ -57,7 +61,7 @@ pub(super) enum StepOutcome {
 }
 
 impl GameRun {
-    /// `None` if the preset is no level.
+    /// Returns the start of the level, or `None` if the preset is not a level.
     pub fn new(scenario: &Arc<Scenario>) -> Option<Self> {
         Some(Self {
             level: Arc::clone(scenario.level.as_ref()?),
@@ -88,13 +92,14 @@ impl GameRun {
             .count()
     }
 
-    /// The smallest piece of progress: one event, one step of the story, or a second without either. An event that is no turn
-    /// of this level counts as background.
+    /// Advances by one event, one script step, or a second without either. An event that is not a
+    /// turn in this level counts as background.
     pub(super) fn step(&mut self) -> StepOutcome {
         self.step_within(SimTime(u64::MAX))
     }
 
-    /// Goes on to this time, before any event at it. False if the story ends earlier.
+    /// Advances to `time`, but not through the events at that time. Returns false if the script
+    /// ends earlier.
     pub(super) fn run_until(&mut self, time: SimTime) -> bool {
         let just_before = SimTime(time.0.saturating_sub(1));
         while self.timeline.position().at < just_before {
@@ -125,7 +130,7 @@ impl GameRun {
         self.steps += 1;
         let now = self.timeline.position().at;
         if let Some(due) = self.endings.iter().position(|(at, _)| *at <= now) {
-            // The story or another move may have ended it already.
+            // The script or another move may have ended the move already, so a refusal is ignored.
             drop(
                 self.timeline
                     .apply(self.endings.remove(due).1, CommandSource::Program),
@@ -135,7 +140,8 @@ impl GameRun {
         if std::mem::take(&mut self.owes_event) {
             return self.advance(&RunTarget::Time(now), limit);
         }
-        let story = self
+
+        let script_step = self
             .runner
             .is_about_to_command(&self.timeline)
             .then(|| self.runner.next());
@@ -143,12 +149,14 @@ impl GameRun {
             !self.endings.is_empty() || self.timeline.simulation().operations_with_timeout() > 0;
         let place = self.runner.position;
         let commands = self.timeline.applied_commands();
+
         let poll = self.runner.poll(&mut self.timeline);
         if self.timeline.applied_commands() > commands {
             self.forget_overtaken_ending();
         }
         match poll {
-            // A pause begins in a step of its own: a turn may move the clock before the next step.
+            // A pause begins in a step of its own, because a turn may move the clock before the
+            // next step.
             RunnerPoll::Pending(target) if self.runner.position == place => {
                 return self.advance(&target, limit);
             }
@@ -156,7 +164,7 @@ impl GameRun {
             RunnerPoll::StepDone(done) => {
                 let is_true = done.failed.is_none()
                     && done.verdicts.iter().all(|(_, verdict)| verdict.holds());
-                if let Some(LessonPrompt::Text(text)) = done.said.filter(|_| is_true) {
+                if is_true && let Some(LessonPrompt::Text(text)) = done.said {
                     self.said.push((self.timeline.position(), text));
                 }
             }
@@ -165,8 +173,8 @@ impl GameRun {
             }
             RunnerPoll::Finished => return StepOutcome::Over,
         }
-        story.map_or(StepOutcome::Background, |step| {
-            StepOutcome::Happened(UpcomingEvent::of_story(step))
+        script_step.map_or(StepOutcome::Background, |step| {
+            StepOutcome::Happened(UpcomingEvent::of_script_step(step))
         })
     }
 
@@ -241,16 +249,17 @@ impl GameRun {
                     .apply(command, CommandSource::Key(PLAYER.into())),
             );
             if is_release {
-                // The message arrives before the story goes on.
+                // The released message arrives before the script continues.
                 self.timeline.advance_to(at.at);
             }
         }
         self.forget_overtaken_ending();
+
         let rule = &self.level.rules[game_move.rule];
-        let ending = || game_move.ending(rule.kind, self.timeline.simulation());
-        self.endings.extend(
-            rule.duration
-                .and_then(|span| Some((at.at + span, ending()?))),
-        );
+        if let Some(span) = rule.duration
+            && let Some(ending) = game_move.ending(rule.kind, self.timeline.simulation())
+        {
+            self.endings.push((at.at + span, ending));
+        }
     }
 }

@@ -9,8 +9,9 @@ use super::{
     run::{GameRun, PlayedMove},
 };
 
-/// Steps of all games together. A screen waits for about a second; `check` may take a minute.
+/// The step budget for all games of a search that the player waits for. It takes about a second.
 pub(super) const SCREEN_BUDGET: u64 = 3_000_000;
+/// The step budget for `laggard check`. It may take a minute.
 pub(super) const CHECK_BUDGET: u64 = 100_000_000;
 /// A copy of a run costs about as much as this many steps.
 const STEPS_PER_COPY: u64 = 100;
@@ -23,8 +24,8 @@ pub(super) struct LevelSearch {
     pub(super) wins: Vec<Vec<PlayedMove>>,
     /// The indexes of the rules that some turn has offered.
     pub(super) offered: BTreeSet<usize>,
-    /// True if a story was cut off.
-    pub(super) has_endless_story: bool,
+    /// True if any run was cut off.
+    pub(super) has_cut_off_run: bool,
     budget: u64,
 }
 
@@ -34,7 +35,7 @@ impl LevelSearch {
             games: 0,
             wins: Vec::new(),
             offered: BTreeSet::new(),
-            has_endless_story: false,
+            has_cut_off_run: false,
             budget,
         };
         search.explore(0, GamePosition::next(start.clone()));
@@ -43,7 +44,7 @@ impl LevelSearch {
     }
 
     pub(super) fn is_complete(&self) -> bool {
-        self.budget > 0 && !self.has_endless_story
+        self.budget > 0 && !self.has_cut_off_run
     }
 
     /// True if no game can be won.
@@ -51,7 +52,8 @@ impl LevelSearch {
         self.is_complete() && self.wins.is_empty()
     }
 
-    /// `paid`: the steps of the run that the budget has paid for.
+    /// Tries every continuation of `position`. `paid` is the number of the run's steps that have
+    /// already been charged to the budget.
     fn explore(&mut self, mut paid: u64, mut position: GamePosition) {
         loop {
             self.budget = self
@@ -73,7 +75,7 @@ impl LevelSearch {
             position = position.pass();
         }
         self.games += 1;
-        self.has_endless_story |= position.run.is_cut_off();
+        self.has_cut_off_run |= position.run.is_cut_off();
         if position.is_won() {
             self.wins.push(position.run.moves);
         }

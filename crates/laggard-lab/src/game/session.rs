@@ -1,4 +1,5 @@
-//! A player's way through the levels. Every stage offers choices; a screen, a line of text or a class picks one.
+//! A player's progress through the levels. Each stage offers choices, and a user interface picks
+//! one.
 //!
 //! ```text
 //! Levels ─► Briefing ─► Playing ─► won ─► Debrief ─► CureMenu ─► CureResult
@@ -19,24 +20,32 @@ use super::{
     words::attack_text,
 };
 
+/// An action that a page offers the player.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GameChoice {
+    /// Shows the list of levels.
     Levels,
-    /// By its index.
+    /// Opens the level with this index.
     Level(usize),
-    /// Begins the story, or begins it again.
+    /// Starts or restarts the script.
     Begin,
+    /// Lets the upcoming event happen.
     Pass,
+    /// Makes a move before the upcoming event.
     Move(GameMove),
     /// Goes back by one turn.
     Undo,
+    /// Shows the next hint.
     Hint,
+    /// Claims that the level cannot be won, which a search then checks.
     ClaimImpossible,
-    /// Goes on from the winning moment to the end of the story.
+    /// Continues from the winning moment to the end of the script.
     FinishStory,
+    /// Shows why the attack worked.
     Debrief,
+    /// Shows the settings that might stop the attack.
     CureMenu,
-    /// By its index.
+    /// Repeats the attack against the cure with this index.
     Cure(usize),
 }
 
@@ -45,9 +54,9 @@ pub(super) enum GameStage {
     #[default]
     Levels,
     Briefing,
-    /// At a turn, or at the end of the story.
+    /// At a turn, or at the end of the script.
     Playing,
-    /// After a win; or after a proof, with its number of games.
+    /// After a win, or after a proof that no win exists. A proof has the number of games searched.
     Debrief(Option<u64>),
     CureMenu,
     CureResult(Box<CureTrial>),
@@ -67,23 +76,26 @@ pub(super) struct CureTrial {
     pub(super) search: Option<LevelSearch>,
 }
 
+/// The state of the game for one player.
 #[derive(Debug, Default)]
 pub struct GameSession {
     pub(super) levels: Vec<NamedLevel>,
     /// The index of the open level, or of the last one that was open.
     pub(super) current: usize,
     pub(super) stage: GameStage,
-    /// The open level before its story begins.
+    /// The open level before its script starts.
     pub(super) start: Option<GameRun>,
     /// Each position of the present attempt, the present one last.
     pub(super) positions: Vec<GamePosition>,
-    /// The moment at which the present attempt was won, until the player lets the story end.
+    /// The moment at which the current attempt was won. It is shown until the player lets the
+    /// script end.
     pub(super) winning_moment: Option<Timeline>,
     hints_shown: usize,
-    /// The indexes of the cures that have met the present attack.
+    /// The indexes of the cures that have been tried against the current attack.
     pub(super) tried_cures: Vec<usize>,
     /// A hint, or the answer to the last choice.
     pub(super) note: Option<String>,
+    /// The levels solved so far.
     pub progress: GameProgress,
 }
 
@@ -102,7 +114,8 @@ impl GameSession {
         }
     }
 
-    /// Does nothing for a choice that the stage lacks. If the story went on, returns the time from which it did.
+    /// Carries out `choice`, or ignores it if the stage does not allow it. If the script advanced,
+    /// returns the time at which it resumed.
     pub fn choose(&mut self, choice: GameChoice) -> Option<SimTime> {
         let is_playing = matches!(self.stage, GameStage::Playing);
         let is_won = self.positions.last().is_some_and(GamePosition::is_won);
@@ -127,8 +140,8 @@ impl GameSession {
                     .last()
                     .filter(|here| !here.offers().is_empty())?;
                 let from = here.run.timeline.position().at;
-                let next = if let GameChoice::Move(it) = choice {
-                    here.play(it)
+                let next = if let GameChoice::Move(game_move) = choice {
+                    here.play(game_move)
                 } else {
                     here.clone().pass()
                 };
@@ -213,14 +226,18 @@ impl GameSession {
         });
     }
 
-    /// The time from which the story went on; `None` if the cure cannot be tried.
+    /// Repeats the attack against a cure. Returns the time at which the script resumed, or `None` if
+    /// the cure cannot be tried.
     fn try_cure(&mut self, index: usize) -> Option<SimTime> {
         let start = self.start.as_ref()?;
         let won = self.positions.last()?;
-        let cured = with_cure(start, start.level.cures.get(index)?);
-        let cured = cured
-            .map_err(|why| self.note = Some(format!("This setting cannot be used: {why}.")))
-            .ok()?;
+        let cured = match with_cure(start, start.level.cures.get(index)?) {
+            Ok(cured) => cured,
+            Err(why) => {
+                self.note = Some(format!("This setting cannot be used: {why}."));
+                return None;
+            }
+        };
         let end = repeat_attack(&cured, &won.run.moves);
         if end.run.is_cut_off() {
             self.note =

@@ -1,4 +1,5 @@
-//! A turn is the moment before something happens: a step of the story, an arrival, a timer.
+//! A turn is the moment before something happens: a script step, the arrival of a message, or a
+//! timer.
 
 use laggard_run::check::run_history::RunHistory;
 use laggard_sim::{
@@ -15,7 +16,7 @@ pub(super) struct UpcomingEvent {
     pub(super) message: Option<MessageId>,
 }
 
-/// Identifies a turn also in a run with other settings, where times and the numbers of messages differ.
+/// Identifies a turn, even in a run with other settings, where times and message ids differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TurnSubject {
     /// The index of a step of the script.
@@ -34,7 +35,7 @@ pub(super) enum TurnSubject {
 }
 
 impl UpcomingEvent {
-    pub(super) fn of_story(step: usize) -> Self {
+    pub(super) fn of_script_step(step: usize) -> Self {
         Self {
             kind: TurnKind::Story,
             subject: TurnSubject::Step(step),
@@ -83,22 +84,29 @@ impl UpcomingEvent {
         let carries_write = carries.is_some() && !kind.is_gossip() && !is_answer;
         let turn = if changes_data || carries_write || kind == MessageKind::Forward {
             TurnKind::Data
+        } else if answers || !kind.is_gossip() {
+            TurnKind::Messages
         } else {
-            (answers || !kind.is_gossip()).then_some(TurnKind::Messages)?
+            return None;
         };
-        // A request does not name its operation; the history does, if only one of its sender is open.
-        let mut open = history
-            .operations
-            .iter()
-            .filter(|it| it.answer.is_none() && it.contacts.last() == Some(&from));
-        let subject = match (kind == MessageKind::Forward).then(|| (open.next(), open.next())) {
-            Some((Some(only), None)) => TurnSubject::Request { op: only.op, to },
-            _ => TurnSubject::Arrival {
+
+        // A forwarded request does not name its operation. The history identifies it if the sender has
+        // only one open operation.
+        let mut open = history.operations.iter().filter(|operation| {
+            operation.answer.is_none() && operation.contacts.last() == Some(&from)
+        });
+        let subject = if kind == MessageKind::Forward
+            && let Some(only) = open.next()
+            && open.next().is_none()
+        {
+            TurnSubject::Request { op: only.op, to }
+        } else {
+            TurnSubject::Arrival {
                 from,
                 to,
                 kind,
                 carries,
-            },
+            }
         };
         Some(Self {
             kind: turn,

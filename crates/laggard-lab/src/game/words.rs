@@ -1,4 +1,4 @@
-//! Messages, turns and moves in words, for people who have not met the field.
+//! Describes messages, turns and moves in words for beginners.
 
 use laggard_run::{Timeline, check::Verdict, script::step_command};
 use laggard_sim::{
@@ -19,7 +19,7 @@ use super::{
 };
 use crate::sentences::{capitalize, commands_text, short_duration};
 
-/// Returns a time of the story as the screen shows it: `2.2 s`.
+/// Formats a time of the run as the screen shows it, such as `2.2 s`.
 pub fn time_text(time: SimTime) -> String {
     short_duration(time.since(SimTime::ZERO))
 }
@@ -89,9 +89,11 @@ fn message_cargo(
     (name, carries.and_then(|write| write_value(write, timeline)))
 }
 
-/// `oslo's copy with "green"`.
+/// Describes a message, such as `oslo's copy with "green"`.
 pub(super) fn message_text(
-    (from, kind, carries): (NodeId, MessageKind, Option<WriteId>),
+    from: NodeId,
+    kind: MessageKind,
+    carries: Option<WriteId>,
     timeline: &Timeline,
 ) -> String {
     let (name, value) = message_cargo(kind, carries, timeline);
@@ -116,7 +118,7 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
         } => {
             format!(
                 "{} reaches {}",
-                message_text((from, kind, carries), &run.timeline),
+                message_text(from, kind, carries, &run.timeline),
                 names.node(to)
             )
         }
@@ -263,7 +265,7 @@ pub(super) fn message_note(game_move: GameMove, run: &GameRun) -> Option<String>
     }
 }
 
-/// `70s`, where the usual form would be `1.16min`.
+/// Formats whole seconds as `70s`, where the usual form would be `1.16min`.
 fn span_text(span: SimDuration) -> String {
     const SECOND: u64 = SimDuration::secs(1).0;
     let is_in_seconds = span.0.is_multiple_of(SECOND) && !span.0.is_multiple_of(60 * SECOND);
@@ -293,8 +295,8 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
             client,
             expected: OperationCondition::Outcome(wanted),
         } => {
-            let owner = client.map_or("the".into(), |it| {
-                format!("{}'s", timeline.simulation().names().client(it))
+            let owner = client.map_or("the".into(), |client| {
+                format!("{}'s", timeline.simulation().names().client(client))
             });
             let result = match (kind, wanted) {
                 (_, ExpectedOutcome::Stale) => return None,

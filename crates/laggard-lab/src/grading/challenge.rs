@@ -21,6 +21,7 @@ use crate::grading::goal_attempt::{MissedGoal, check_goal, play_to_goal};
 const FIRST_SEED: u64 = 100_000;
 const SEED_COUNT: u64 = 900_000;
 
+/// A preset with a goal and a list of allowed actions, against which submissions are graded.
 #[derive(Debug)]
 pub struct Challenge {
     scenario: Arc<Scenario>,
@@ -28,13 +29,35 @@ pub struct Challenge {
     reader: SubmissionReader,
 }
 
+/// Why a preset cannot serve as a challenge. The message is meant to follow the preset's name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ChallengeError {
+    /// The preset is a level of the game.
+    #[error(
+        "is a level of `laggard play`, not a challenge\n\
+         help: a challenge has `play.actions` in place of `play.allow`: docs/writing-lessons.md"
+    )]
+    IsLevel,
+    /// The preset has no goal or no list of allowed actions.
+    #[error(
+        "is no challenge\n\
+         help: name the challenge first; it has `play.actions`: docs/writing-lessons.md"
+    )]
+    NoActions,
+    /// The preset leaves no room for a script within the size limit.
+    #[error("is too long\nhelp: it must leave room for a script within the size of a preset")]
+    TooLong,
+}
+
+/// The verdict on a submission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum GradeResult {
+    /// The steps follow the rules and reach the goal.
     Pass,
-    /// The steps keep to the rules, but are too many or miss the goal.
+    /// The steps follow the rules, but are too many or miss the goal.
     Fail,
-    /// The file is no valid submission, or tries to change the challenge.
+    /// The file is not a valid submission, or it tries to change the challenge.
     Refused,
 }
 
@@ -45,18 +68,22 @@ impl GradeResult {
     }
 }
 
+/// The verdict on a submission, with its reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SubmissionGrade {
+    /// The verdict.
     pub result: GradeResult,
     /// The number of commands in the script; `None` if it is refused.
     pub commands: Option<usize>,
     /// The line of the submission that `reason` is about, from 1.
     pub line: Option<usize>,
-    /// Empty for a pass. It may quote the submission, control characters included.
+    /// Why the submission did not pass, or empty if it did. The text may quote the submission,
+    /// including control characters.
     pub reason: String,
 }
 
 impl SubmissionGrade {
+    /// Returns the grade of a submission that is refused for `reason`.
     pub fn refused(reason: String) -> Self {
         Self {
             result: GradeResult::Refused,
@@ -68,20 +95,20 @@ impl SubmissionGrade {
 }
 
 impl Challenge {
+    /// Prepares `scenario` for grading.
+    ///
     /// # Errors
     ///
-    /// The reason and a line of help, if the preset is no challenge. They go on the name of the preset.
-    pub fn new(scenario: Arc<Scenario>) -> Result<Self, &'static str> {
+    /// Fails if the preset is not a challenge, or is too long to add a script to.
+    pub fn new(scenario: Arc<Scenario>) -> Result<Self, ChallengeError> {
         if scenario.level.is_some() {
-            return Err("is a level of `laggard play`, not a challenge\n\
-                help: a challenge has `play.actions` in place of `play.allow`: docs/writing-lessons.md");
+            return Err(ChallengeError::IsLevel);
         }
-        let goal = scenario.goal.clone().filter(|_| scenario.allowed_actions.is_some()).ok_or(
-            "is no challenge\nhelp: name the challenge first; it has `play.actions`: docs/writing-lessons.md",
-        )?;
-        let reader = SubmissionReader::new(Arc::clone(&scenario)).ok_or(
-            "is too long\nhelp: it must leave room for a script within the size of a preset",
-        )?;
+        if scenario.allowed_actions.is_none() {
+            return Err(ChallengeError::NoActions);
+        }
+        let goal = scenario.goal.clone().ok_or(ChallengeError::NoActions)?;
+        let reader = SubmissionReader::new(Arc::clone(&scenario)).ok_or(ChallengeError::TooLong)?;
         Ok(Self {
             scenario,
             goal,
@@ -89,7 +116,8 @@ impl Challenge {
         })
     }
 
-    /// The same on every machine. Capitals and the Unicode form of the name make no difference.
+    /// Derives a student's seed from their name. The seed is the same on every machine, and does
+    /// not depend on letter case or Unicode normalization.
     pub fn student_seed(&self, student: &str) -> Seed {
         let mix = |seed: Seed, number: u64| seed.stream(RandomPurpose::Prediction, [number, 0]);
         let lowercase = student.to_lowercase();
@@ -99,7 +127,8 @@ impl Challenge {
         Seed(FIRST_SEED + mix(mixed, 0).below(SEED_COUNT))
     }
 
-    /// Does the teacher's `solution` work with this seed? `None` if the challenge has none.
+    /// Checks whether the teacher's `solution` works with `seed`. Returns `None` if the challenge
+    /// has no solution.
     pub fn check_solution(&self, seed: Seed) -> Option<Verdict> {
         (!self.goal.solution.is_empty()).then(|| check_goal(&self.scenario, &self.goal, seed))
     }

@@ -1,4 +1,5 @@
-//! The user tries to reach the goal of a lesson or a challenge. Every step checks the goal, so the result is the same at any speed.
+//! Tracks a user's attempt to reach the goal of a lesson or a challenge. The goal is checked after
+//! every step, so the result is the same at any speed.
 
 use std::sync::Arc;
 
@@ -19,28 +20,46 @@ use crate::{
     sentences::{ForbiddenCommand, StatusMessage},
 };
 
+/// A user's attempt to reach the goal of a lesson or a challenge.
 #[derive(Debug, Clone)]
 pub struct GoalAttempt {
+    /// The condition to reach, and the number of actions allowed.
     pub goal: Arc<Goal>,
+    /// The number of commands up to the playhead.
     pub commands_given: usize,
-    /// Where the user reached the goal, and after how many commands.
-    reached: Option<(RunPosition, usize)>,
-    /// The same while the playhead is before it, and the generation of the line at the last look.
-    reached_later: Option<(RunPosition, usize)>,
-    line: u64,
-    /// Once no action is left: the line of the timeline, and whether waiting on it reaches the goal.
-    outlook: Option<(u64, bool)>,
+    reached: Option<Success>,
+    /// A success that is kept while the user rewinds to before it.
+    reached_later: Option<Success>,
+    /// The generation of the timeline at the last call of [`Self::at_playhead`].
+    generation: u64,
+    /// Set once no action is left.
+    outlook: Option<Outlook>,
+}
+
+/// Where the user reached the goal, and after how many commands.
+#[derive(Debug, Clone, Copy)]
+struct Success {
+    at: RunPosition,
+    commands: usize,
+}
+
+/// Whether waiting reaches the goal, in one generation of the timeline.
+#[derive(Debug, Clone, Copy)]
+struct Outlook {
+    generation: u64,
+    waiting_helps: bool,
 }
 
 /// How far an attempt has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GoalProgress {
+    /// The goal is not reached, and the user has this many actions left.
     ActionsLeft(usize),
     /// No action is left, but the run will reach the goal by itself.
     NeedsTime,
     /// No action is left, and waiting does not help.
     Missed,
-    /// With this number of commands.
+    /// The goal was reached with this number of commands.
     Reached(usize),
 }
 
@@ -51,23 +70,25 @@ impl GoalAttempt {
             commands_given: 0,
             reached: None,
             reached_later: None,
-            line: 0,
+            generation: 0,
             outlook: None,
         }
     }
 
+    /// Returns how far the attempt has come.
     pub fn progress(&self) -> GoalProgress {
         match (self.reached, self.outlook) {
-            (Some((_, commands)), _) => GoalProgress::Reached(commands),
-            (None, Some((_, true))) => GoalProgress::NeedsTime,
-            (None, Some((_, false))) => GoalProgress::Missed,
+            (Some(success), _) => GoalProgress::Reached(success.commands),
+            (None, Some(outlook)) if outlook.waiting_helps => GoalProgress::NeedsTime,
+            (None, Some(_)) => GoalProgress::Missed,
             (None, None) => {
                 GoalProgress::ActionsLeft(self.goal.actions.saturating_sub(self.commands_given))
             }
         }
     }
 
-    /// The rules of a challenge also hold after its goal, because `laggard grade` looks at all commands of a saved session.
+    /// Checks that the user may give `commands`. The rules of a challenge still apply after its
+    /// goal is reached, because `laggard grade` counts all commands of a saved session.
     pub(crate) fn check_commands(
         &self,
         commands: &[Command],
@@ -84,18 +105,20 @@ impl GoalAttempt {
         for command in commands {
             check_command(scenario, command).map_err(StatusMessage::Forbidden)?;
         }
-        match (
-            commands.len(),
-            self.goal
-                .actions
-                .saturating_sub(timeline.applied_commands()),
-        ) {
-            (needed, left) if needed <= left => Ok(()),
-            (_, 0) => Err(StatusMessage::NoActionLeft),
-            (needed, left) => Err(StatusMessage::Forbidden(ForbiddenCommand::TooMany {
+        let needed = commands.len();
+        let left = self
+            .goal
+            .actions
+            .saturating_sub(timeline.applied_commands());
+        if needed <= left {
+            Ok(())
+        } else if left == 0 {
+            Err(StatusMessage::NoActionLeft)
+        } else {
+            Err(StatusMessage::Forbidden(ForbiddenCommand::TooMany {
                 needed,
                 left,
-            })),
+            }))
         }
     }
 
@@ -108,7 +131,10 @@ impl GoalAttempt {
     pub(crate) fn check(&mut self, timeline: &Timeline) -> bool {
         let is_reached = self.reached.is_none() && timeline.meets(&self.goal.reached);
         if is_reached {
-            self.reached = Some((timeline.position(), timeline.applied_commands()));
+            self.reached = Some(Success {
+                at: timeline.position(),
+                commands: timeline.applied_commands(),
+            });
         }
         is_reached
     }
@@ -117,18 +143,30 @@ impl GoalAttempt {
     pub(crate) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
         let here = timeline.position();
         let given = timeline.applied_commands();
-        let line = timeline.generation();
+        let generation = timeline.generation();
         self.outlook = self
             .outlook
-            .filter(|(known, _)| *known == line && given == self.commands_given);
+            .filter(|outlook| outlook.generation == generation && given == self.commands_given);
         self.commands_given = given;
-        // A seek judges no goal. So the goal is remembered as long as the line stays the same.
-        let is_same_line = std::mem::replace(&mut self.line, line) == line;
-        let known = self.reached.or(self.reached_later.filter(|_| is_same_line));
-        self.reached = known.filter(|(at, commands)| *at <= here && *commands <= given);
-        self.reached_later = known.filter(|_| is_same_line);
+
+        // Seeking does not check the goal, so a success is kept until the history changes.
+        if generation == self.generation {
+            self.reached = self.reached.or(self.reached_later);
+            self.reached_later = self.reached;
+        } else {
+            self.generation = generation;
+            self.reached_later = None;
+        }
+        self.reached = self
+            .reached
+            .filter(|success| success.at <= here && success.commands <= given);
+
         if !self.allows_command(timeline) && self.outlook.is_none() {
-            self.outlook = Some((line, is_reached_by_waiting(&self.goal, timeline)));
+            let waiting_helps = is_reached_by_waiting(&self.goal, timeline);
+            self.outlook = Some(Outlook {
+                generation,
+                waiting_helps,
+            });
         }
         self.clone()
     }
@@ -144,7 +182,8 @@ fn is_reached_by_waiting(goal: &Goal, timeline: &Timeline) -> bool {
     .is_some()
 }
 
-/// Holds if the goal needs a command, and its solution reaches it with the commands that it allows.
+/// Checks that the goal is not reached without a command, and that its solution reaches it within
+/// the rules.
 pub fn check_goal(scenario: &Scenario, goal: &Goal, seed: Seed) -> Verdict {
     let solved = Arc::new(Scenario {
         script: goal.solution.clone(),
@@ -154,24 +193,31 @@ pub fn check_goal(scenario: &Scenario, goal: &Goal, seed: Seed) -> Verdict {
     let mistake = if is_reached_by_waiting(goal, &timeline) {
         Some("the run reaches it without any action".to_owned())
     } else {
-        play_solution(goal, &solved, &mut timeline).err()
+        solution_mistake(goal, &solved, &mut timeline)
     };
     Verdict::from_evidence(mistake, timeline.position())
 }
 
-fn play_solution(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Result<(), String> {
+/// Plays the goal's solution and describes what is wrong with it, if anything.
+fn solution_mistake(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Option<String> {
     let commands = || goal.solution.iter().filter_map(step_command);
-    let allowed = commands().try_for_each(|command| check_command(solved, command));
-    allowed.map_err(|forbidden| format!("its `solution` breaks a rule: {forbidden}"))?;
-    play_to_goal(goal, timeline).map_err(|missed| match missed {
-        MissedGoal::TooLong { .. } => "its `solution` takes too long".into(),
-        MissedGoal::StepFailed { step, why } => {
-            format!("step {} of its `solution` fails: {why}", step + 1)
+    for command in commands() {
+        if let Err(forbidden) = check_command(solved, command) {
+            return Some(format!("its `solution` breaks a rule: {forbidden}"));
         }
-        MissedGoal::NotReached => {
-            "its `solution` does not reach it, so it may be impossible".into()
-        }
-    })?;
+    }
+    if let Err(missed) = play_to_goal(goal, timeline) {
+        return Some(match missed {
+            MissedGoal::TooLong { .. } => "its `solution` takes too long".into(),
+            MissedGoal::StepFailed { step, why } => {
+                format!("step {} of its `solution` fails: {why}", step + 1)
+            }
+            MissedGoal::NotReached => {
+                "its `solution` does not reach it, so it may be impossible".into()
+            }
+        });
+    }
+
     // In a challenge, commands after the goal count too.
     let needed = if solved.allowed_actions.is_some() {
         commands().count()
@@ -180,12 +226,12 @@ fn play_solution(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Res
     };
     if needed > goal.actions {
         let needed = pluralize(needed as u64, "action");
-        return Err(format!(
+        return Some(format!(
             "its `solution` needs {needed}, and it allows {}",
             goal.actions
         ));
     }
-    Ok(())
+    None
 }
 
 /// Why a script does not reach a goal. `step` is an index into the script.
@@ -196,11 +242,13 @@ pub(crate) enum MissedGoal {
     NotReached,
 }
 
-/// Plays the script of `scenario`, then waits. Stops as soon as the goal is reached, as an attempt does.
+/// Plays the script of the timeline's scenario, then waits. Stops as soon as the goal is reached,
+/// as an attempt does.
 pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> {
-    /// In steps of the simulation. A script that is longer cannot be played by hand.
+    /// The limit in simulation steps. Nobody could play a longer script by hand.
     const MAX_COST: u64 = 1_000_000;
-    /// The same for the checks of the goal. Their cost is the teacher's choice, so it may be higher.
+    /// The limit for checking the goal. It is higher, because the teacher chooses the goal and its
+    /// cost.
     const MAX_GOAL_COST: u64 = 100 * MAX_COST;
     let mut runner = ScriptRunner::new(Arc::clone(timeline.simulation().scenario()));
     let mut cost = 0;

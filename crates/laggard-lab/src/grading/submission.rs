@@ -20,7 +20,7 @@ use crate::{laboratory::challenge_rules::check_command, sentences::ForbiddenComm
 const HARMLESS_SECTIONS: [&str; 3] = ["title", "about", "expect"];
 /// Settings of `play` that a teacher may leave out of the students' copy, or reword.
 const HARMLESS_IN_PLAY: [&str; 3] = ["goal", "hints", "solution"];
-/// Sections of the challenge that the steps of a submission do not need, or that get other contents.
+/// Sections of the challenge that are not copied when it is joined with a submission's script.
 const LEFT_OUT_SECTIONS: [&str; 5] = ["about", "play", "keys", "script", "expect"];
 
 const NO_STEPS: &str = "this file has no steps; list them under `script`";
@@ -52,7 +52,7 @@ fn error_text(DocumentError { message, help, .. }: &DocumentError) -> String {
 pub(super) struct SubmissionReader {
     challenge: Arc<Scenario>,
     document: DocumentTree,
-    /// The challenge as a preset without `play`, up to the first step of its script.
+    /// The text of the challenge without `play`, up to where the steps of its script begin.
     preset_head: String,
 }
 
@@ -79,7 +79,7 @@ impl SubmissionFile {
         }
     }
 
-    /// Moves a problem of the joined preset to its place in this file.
+    /// Translates an error in the joined preset to its position in this file.
     fn locate(&self, errors: &DocumentErrors) -> SubmissionProblem {
         let first = &errors.list()[0];
         match &first.path.0[..] {
@@ -119,7 +119,7 @@ impl SubmissionReader {
         })
     }
 
-    /// The steps of a submission that keeps to the rules. They have the lines of its file.
+    /// Returns the steps of a submission that follows the rules, with the line numbers of its file.
     pub(super) fn read(
         &self,
         bytes: &[u8],
@@ -132,6 +132,7 @@ impl SubmissionReader {
                 text: NO_STEPS.into(),
             });
         }
+
         let document = DocumentTree::new("the submission", bytes)?;
         let root = DocumentPath::root();
         let script = if document.is_map() {
@@ -140,6 +141,7 @@ impl SubmissionReader {
             root
         };
         let file = SubmissionFile { document, script };
+
         self.check_sections(&file)?;
         let preset = self.join(&file)?;
         self.check_keys(&file)?;
@@ -147,6 +149,7 @@ impl SubmissionReader {
             .map_err(|errors| file.locate(&errors))?
             .script;
         self.check_seed(&file, &steps, seed)?;
+
         let first_line = self.preset_head.lines().count() + 1;
         for step in &mut steps {
             let path = file.script.index(step.line - first_line);
@@ -170,14 +173,13 @@ impl SubmissionReader {
         );
         for section in file.document.keys_in_order(&root) {
             let path = root.key(section);
-            if let Some(changed) =
-                first_difference((&self.document, &file.document), &path, &ignored)
+            if let Some(changed) = first_difference(&self.document, &file.document, &path, &ignored)
             {
                 let has = |document: &DocumentTree| document.source_text(&changed).is_some();
                 let text = match (has(&self.document), has(&file.document)) {
                     (true, true) => format!("`{changed}` differs from the challenge"),
                     (true, false) => format!("`{changed}` of the challenge is missing"),
-                    // The program has put the figures of the file in its place.
+                    // Loading the challenge has replaced the file name by the file's figures.
                     (false, _) if changed.keys().last() == Some("measured") => {
                         "latencies from a file cannot be compared with the challenge's; hand in only the `script`".into()
                     }
@@ -189,7 +191,8 @@ impl SubmissionReader {
         Ok(())
     }
 
-    /// A preset declares a key by naming it, under `keys` or in a step. A submission needs a `new_key` step for that.
+    /// Rejects keys that the challenge lacks. A preset declares a key just by naming it, but a
+    /// submission must use a `new_key` step.
     fn check_keys(&self, file: &SubmissionFile) -> Result<(), SubmissionProblem> {
         let document = &file.document;
         let name = |path: &DocumentPath| {
@@ -242,7 +245,8 @@ impl SubmissionReader {
         Ok(text)
     }
 
-    /// A copy of the challenge may keep its seed. A saved session may not: its moments mean nothing under another seed.
+    /// Checks the submission's `seed`. A copy of the challenge may keep the challenge's seed. A
+    /// saved session may not, because its positions are meaningless under another seed.
     fn check_seed(
         &self,
         file: &SubmissionFile,

@@ -7,7 +7,7 @@ use laggard_preset::{
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ValueShape<'a> {
-    /// As YAML. An empty list or map counts as one.
+    /// A scalar, written as YAML. An empty list or map counts as a scalar.
     Scalar(String),
     /// The number of items.
     List(usize),
@@ -69,14 +69,15 @@ pub(super) fn append_value(
 
 /// The first path at or below `path` where `copy` differs from `original`. Differences at the `ignored` paths do not count.
 pub(super) fn first_difference(
-    (original, copy): (&DocumentTree, &DocumentTree),
+    original: &DocumentTree,
+    copy: &DocumentTree,
     path: &DocumentPath,
     ignored: &[DocumentPath],
 ) -> Option<DocumentPath> {
     if ignored.contains(path) {
         return None;
     }
-    let below = |child: DocumentPath| first_difference((original, copy), &child, ignored);
+    let below = |child: DocumentPath| first_difference(original, copy, &child, ignored);
     match (shape(original, path), shape(copy, path)) {
         (Some(ValueShape::Map(old)), Some(ValueShape::Map(new))) => {
             let removed = old.iter().filter(|key| !new.contains(key));

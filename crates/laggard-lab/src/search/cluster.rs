@@ -6,16 +6,19 @@ use laggard_preset::{WithChanges as _, file::to_inline_yaml};
 use laggard_sim::scenario::Scenario;
 use serde_yaml::{Mapping, Value as Yaml};
 
+use super::error::SearchError;
+
 /// In the order in which a found preset has them.
 const KEPT_SECTIONS: [&str; 5] = ["system", "cluster", "network", "clients", "data"];
 /// A longer map or list takes several lines.
 const LINE_WIDTH: usize = 100;
 
-/// The preset without its script, lesson, workload and expectations.
+/// Returns the preset without its script, lesson, workload and expectations.
 ///
 /// # Errors
-/// A sentence, if the scenario has no text.
-pub fn without_script(scenario: &Scenario) -> Result<Scenario, String> {
+///
+/// Fails if the scenario was not read from the text of a preset.
+pub fn without_script(scenario: &Scenario) -> Result<Scenario, SearchError> {
     let head = format!(
         "title: {}\nseed: {}\n",
         to_inline_yaml(&scenario.title),
@@ -24,14 +27,16 @@ pub fn without_script(scenario: &Scenario) -> Result<Scenario, String> {
     parse(&(head + &PresetSections::of(scenario)?.text(&scenario.keys)))
 }
 
-/// Reads a preset that the search wrote. The error is its first problem, with the help.
-pub(super) fn parse(text: &str) -> Result<Scenario, String> {
-    laggard_preset::parse("the preset", text.as_bytes()).map_err(|problems| match problems.list() {
-        [] => problems.to_string(),
-        [first, ..] => match &first.help {
-            Some(help) => format!("{}\nhelp: {help}", first.message),
-            None => first.message.clone(),
-        },
+/// Reads a preset that the search has generated.
+pub(super) fn parse(text: &str) -> Result<Scenario, SearchError> {
+    laggard_preset::parse("the preset", text.as_bytes()).map_err(|problems| {
+        match problems.list().first() {
+            Some(first) => SearchError::InvalidPreset {
+                message: first.message.clone(),
+                help: first.help.clone(),
+            },
+            None => SearchError::invalid_preset(&problems),
+        }
     })
 }
 
@@ -40,14 +45,14 @@ pub(super) fn parse(text: &str) -> Result<Scenario, String> {
 pub(super) struct PresetSections(Mapping);
 
 impl PresetSections {
-    pub(super) fn of(scenario: &Scenario) -> Result<Self, String> {
+    pub(super) fn of(scenario: &Scenario) -> Result<Self, SearchError> {
         // This resolves anchors, and quotes what another reader of YAML would take for a number.
         let plain = scenario
             .with_changes(&[])
-            .map_err(|error| error.to_string())?;
+            .map_err(|error| SearchError::invalid_preset(&error))?;
         serde_yaml::from_str(&plain.text)
             .map(Self)
-            .map_err(|error| error.to_string())
+            .map_err(|error| SearchError::invalid_preset(&error))
     }
 
     /// Adds a second client if there is only one. It has the levels, guarantees and route of the first.
@@ -56,9 +61,10 @@ impl PresetSections {
             return self.clone();
         };
         let is_taken = |name: &str| {
-            let mut places = scenario.replicas.iter();
+            let mut replicas = scenario.replicas.iter();
             *only.name == *name
-                || places.any(|it| *it.name == *name || it.zone.as_deref() == Some(name))
+                || replicas
+                    .any(|replica| *replica.name == *name || replica.zone.as_deref() == Some(name))
         };
         let written = self
             .0
@@ -104,7 +110,8 @@ fn unused_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
     name
 }
 
-/// `head` is a key with its colon, or the dash of an item.
+/// Writes `value` as YAML, on one line if it fits. `head` is a key with its colon, or the dash of a
+/// list item.
 fn block(head: &str, value: &Yaml, indent: &str) -> String {
     let line = format!("{indent}{head} {}\n", to_inline_yaml(value));
     let deeper = format!("{indent}  ");

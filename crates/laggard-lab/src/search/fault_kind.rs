@@ -7,11 +7,17 @@ use strum::{IntoStaticStr, VariantArray};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum FaultKind {
+    /// Cuts links between replicas, until they are healed.
     Partition,
+    /// Crashes a replica, until it is restarted.
     Crash,
+    /// Pauses a replica, until it is thawed.
     Freeze,
+    /// Sets a replica's clock ahead or back.
     Skew,
+    /// Makes a replica the primary by hand.
     Promote,
+    /// Crashes a replica and erases its disk.
     Destroy,
 }
 

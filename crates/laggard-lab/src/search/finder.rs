@@ -10,7 +10,6 @@ use std::{
 };
 
 use laggard_history::threads;
-use laggard_preset::problem::quoted;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     NodeId, RandomPurpose, Seed,
@@ -21,6 +20,7 @@ use strum::VariantArray;
 
 use super::{
     cluster::{PresetSections, at_least_two_keys, parse},
+    error::SearchError,
     fault_kind::{FaultKind, FaultSeverity},
     generator::{MAX_COMMANDS, ScheduleGenerator},
     goal::SearchGoal,
@@ -31,28 +31,43 @@ use super::{
 const RUNS_WITHOUT_FAULTS: u64 = 1_000;
 /// The runs of a further search for a simpler script.
 const SIMPLIFYING_RUNS: u64 = 5_000;
-/// The length of schedules. The goal is judged after each step, so they cover shorter ones.
+/// The number of commands in a schedule. The goal is checked after each step, so a schedule also
+/// covers its prefixes.
 const COMMANDS: RangeInclusive<usize> = 3..=MAX_COMMANDS;
-/// People follow a script of this length. Within it, milder faults count more than fewer commands.
+/// Scripts of this length are easy to follow. Among them, milder faults matter more than fewer
+/// commands.
 const SHORT_SCRIPTS: RangeInclusive<usize> = 3..=5;
 const PROGRESS_INTERVAL: u64 = 500;
 
+/// The limits of a [`ScriptSearch`].
 #[derive(Debug, Clone)]
 pub struct SearchOptions {
-    /// The most runs until the goal first holds. Shortening the script takes more.
+    /// The maximum number of runs until the goal first holds. Shortening the script takes more
+    /// runs.
     pub runs: u64,
     /// Decides the schedules and the seeds of their runs.
     pub seed: Seed,
+    /// The faults that scripts may use.
     pub faults: Vec<FaultKind>,
+    /// The number of threads. It does not affect the result.
     pub threads: NonZeroUsize,
 }
 
+/// The result of a [`ScriptSearch`].
 #[derive(Debug)]
 pub enum SearchOutcome {
-    /// `run` is the first one that reached the goal, from 1.
-    Found { run: u64, preset: FoundPreset },
-    /// `cut_off` runs ended early, because they had too many events.
-    NotFound { cut_off: u64 },
+    /// A script reaches the goal.
+    Found {
+        /// The number of the first run that reached the goal, counted from 1.
+        run: u64,
+        /// The simplest script that was found, as a preset.
+        preset: FoundPreset,
+    },
+    /// No run reached the goal.
+    NotFound {
+        /// The number of runs that ended early because they had too many events.
+        cut_off: u64,
+    },
 }
 
 /// A preset whose script reaches the goal.
@@ -73,7 +88,7 @@ pub struct FoundPreset {
 pub struct ScriptSearch {
     /// The user's preset.
     pub(super) original: Arc<Scenario>,
-    /// The same with two clients and two keys.
+    /// The user's cluster with at least two clients and two keys.
     pub(super) cluster: Arc<Scenario>,
     pub(super) goal: SearchGoal,
     pub(super) generator: ScheduleGenerator,
@@ -93,12 +108,13 @@ impl ScriptSearch {
     /// Prepares a search on the cluster of `preset`.
     ///
     /// # Errors
-    /// Lines for the user: the goal is malformed, holds from the start, or makes no sense in this cluster.
+    ///
+    /// Fails if the goal is malformed, holds from the start, or is impossible in this cluster.
     pub fn new(
         goal: &str,
         preset: &Arc<Scenario>,
         mut options: SearchOptions,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, SearchError> {
         let sections = PresetSections::of(preset)?
             .with_two_clients(preset)
             .text(&at_least_two_keys(preset));
@@ -106,22 +122,17 @@ impl ScriptSearch {
             "title: search\nseed: {}\n{sections}",
             options.seed.0
         ))?);
-        let written = quoted(goal);
+
+        let written = goal.to_owned();
         let goal = SearchGoal::parse(goal, &cluster)?;
         let start = Timeline::new(Arc::clone(&cluster), options.seed);
         if goal.is_reached(&start) || goal.is_promise() {
-            return Err(format!(
-                "the goal {written} holds when nothing goes wrong\n\
-                 help: name what should go wrong, such as 'stale read', or put `not: {{…}}` around the goal"
-            ));
+            return Err(SearchError::GoalAlreadyHolds { goal: written });
         }
         if goal.is_split_brain() && cluster.settings.protocol.group_of(NodeId(0)).is_none() {
-            return Err(
-                "a split brain has two primaries, and this cluster has none\n\
-                        help: 'lost write' looks for writes that replace each other"
-                    .into(),
-            );
+            return Err(SearchError::NoPrimary);
         }
+
         let can_promote = |node| {
             start
                 .fork()
@@ -160,11 +171,13 @@ impl ScriptSearch {
         &self.options.faults
     }
 
-    /// Searches, shortens and proves. Any thread may call `on_progress` with the number of a run that begins.
+    /// Searches for a script, shortens it and verifies the result. Any thread may call
+    /// `on_progress` with the number of a run that is starting.
     ///
     /// # Errors
-    /// A sentence, if the written preset does not repeat the run. That is a bug.
-    pub fn run(&self, on_progress: &(dyn Fn(u64) + Sync)) -> Result<SearchOutcome, String> {
+    ///
+    /// Fails if the generated preset does not reproduce the run, which is a bug.
+    pub fn run(&self, on_progress: &(dyn Fn(u64) + Sync)) -> Result<SearchOutcome, SearchError> {
         let runs = self.options.runs;
         let faults = self.options.faults.clone();
         let round = SearchRound {
@@ -182,7 +195,9 @@ impl ScriptSearch {
         })
     }
 
-    /// Shrinking keeps the cause of an anomaly. New searches look for other causes: short ones, milder ones, shorter ones.
+    /// Returns the simplest schedule that can be found. Shrinking keeps the cause of the anomaly,
+    /// so further searches look for other causes: first short scripts, then milder faults, then
+    /// fewer commands.
     fn simplest(&self, schedule: Schedule) -> Schedule {
         let mut number = 0;
         let mut search = |severity: FaultSeverity, commands: RangeInclusive<usize>, runs: u64| {
@@ -225,7 +240,8 @@ impl ScriptSearch {
         best
     }
 
-    /// The first run that reaches the goal, from 0, with its schedule up to there. Else the number of runs that were cut off.
+    /// Returns the index of the first run that reaches the goal, with its schedule up to that
+    /// point. If none does, the error is the number of runs that were cut off.
     fn first_success(
         &self,
         round: &SearchRound,
@@ -250,11 +266,14 @@ impl ScriptSearch {
         };
         threads::run(self.options.threads, work);
         let run = first.into_inner();
-        let schedule = (run < round.runs).then(|| self.schedule(round, run));
-        let schedule = schedule.and_then(|schedule| schedule.up_to_goal(&self.cluster, &self.goal));
-        schedule
-            .map(|schedule| (run, schedule))
-            .ok_or(cut_off.into_inner())
+        if run < round.runs
+            && let Some(schedule) = self
+                .schedule(round, run)
+                .up_to_goal(&self.cluster, &self.goal)
+        {
+            return Ok((run, schedule));
+        }
+        Err(cut_off.into_inner())
     }
 
     fn schedule(&self, round: &SearchRound, run: u64) -> Schedule {

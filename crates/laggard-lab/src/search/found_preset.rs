@@ -7,22 +7,23 @@ use laggard_sim::action::Command;
 
 use super::{
     cluster::{PresetSections, parse},
+    error::SearchError,
     finder::{FoundPreset, ScriptSearch},
     schedule::{PlayResult, Schedule, ScheduleStep},
 };
 use crate::saved::as_step;
 
 impl ScriptSearch {
-    /// Leaves out the added client and the unused keys, if the run shows the same without them.
-    pub(super) fn write_preset(&self, schedule: &Schedule) -> Result<FoundPreset, String> {
-        let failure =
-            || "the search reached the goal, but a preset does not repeat that run".to_owned();
+    /// Writes `schedule` as a preset. The added client and unused keys are left out if the run shows
+    /// the same without them.
+    pub(super) fn write_preset(&self, schedule: &Schedule) -> Result<FoundPreset, SearchError> {
         let PlayResult::Reached(_, reached) = schedule.play(&self.cluster, &self.goal) else {
-            return Err(failure());
+            return Err(SearchError::NotReproduced);
         };
         let steps: Option<Vec<String>> =
             schedule.steps.iter().map(|step| self.line(step)).collect();
-        let steps = steps.ok_or_else(failure)?;
+        let steps = steps.ok_or(SearchError::NotReproduced)?;
+
         let claim = self.goal.claim(&reached);
         let evidence = self.goal.evidence(&reached);
         let sentence = evidence
@@ -33,20 +34,22 @@ impl ScriptSearch {
         script.extend(claim.iter().map(|claim| format!("    claim: {claim}\n")));
         let script = script.concat();
         let head = self.head(schedule);
-        // Some goals hold only for a moment.
-        let lasting = claim.filter(|_| !self.goal.is_split_brain());
-        let endings = [
-            lasting.map(|claim| format!("\nexpect:\n  - {claim}\n")),
-            Some(String::new()),
-        ];
+
+        // Try the preset with an expectation first. Some goals hold only for a moment, so also try it
+        // without one.
+        let mut endings = Vec::new();
+        if let Some(claim) = claim
+            && !self.goal.is_split_brain()
+        {
+            endings.push(format!("\nexpect:\n  - {claim}\n"));
+        }
+        endings.push(String::new());
+
         let own = PresetSections::of(&self.original)?;
         for sections in [&own, &own.with_two_clients(&self.original)] {
             for keys in [&self.used_keys(schedule), &self.cluster.keys] {
                 let start = format!("{head}\n{}\nscript:\n{script}", sections.text(keys));
-                let mut texts = endings
-                    .iter()
-                    .flatten()
-                    .map(|ending| format!("{start}{ending}"));
+                let mut texts = endings.iter().map(|ending| format!("{start}{ending}"));
                 if let Some(text) = texts.find(|text| self.is_proven(text, evidence.as_deref())) {
                     return Ok(FoundPreset {
                         text,
@@ -57,7 +60,7 @@ impl ScriptSearch {
                 }
             }
         }
-        Err(failure())
+        Err(SearchError::NotReproduced)
     }
 
     fn head(&self, schedule: &Schedule) -> String {
@@ -80,11 +83,12 @@ impl ScriptSearch {
         }
     }
 
-    /// Never empty: a preset without keys would get the key `x`.
+    /// Returns the keys that the schedule or the goal uses. The list is never empty, because a
+    /// preset without keys would get the key `x`.
     fn used_keys(&self, schedule: &Schedule) -> Vec<Arc<str>> {
         let key = |command: &Command| {
-            if let Command::Submit(it) = command {
-                Some(it.key)
+            if let Command::Submit(operation) = command {
+                Some(operation.key)
             } else {
                 None
             }
@@ -110,11 +114,10 @@ impl ScriptSearch {
             return false;
         };
         let mut report = crate::run(&scenario, scenario.seed, |_, _| ());
-        let Some(end) = report
-            .step_positions
-            .last()
-            .filter(|_| report.exit_code() == 0)
-        else {
+        if report.exit_code() != 0 {
+            return false;
+        }
+        let Some(end) = report.step_positions.last() else {
             return false;
         };
         report.timeline.seek(*end);

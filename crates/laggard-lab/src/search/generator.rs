@@ -1,5 +1,6 @@
-//! Draws random schedules. Each first draws its own mix of clients, keys, replicas, faults and pauses, and leaves the rest out
-//! (Groce et al., Swarm Testing, 2012): an anomaly needs a few things to meet, and the others get in their way.
+//! Draws random schedules. Each schedule first draws its own mix of clients, keys, replicas, faults
+//! and pauses, and leaves the rest out (Groce et al., Swarm Testing, 2012). An anomaly needs a few
+//! features to coincide, and other features get in the way.
 
 use std::{ops::RangeInclusive, sync::Arc};
 
@@ -83,11 +84,13 @@ impl ScheduleGenerator {
         let links = network.profiles().into_iter().map(|link| &link.delay);
         let applies = settings.sql().into_iter().flat_map(|policy| &policy.apply);
         let short = links.chain(applies).map(LatencyDistribution::typical);
-        let periods = [
-            settings.anti_entropy.map(|it| it.every),
-            settings.protocol.hints().map(|it| it.replay_every),
-        ];
-        let long = [settings.timeout, settings.protocol.reaction_time()];
+        let mut long = vec![settings.timeout, settings.protocol.reaction_time()];
+        if let Some(gossip) = settings.anti_entropy {
+            long.push(gossip.every);
+        }
+        if let Some(hints) = settings.protocol.hints() {
+            long.push(hints.replay_every);
+        }
         let scales = |times: Vec<SimDuration>| {
             let times = distinct(times.into_iter().filter(|time| time.0 > 0));
             if times.is_empty() {
@@ -97,11 +100,7 @@ impl ScheduleGenerator {
             }
         };
         let short_times = scales(short.collect());
-        let long_times = scales(
-            long.into_iter()
-                .chain(periods.into_iter().flatten())
-                .collect(),
-        );
+        let long_times = scales(long);
         Self {
             cluster,
             goal,
@@ -140,7 +139,8 @@ impl ScheduleGenerator {
         ]
     }
 
-    /// A number of commands from this range, and pauses between and after them.
+    /// Draws a schedule whose number of commands lies in `commands`, with pauses between and after
+    /// them.
     pub(super) fn draw(
         &self,
         random: RandomStream,
@@ -158,6 +158,7 @@ impl ScheduleGenerator {
         } else {
             draft.pick(&[0, 40, 90])
         };
+
         let mut steps = Vec::new();
         for left in (0..commands).rev() {
             let is_fault = !draft.faults.is_empty()
@@ -171,17 +172,19 @@ impl ScheduleGenerator {
             } else {
                 draft.operation()
             };
-            // Two such writes must not share an instant.
+
+            // Two writes whose timestamps decide between them must not share an instant.
             if stamped_key(&command, &self.cluster).is_some() && matches!(steps.last(), Some(Do(_)))
             {
                 steps.push(Pause(SimDuration::micros(10)));
             }
             steps.push(Do(command));
-            if draft.chance(if is_fault || recovers {
+            let long_pause_share = if is_fault || recovers {
                 failover_share
             } else {
                 long_share
-            }) {
+            };
+            if draft.chance(long_pause_share) {
                 steps.push(draft.pause(&self.long_times));
             } else if left == 0 || draft.chance(pause_share) {
                 steps.push(draft.pause(&self.short_times));
@@ -207,10 +210,11 @@ impl<'a> ScheduleDraft<'a> {
         for _ in 0..=random.index(MAX_ACTORS) {
             clients.push(ClientId::at(random.index(cluster.clients.len())));
         }
+
         let count = cluster.replicas.len();
         let mut nodes: Vec<NodeId> = (0..count.min(MAX_ACTORS)).map(NodeId::at).collect();
         if count > MAX_ACTORS {
-            // The first replica is the usual primary, so it stays more often.
+            // Keep the first replica more often, because it is usually the primary.
             for node in nodes.iter_mut().skip(random.index(2)) {
                 let owner = generator.owners[random.index(generator.owners.len())];
                 *node = if random.below(4) == 0 {
@@ -221,16 +225,18 @@ impl<'a> ScheduleDraft<'a> {
             }
         }
         let victim = nodes[random.index(nodes.len()) * random.index(2)];
+
         let keys = if random.below(2) == 0 {
             &generator.keys[..1]
         } else {
             &generator.keys[..]
         };
-        let faults = faults
-            .iter()
-            .copied()
-            .filter(|_| faults.len() == 1 || random.below(5) < 2)
-            .collect();
+        let mut chosen_faults = Vec::new();
+        for fault in faults {
+            if faults.len() == 1 || random.below(5) < 2 {
+                chosen_faults.push(*fault);
+            }
+        }
         let reads = [0, 35, 50, 65][random.index(4)];
         let deletes = [0, 0, 0, 30][random.index(4)];
         let writes = 0;
@@ -241,7 +247,7 @@ impl<'a> ScheduleDraft<'a> {
             clients,
             keys,
             nodes,
-            faults,
+            faults: chosen_faults,
             victim,
             reads,
             deletes,
@@ -305,7 +311,9 @@ impl<'a> ScheduleDraft<'a> {
                 },
             )
         };
-        self.writes += usize::from(!removes);
+        if !removes {
+            self.writes += 1;
+        }
         KeyOperation::Update(match generator.cluster.settings.kind(key) {
             ValueKind::Value | ValueKind::Register(_) => {
                 let value = if removes { Value::Tombstone } else { value };
@@ -339,7 +347,8 @@ impl<'a> ScheduleDraft<'a> {
             FaultKind::Freeze => until(NodeFault::Freeze, NodeFault::Thaw),
             FaultKind::Promote => (Command::Promote(node, PromotionMethod::Hand), None),
             FaultKind::Skew => {
-                // Only once: a `skew` step counts from the one before it, but each step is encoded by itself.
+                // Skew only once. A `skew` step is relative to the previous one, but each step is
+                // encoded on its own.
                 self.faults.remove(index);
                 let by = self.pick(&SKEWS).0.cast_signed() * self.pick(&[-1, 1]);
                 let offset = self.generator.cluster.replicas[node.index()]

@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_preset::{
-    file::to_inline_yaml,
-    problem::{nearest, quoted},
-};
+use laggard_preset::{file::to_inline_yaml, problem::nearest};
 use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
@@ -18,14 +15,10 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::cluster::parse;
-
-const EXAMPLES: &str = "\
-a goal is the name of an anomaly:
-  'stale read', 'lost write', 'split brain', 'unavailable', 'not linearizable',
-  'read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'
-or a condition, as under `expect` in a preset:
-  'violated: monotonic_reads', 'stale_reads: {at_least: 2}', 'not: {history: causal}'";
+use super::{
+    cluster::parse,
+    error::{GoalProblem, SearchError},
+};
 
 const MODELS: [HistoryModel; 4] = [
     HistoryModel::Linearizable,
@@ -36,12 +29,26 @@ const MODELS: [HistoryModel; 4] = [
 
 #[derive(Debug)]
 pub(super) struct SearchGoal {
-    /// For titles and names of files.
+    /// The name of the goal, for titles and file names.
     pub(super) name: String,
     /// The run must have logged an anomaly of this kind.
     anomaly: Option<AnomalyKind>,
-    /// The condition, and its YAML on one line. No condition says "split brain".
-    condition: Option<(Condition, String)>,
+    /// `None` for a split brain, which no condition can express.
+    condition: Option<GoalCondition>,
+}
+
+#[derive(Debug)]
+struct GoalCondition {
+    condition: Condition,
+    /// The condition as one line of YAML.
+    yaml: String,
+}
+
+/// A goal that the user can ask for by name.
+struct NamedGoal {
+    name: String,
+    anomaly: Option<AnomalyKind>,
+    yaml: Option<String>,
 }
 
 /// The keys, clients and values that a condition names: scripts must use them to meet it.
@@ -53,15 +60,19 @@ pub(super) struct GoalSubjects {
 }
 
 impl SearchGoal {
-    /// Reads a goal; its names are those of `cluster`, which has no expectations.
-    pub(super) fn parse(written: &str, cluster: &Scenario) -> Result<Self, String> {
+    /// Parses a goal. It may name the replicas, clients and keys of `cluster`, which must have no
+    /// expectations.
+    pub(super) fn parse(written: &str, cluster: &Scenario) -> Result<Self, SearchError> {
         let written = written.trim();
-        let refusal =
-            |why: String| format!("the goal {} is refused: {why}\n{EXAMPLES}", quoted(written));
+        let refusal = |problem| SearchError::InvalidGoal {
+            goal: written.to_owned(),
+            problem,
+        };
+
         let words = written.to_lowercase().replace(['_', '-'], " ");
         let named = named_goals();
-        let (anomaly, yaml) = match named.iter().find(|(name, ..)| *name == words) {
-            Some((_, anomaly, yaml)) => (*anomaly, yaml.clone()),
+        let (anomaly, yaml) = match named.iter().find(|goal| goal.name == words) {
+            Some(goal) => (goal.anomaly, goal.yaml.clone()),
             None if written.contains(':') && !written.starts_with('{') => {
                 (None, Some(format!("{{{written}}}")))
             }
@@ -71,27 +82,24 @@ impl SearchGoal {
                 (None, Some(written.to_owned()))
             }
             None => {
-                let near = nearest(written, named.iter().map(|(name, ..)| &**name));
-                let help = near.map_or_else(String::new, |near| {
-                    format!("\nhelp: did you mean `{near}`?")
-                });
-                return Err(refusal(format!("no anomaly has this name{help}")));
+                let near = nearest(written, named.iter().map(|goal| &*goal.name));
+                let suggestion = near.map(str::to_owned);
+                return Err(refusal(GoalProblem::UnknownName { suggestion }));
             }
         };
-        let condition =
-            yaml.map(|yaml| read_condition(&yaml, cluster).map(|condition| (condition, yaml)));
-        let condition = condition.transpose().map_err(refusal)?;
-        let name = match (anomaly, &condition) {
+        let condition = match yaml {
+            Some(yaml) => Some(read_condition(yaml, cluster).map_err(refusal)?),
+            None => None,
+        };
+
+        let name = match (anomaly, condition.as_ref().map(|goal| &goal.condition)) {
             (Some(kind), _) => kind.name().to_owned(),
             (
                 _,
-                Some((
-                    Condition::Violated {
-                        guarantee,
-                        client: None,
-                    },
-                    _,
-                )),
+                Some(Condition::Violated {
+                    guarantee,
+                    client: None,
+                }),
             ) => AnomalyKind::Broken(*guarantee).name().to_owned(),
             _ => written.to_owned(),
         };
@@ -108,7 +116,7 @@ impl SearchGoal {
             && self
                 .condition
                 .as_ref()
-                .is_none_or(|(condition, _)| timeline.meets(condition))
+                .is_none_or(|goal| timeline.meets(&goal.condition))
     }
 
     pub(super) fn is_split_brain(&self) -> bool {
@@ -118,15 +126,20 @@ impl SearchGoal {
     /// True for a goal that a run meets when nothing goes wrong.
     pub(super) fn is_promise(&self) -> bool {
         matches!(
-            self.condition,
-            Some((Condition::History(_) | Condition::Upholds { .. }, _))
+            self.condition(),
+            Some(Condition::History(_) | Condition::Upholds { .. })
         )
     }
 
-    /// A condition in YAML that holds where `reached` stands. For a split brain it names the primaries.
+    fn condition(&self) -> Option<&Condition> {
+        self.condition.as_ref().map(|goal| &goal.condition)
+    }
+
+    /// Returns a condition in YAML that holds at the playhead of `reached`. For a split brain, it names
+    /// the primaries.
     pub(super) fn claim(&self, reached: &Timeline) -> Option<String> {
-        if let Some((_, yaml)) = &self.condition {
-            return Some(yaml.clone());
+        if let Some(goal) = &self.condition {
+            return Some(goal.yaml.clone());
         }
         let simulation = reached.simulation();
         let names = reached.simulation().names();
@@ -137,10 +150,7 @@ impl SearchGoal {
 
     /// The ledger's or the checker's sentence about what went wrong; `None` if the goal is about no anomaly.
     pub(super) fn evidence(&self, reached: &Timeline) -> Option<String> {
-        let (kind, client) = match (
-            self.anomaly,
-            self.condition.as_ref().map(|(condition, _)| condition),
-        ) {
+        let (kind, client) = match (self.anomaly, self.condition()) {
             (Some(kind), _) => (kind, None),
             (_, Some(Condition::Violated { guarantee, client })) => {
                 (AnomalyKind::Broken(*guarantee), *client)
@@ -152,18 +162,15 @@ impl SearchGoal {
             }
             (_, Some(Condition::Not(promise))) if matches!(**promise, Condition::History(_)) => {
                 let verdict = reached.judge(promise);
-                let lines: Vec<&str> = verdict
-                    .name_and_evidence()
-                    .1
-                    .iter()
-                    .map(|it| &*it.text)
-                    .collect();
+                let (_, evidence) = verdict.name_and_evidence();
+                let lines: Vec<&str> = evidence.iter().map(|line| &*line.text).collect();
                 return Some(lines.join("; "));
             }
             _ => return None,
         };
-        let is_meant =
-            |it: &&Arc<Anomaly>| it.kind == kind && (client.is_none() || it.client == client);
+        let is_meant = |anomaly: &&Arc<Anomaly>| {
+            anomaly.kind == kind && (client.is_none() || anomaly.client == client)
+        };
         reached
             .ledger()
             .anomalies()
@@ -175,11 +182,11 @@ impl SearchGoal {
 
     pub(super) fn subjects(&self) -> GoalSubjects {
         let mut subjects = GoalSubjects::default();
-        let simple = self
-            .condition
-            .iter()
-            .flat_map(|(condition, _)| simple_conditions(condition));
-        simple.for_each(|condition| subjects.add(condition));
+        if let Some(goal) = self.condition() {
+            for condition in simple_conditions(goal) {
+                subjects.add(condition);
+            }
+        }
         subjects
     }
 }
@@ -208,8 +215,7 @@ impl GoalSubjects {
     }
 }
 
-/// Each name with its anomaly and its condition in YAML.
-fn named_goals() -> Vec<(String, Option<AnomalyKind>, Option<String>)> {
+fn named_goals() -> Vec<NamedGoal> {
     let mut goals = Vec::new();
     for kind in AnomalyKind::ALL {
         let (other_names, yaml): (&[&str], _) = match kind {
@@ -219,7 +225,11 @@ fn named_goals() -> Vec<(String, Option<AnomalyKind>, Option<String>)> {
             ),
             AnomalyKind::Broken(guarantee) => {
                 let yaml = Some(format!("{{violated: {}}}", guarantee.name()));
-                goals.push((guarantee.name().replace('_', " "), Some(kind), yaml.clone()));
+                goals.push(NamedGoal {
+                    name: guarantee.name().replace('_', " "),
+                    anomaly: Some(kind),
+                    yaml: yaml.clone(),
+                });
                 (&[], yaml)
             }
             AnomalyKind::LostWrite => (
@@ -233,27 +243,32 @@ fn named_goals() -> Vec<(String, Option<AnomalyKind>, Option<String>)> {
             ),
         };
         for name in [kind.name()].iter().chain(other_names) {
-            goals.push(((*name).to_owned(), Some(kind), yaml.clone()));
+            goals.push(NamedGoal {
+                name: (*name).to_owned(),
+                anomaly: Some(kind),
+                yaml: yaml.clone(),
+            });
         }
     }
     for model in MODELS.map(|model| to_inline_yaml(&model)) {
-        goals.push((
-            format!("not {model}"),
-            None,
-            Some(format!("{{not: {{history: {model}}}}}")),
-        ));
+        goals.push(NamedGoal {
+            name: format!("not {model}"),
+            anomaly: None,
+            yaml: Some(format!("{{not: {{history: {model}}}}}")),
+        });
     }
     goals
 }
 
-fn read_condition(yaml: &str, cluster: &Scenario) -> Result<Condition, String> {
+fn read_condition(yaml: String, cluster: &Scenario) -> Result<GoalCondition, GoalProblem> {
     if yaml.contains(char::is_control) {
-        return Err("it must stay on one line".into());
+        return Err(GoalProblem::SeveralLines);
     }
-    let scenario = parse(&format!("{}expect:\n  - {yaml}\n", cluster.text))?;
-    scenario
-        .expect
-        .first()
-        .map(|it| it.condition.clone())
-        .ok_or_else(|| "it is no condition".into())
+    let scenario = parse(&format!("{}expect:\n  - {yaml}\n", cluster.text))
+        .map_err(|error| GoalProblem::InvalidCondition(Box::new(error)))?;
+    let expectation = scenario.expect.first().ok_or(GoalProblem::NotACondition)?;
+    Ok(GoalCondition {
+        condition: expectation.condition.clone(),
+        yaml,
+    })
 }

@@ -95,13 +95,17 @@ fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResul
             } else {
                 None
             };
-            operation.map_or(Ok(()), |operation| answer(operation.client, timeline))?;
+            if let Some(operation) = operation {
+                answer(operation.client, timeline)?;
+            }
             if has_equal_stamp(command, timeline) {
                 return Err(PlayResult::Missed);
             }
             drop(timeline.apply(command.clone(), CommandSource::Program));
-            let read = operation.filter(|operation| operation.action == KeyOperation::Read);
-            read.map_or(Ok(()), |read| answer(read.client, timeline))
+            match operation {
+                Some(read) if read.action == KeyOperation::Read => answer(read.client, timeline),
+                _ => Ok(()),
+            }
         }
     }
 }
@@ -123,7 +127,8 @@ pub(super) fn stamped_key(command: &Command, cluster: &Scenario) -> Option<KeyId
         .then_some(*key)
 }
 
-/// Only simulated clients write twice in the same nanosecond. The tie of the stamps would hide the causes that real clusters have.
+/// Returns true if `command` would get the same timestamp as an earlier write. Real clients never
+/// write twice in one nanosecond, and such a tie would hide the realistic causes.
 fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
     let key = |command| stamped_key(command, timeline.simulation().scenario());
     let mut now = timeline

@@ -20,16 +20,18 @@ use super::{
 /// A schedule without one of its steps is also tried with this many other seeds.
 const OTHER_SEEDS: u64 = 8;
 
-/// The fields compare in their order; less is simpler. Every accepted change lowers it, so shrinking ends.
+/// The complexity of a schedule. Fields are compared in order. Every accepted change lowers the
+/// cost, so shrinking terminates.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct ScheduleCost {
     severity: FaultSeverity,
     commands: usize,
     faults: usize,
     steps: usize,
-    /// Other clients and keys than the first, named replicas, deletes, unusual values and partitions.
+    /// A score for clients and keys other than the first, named replicas, deletes, unusual values
+    /// and unusual partitions.
     details: usize,
-    /// Of the pauses that are no [`round_pauses`].
+    /// The significant digits of the pauses that are not among the [`round_pauses`].
     digits: usize,
     paused: u64,
     has_own_seed: bool,
@@ -56,15 +58,18 @@ impl ScriptSearch {
     fn cost(&self, schedule: &Schedule) -> ScheduleCost {
         let pauses = || {
             schedule.steps.iter().filter_map(|step| {
-                if let Pause(it) = step {
-                    Some(*it)
+                if let Pause(pause) = step {
+                    Some(*pause)
                 } else {
                     None
                 }
             })
         };
         let odd_pauses = pauses().filter(|pause| round_pauses().all(|round| round != *pause));
-        let has_usual_values = self.with_usual_values(&schedule.steps) == schedule.steps;
+        let mut detail_score: usize = schedule.commands().map(details).sum();
+        if self.with_usual_values(&schedule.steps) != schedule.steps {
+            detail_score += 1;
+        }
         ScheduleCost {
             severity: schedule.severity(),
             commands: schedule.commands().count(),
@@ -73,8 +78,7 @@ impl ScriptSearch {
                 .filter(|command| !matches!(command, Command::Submit(_)))
                 .count(),
             steps: schedule.steps.len(),
-            details: schedule.commands().map(details).sum::<usize>()
-                + usize::from(!has_usual_values),
+            details: detail_score,
             digits: odd_pauses
                 .map(|pause| pause.0.to_string().trim_end_matches('0').len())
                 .sum(),
@@ -83,7 +87,8 @@ impl ScriptSearch {
         }
     }
 
-    /// The changes that help most come first.
+    /// Returns the schedules that differ from this one by one simplification, the most effective
+    /// first.
     fn variants(&self, Schedule { seed, steps }: &Schedule) -> Vec<Schedule> {
         let without = |gone: [usize; 2]| -> Vec<ScheduleStep> {
             let kept = steps
@@ -92,6 +97,7 @@ impl ScriptSearch {
                 .filter(|(index, _)| !gone.contains(index));
             joined_pauses(kept.map(|(_, step)| step))
         };
+
         let indices = || 0..steps.len();
         let shorter: Vec<_> = indices().map(|index| without([index, index])).collect();
         let mut variants = shorter.clone();
@@ -101,6 +107,7 @@ impl ScriptSearch {
                 .flat_map(|second| (0..second).map(move |first| [first, second]))
                 .map(without),
         );
+
         for change in OPERATION_CHANGES {
             variants.push(
                 steps
@@ -119,6 +126,7 @@ impl ScriptSearch {
                 ));
             }
         }
+
         // A short pause at the end may replace a long one before it.
         let wait = Pause(self.generator.waits()[0]);
         variants.extend(
@@ -127,6 +135,7 @@ impl ScriptSearch {
                 .map(|steps| joined_pauses(steps.iter().chain([&wait]))),
         );
         variants.push(self.with_usual_values(steps));
+
         let mut variants: Vec<Schedule> = variants
             .into_iter()
             .map(|steps| Schedule { seed: *seed, steps })
@@ -173,7 +182,7 @@ impl ScriptSearch {
                 PartitionShape::Groups(groups) => isolated(&groups.concat()),
                 PartitionShape::Isolate(_) => Vec::new(),
             },
-            // Some operations only let time pass.
+            // Some operations matter only because they let time pass, so try a pause instead.
             Do(_) => {
                 let changed = OPERATION_CHANGES.map(|change| with_changed_operation(step, change));
                 self.generator
@@ -238,17 +247,21 @@ fn details(command: &Command) -> usize {
             action,
             ..
         }) => {
-            // More than an unusual value, which replaces it first.
-            let delete = 2 * usize::from(matches!(
-                action,
-                KeyOperation::Write {
-                    value: Value::Tombstone,
-                    ..
-                }
-            ));
-            client.index() + key.index() + usize::from(node.is_some()) + delete
+            let mut score = client.index() + key.index();
+            if node.is_some() {
+                score += 1;
+            }
+            // A delete must score higher than the unusual value that replaces it.
+            if let KeyOperation::Write {
+                value: Value::Tombstone,
+                ..
+            } = action
+            {
+                score += 2;
+            }
+            score
         }
-        Command::Partition { name, .. } => usize::from(name.is_none()),
+        Command::Partition { name: None, .. } => 1,
         _ => 0,
     }
 }

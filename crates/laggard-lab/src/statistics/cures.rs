@@ -1,4 +1,4 @@
-//! The changes that are worth a try for a whole preset, and their order once they have been played.
+//! Lists the changes that are worth trying for a whole preset, and ranks them by their results.
 
 use laggard_preset::systems::profile_of;
 use laggard_sim::{
@@ -10,40 +10,52 @@ use strum::IntoStaticStr;
 
 use super::{figure::Figure, pooled_figures::FigureEstimates};
 
-/// The figures of a preset as it is, and with each change, the best first.
+/// The figures of a preset without a change and with each change.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CureRanking {
     /// The number of runs behind each line.
     pub runs: u64,
+    /// The figures of the unchanged preset.
     pub as_it_is: FigureEstimates,
+    /// The changes, the best first.
     pub cures: Vec<RankedCure>,
 }
 
+/// A change of a preset with its results.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RankedCure {
+    /// The change.
     pub change: PresetChange,
+    /// The figures of the runs with the change.
     pub figures: FigureEstimates,
+    /// How those figures compare with the unchanged preset.
     pub effect: CureEffect,
 }
 
-/// Compares the numbers of anomalies and of errors in a run. "Fewer" and "more" mean: by more than chance explains.
+/// How a change affects the numbers of anomalies and errors per run. "Fewer" and "more" mean a
+/// statistically significant difference.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
 pub enum CureEffect {
-    /// It has fewer anomalies or errors, no anomaly at all, and not more errors.
+    /// No anomaly is left, anomalies or errors have become fewer, and errors have not become more.
     #[strum(serialize = "No anomaly left, the fastest first")]
     Cures,
+    /// There are fewer anomalies, but some remain.
     #[strum(serialize = "Fewer anomalies")]
     FewerAnomalies,
+    /// There are fewer anomalies, but more operations fail.
     #[strum(serialize = "Fewer anomalies, but more errors")]
     FewerAnomaliesMoreErrors,
     /// The share of one kind of anomaly rises.
     #[strum(serialize = "Less of one anomaly, more of another")]
     TradesAnomalies,
+    /// Fewer operations fail, but the anomalies remain.
     #[strum(serialize = "Fewer errors, but no cure for the anomalies")]
     FewerErrors,
-    /// More steps fail or more runs are cut off, so the gain may come from a different story.
+    /// More steps fail or more runs are cut off, so the gain may only mean that the script played
+    /// differently.
     #[strum(serialize = "Looks better, but the script no longer plays as written")]
     ChangesTheStory,
+    /// Neither anomalies nor errors are fewer, or no operation succeeds.
     #[strum(serialize = "No clear gain")]
     NoGain,
 }
@@ -83,6 +95,7 @@ impl CureEffect {
 }
 
 impl CureRanking {
+    /// Ranks the `played` changes against the unchanged preset. Each had `runs` runs.
     pub fn new(
         runs: u64,
         as_it_is: FigureEstimates,
@@ -101,7 +114,7 @@ impl CureRanking {
         let messages = |cure: &RankedCure| {
             cure.figures
                 .get(Figure::MESSAGES)
-                .map_or(0.0, |it| it.value)
+                .map_or(0.0, |estimate| estimate.value)
         };
         cures.shared_sort_by(|a, b| {
             let by_gain = a.effect.cmp(&b.effect).then(harm(a).total_cmp(&harm(b)));
@@ -117,7 +130,7 @@ impl CureRanking {
         }
     }
 
-    /// The line "as it is", then each cure.
+    /// Returns the figures of the unchanged preset, followed by those of each change.
     pub fn rows(&self) -> Vec<&FigureEstimates> {
         std::iter::once(&self.as_it_is)
             .chain(self.cures.iter().map(|cure| &cure.figures))
@@ -125,7 +138,8 @@ impl CureRanking {
     }
 }
 
-/// The changes of the protocol, the clocks and the clients. Under a `system`, only those that it has settings for.
+/// Returns the changes of the protocol, the clocks and the clients that are worth trying. If the
+/// preset names a `system`, protocol changes are limited to that system's settings.
 pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     let commands = || {
         scenario
@@ -145,14 +159,17 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     changes.extend(right_clocks(scenario, commands()));
     let sticky = "sticky sessions: one replica for each client";
     changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
-    // A SQL database has its own cure for that: `wait_for_own_write`.
+    // A SQL database has its own setting for this: `wait_for_own_write`.
     if scenario.settings.sql().is_none() {
         let guarantees = [
             SessionGuarantee::ReadYourWrites,
             SessionGuarantee::MonotonicReads,
         ];
-        let lacks_one =
-            |client: &ClientSpec| guarantees.iter().any(|it| !client.policy.promises(*it));
+        let lacks_one = |client: &ClientSpec| {
+            guarantees
+                .iter()
+                .any(|guarantee| !client.policy.promises(*guarantee))
+        };
         let settings = [
             "guarantees=[read_your_writes, monotonic_reads]",
             "when_unable=wait",
@@ -166,7 +183,8 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
         .collect()
 }
 
-/// `None` if neither the preset nor one of the commands makes a clock wrong.
+/// Returns the change that corrects all clocks, or `None` if neither the preset nor a command makes
+/// a clock wrong.
 pub fn right_clocks<'a>(
     scenario: &Scenario,
     mut commands: impl Iterator<Item = &'a Command>,
@@ -198,7 +216,7 @@ fn for_clients(
     let paths = clients.flat_map(|client| {
         settings
             .iter()
-            .map(|it| format!("clients.{}.{it}", client.name))
+            .map(|setting| format!("clients.{}.{setting}", client.name))
     });
     let set: Vec<String> = paths.collect();
     (!set.is_empty()).then(|| PresetChange {
@@ -207,7 +225,8 @@ fn for_clients(
     })
 }
 
-/// `in redis: min-replicas-to-write 1`; `None` if the preset names no system, or the change is none of its settings.
+/// Describes `change` in the terms of the preset's system, such as `in redis: min-replicas-to-write
+/// 1`. Returns `None` if the preset names no system, or the system has no such setting.
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
     let profile = profile_of(scenario.system?);
     if change.set.iter().all(|set| set.starts_with("clients.")) {

@@ -11,15 +11,18 @@ use super::run_figures::RunCount::{
 /// A value with its 95 % confidence interval. Shares are fractions of 1; times are in nanoseconds.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct IntervalEstimate {
+    /// The point estimate.
     pub value: f64,
+    /// The lower end of the interval.
     pub low: f64,
+    /// The upper end of the interval.
     pub high: f64,
 }
 
-/// One column.
+/// A statistic over many runs, shown as one column of a table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Figure {
-    /// As `--plot` takes it.
+    /// The name that `--plot` accepts.
     pub name: &'static str,
     /// Two lines above the column.
     pub heading: [&'static str; 2],
@@ -49,7 +52,7 @@ const fn figure(name: &'static str, heading: [&'static str; 2], formula: FigureF
 }
 
 impl Figure {
-    /// What goes wrong with data.
+    /// The figures that count anomalies.
     pub const ANOMALIES: [Self; 6] = [
         figure(
             "stale_reads",
@@ -81,6 +84,7 @@ impl Figure {
         figure("timed_out", ["timed", "out"], Share(TimedOut, OPERATIONS)),
     ];
 
+    /// The number of messages per operation.
     pub const MESSAGES: Self = figure(
         "messages",
         ["messages", "per op"],
@@ -110,7 +114,7 @@ impl Figure {
         ),
     ];
 
-    /// The run did not follow its script.
+    /// The figures that count runs which did not follow their script.
     pub(super) const DEVIATIONS: [Self; 2] = [
         figure(
             "failed_steps",
@@ -153,7 +157,7 @@ impl Figure {
         self.heading.join(" ").trim_start().to_owned()
     }
 
-    /// What 100 % of a share are; `None` for other figures.
+    /// Returns what a percentage is a share of, or `None` if the figure is not a percentage.
     pub(super) fn base(self) -> Option<&'static str> {
         match self.formula {
             Share(_, [Reads]) => Some("reads"),
@@ -164,7 +168,8 @@ impl Figure {
         }
     }
 
-    /// `18 % ± 1`, `402ms ± 3ms`, `5.2 ± 0.1`. An interval without width is left out.
+    /// Formats an estimate, such as `18 % ± 1`, `402ms ± 3ms` or `5.2 ± 0.1`. A margin of zero is
+    /// left out.
     pub fn text(self, estimate: IntervalEstimate) -> String {
         let IntervalEstimate { value, low, high } = estimate;
         let margin = (value - low).max(high - value);
@@ -196,7 +201,8 @@ impl IntervalEstimate {
     }
 }
 
-/// As many decimals as the margin needs for one digit. Rounding never makes a value 0 or 100 that is not.
+/// Formats a number with enough decimals to show one digit of its margin. A value is never rounded
+/// to 0 or 100.
 fn number_text(value: f64, margin: f64, unit: &str) -> String {
     let decimals_for = |number: f64| {
         let thresholds = [0.95, 0.095, 0.009_5, 0.000_95, 0.000_095, 0.000_009_5];

@@ -6,7 +6,9 @@ use laggard_sim::SimDuration;
 /// The one-way delays of a store.
 #[derive(Debug)]
 pub struct LatencyFit {
+    /// The name by which users select the fit.
     pub name: &'static str,
+    /// The system that was measured.
     pub about: &'static str,
     write: ParetoExponential,
     /// Acknowledgements, reads and their answers.
@@ -36,6 +38,7 @@ const DISK: ParetoExponential = ParetoExponential {
     rate: 0.183,
 };
 
+/// The four fits of the paper.
 pub static PUBLISHED_FITS: [LatencyFit; 4] = [
     LatencyFit {
         name: "lnkd-ssd",
@@ -78,6 +81,7 @@ pub static PUBLISHED_FITS: [LatencyFit; 4] = [
 ];
 
 impl LatencyFit {
+    /// Returns the latency model for a cluster with this many replicas.
     pub fn model(&self, replicas: usize) -> WarsModel {
         let table =
             |delay: &ParetoExponential| DelayTable::new(&|share| delay.quantile(share) * 1e6);
@@ -96,8 +100,9 @@ impl LatencyFit {
 }
 
 impl ParetoExponential {
-    /// Below `scale` only the exponential part counts. Above it the share of longer delays is convex, so Newton's method
-    /// rises to the answer.
+    /// Returns the delay in milliseconds below which `share` of all delays lie. Below `scale`, only
+    /// the exponential part matters. Above it, the survival function is convex, so Newton's method
+    /// converges from below.
     fn quantile(&self, share: f64) -> f64 {
         let exponential_share = 1.0 - self.pareto_share;
         if share <= exponential_share * (1.0 - libm::exp(-self.rate * self.scale)) {

@@ -1,4 +1,4 @@
-//! One figure as horizontal bars: in letters for a terminal, or as SVG.
+//! Plots one figure as horizontal bars, either as text for a terminal or as SVG.
 
 use std::fmt::Write as _;
 
@@ -10,6 +10,7 @@ use super::{
 };
 use crate::text::escape_xml;
 
+/// A bar chart of one figure, with a bar for each row.
 #[derive(Debug)]
 pub struct BarPlot<'a> {
     figure: Figure,
@@ -22,7 +23,8 @@ const ROW_HEIGHT: usize = 28;
 const BAR_WIDTH: usize = 400;
 
 impl<'a> BarPlot<'a> {
-    /// Without a `figure`: the first one that differs between the rows, else the first one that is not zero.
+    /// Plots `figure` for the named `rows`. The default is the first figure that differs between
+    /// the rows, or else the first that is not zero.
     pub fn new(rows: &'a [(String, FigureEstimates)], figure: Option<Figure>) -> Self {
         let values = |figure: Figure| {
             rows.iter()
@@ -44,12 +46,13 @@ impl<'a> BarPlot<'a> {
         }
     }
 
-    /// The length of a bar in parts of `full`, which the highest interval fills. It is 0 only for the value 0.
+    /// Returns the length of a bar, on a scale where the highest interval ends at `full`. Only the
+    /// value 0 has length 0.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         clippy::cast_precision_loss,
-        reason = "0 to `full`"
+        reason = "the result lies between 0 and `full`, which is small"
     )]
     fn length(&self, value: f64, full: usize) -> usize {
         let highest = self
@@ -76,7 +79,7 @@ impl<'a> BarPlot<'a> {
             .unwrap_or(0)
     }
 
-    /// Lines of about `width` columns.
+    /// Draws the plot as text about `width` columns wide.
     pub fn text(&self, width: usize) -> String {
         const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
         let mut text = format!("{}\n", self.figure.title());
@@ -96,7 +99,7 @@ impl<'a> BarPlot<'a> {
         text
     }
 
-    /// A whole document. A whisker on each bar shows the interval.
+    /// Draws the plot as an SVG document. A whisker on each bar shows the interval.
     pub fn svg(&self, subject: &str) -> String {
         let title = format!("{}: {subject}", self.figure.title());
         let left = 24 + LETTER_WIDTH * self.name_width();

@@ -28,6 +28,7 @@ type BatchSums = [u64; BATCHES];
 /// For each time, how many operations took it.
 type PooledLatencies = BTreeMap<SimDuration, BatchSums>;
 
+/// The sums of the figures of many runs.
 #[derive(Debug, Clone, Default)]
 pub struct PooledFigures {
     runs: BatchSums,
@@ -41,11 +42,13 @@ pub struct PooledFigures {
 /// The runs in which a count is not zero.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AffectedRuns {
+    /// The number of such runs.
     pub runs: u64,
+    /// The seed of the first one.
     pub first: Seed,
 }
 
-/// One line of a table.
+/// The estimates of all figures for one setting, which make one row of a table.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FigureEstimates {
     /// Without the figures that have no value, such as the latency of reads where no read succeeded.
@@ -59,6 +62,8 @@ pub struct FigureEstimates {
 }
 
 impl FigureEstimates {
+    /// Returns the estimate of `figure`, or `None` if it has no value, such as a latency without
+    /// operations.
     pub fn get(&self, figure: Figure) -> Option<IntervalEstimate> {
         self.estimates
             .iter()
@@ -68,7 +73,8 @@ impl FigureEstimates {
 }
 
 impl PooledFigures {
-    /// Runs take turns in the batches, so their order matters for the intervals. Add them by rising seed.
+    /// Adds a run. Runs are dealt to the batches in turn, so their order affects the intervals. Add
+    /// them in order of their seeds.
     pub fn add(&mut self, seed: Seed, run: &RunFigures) {
         let batch = usize::try_from(self.runs() % BATCHES as u64).unwrap_or(0);
         let add =
@@ -90,10 +96,12 @@ impl PooledFigures {
         }
     }
 
+    /// Returns the number of runs added.
     pub fn runs(&self) -> u64 {
         total(&self.runs)
     }
 
+    /// Returns the runs in which `count` is not zero, or `None` if there are none.
     pub fn affected(&self, count: RunCount) -> Option<AffectedRuns> {
         let (runs, first) = &self.affected[count as usize];
         Some(AffectedRuns {
@@ -102,6 +110,7 @@ impl PooledFigures {
         })
     }
 
+    /// Estimates every figure from the runs added so far.
     pub fn estimates(&self) -> FigureEstimates {
         let estimates = Figure::all()
             .filter_map(|figure| Some((figure, self.estimate(figure)?)))
@@ -150,7 +159,10 @@ impl PooledFigures {
     /// `None` if the whole is zero.
     fn ratio(&self, part: &BatchSums, whole: &BatchSums) -> Option<IntervalEstimate> {
         let parts = total(part);
-        let wholes = Some(total(whole)).filter(|sum| *sum > 0)?;
+        let wholes = total(whole);
+        if wholes == 0 {
+            return None;
+        }
         let batches = self.runs.iter().filter(|runs| **runs > 0).count();
         // The products are exact, so runs that are all alike have an interval without width.
         let residual = |(part, whole): (&u64, &u64)| {
@@ -188,7 +200,8 @@ impl PooledFigures {
         };
         let rank = real(u128::from(total(&all)) * u128::from(percent)) / 100.0;
         let took = at_rank(rank)?;
-        // Many operations may take exactly this long. Then the shares below it and up to it vary each in its own way.
+        // Many operations may take exactly this long, so the shares below it and up to it need
+        // separate margins.
         let margin = |faster: BatchSums| {
             self.ratio(&faster, &all)
                 .map(|share| (share.high - share.value) * real(total(&all)))
@@ -260,7 +273,7 @@ mod tests {
                 |estimate: &IntervalEstimate| (estimate.low..=estimate.high).contains(&truth);
             let count = experiments
                 .iter()
-                .filter_map(|it| it.get(named(name)))
+                .filter_map(|estimates| estimates.get(named(name)))
                 .filter(holds)
                 .count();
             assert!((270..=297).contains(&count), "{name}: {count} of 300");
@@ -270,7 +283,8 @@ mod tests {
     #[test]
     fn runs_that_are_all_alike_have_exact_figures() {
         let mut run = RunFigures::default();
-        (run[RunCount::Reads], run[RunCount::StaleReads]) = (3, 1);
+        run[RunCount::Reads] = 3;
+        run[RunCount::StaleReads] = 1;
         run.reads.add(SimDuration::ZERO, 2);
         run.reads.add(SimDuration(402_400_000), 1);
         let mut pooled = PooledFigures::default();

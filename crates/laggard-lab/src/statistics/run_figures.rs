@@ -15,6 +15,7 @@ macro_rules! run_counts {
         pub enum RunCount { $(#[doc = $meaning] $count),* }
 
         impl RunCount {
+            /// All counts, in the order of their columns.
             pub const ALL: [Self; [$($name),*].len()] = [$(Self::$count),*];
 
             /// The name of its column in CSV and JSON lines, and its meaning.
@@ -44,11 +45,13 @@ run_counts! {
     UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged",
 }
 
+/// The counts and latencies of one run. Index it by a [`RunCount`] to get a count.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RunFigures {
     counts: [u64; RunCount::ALL.len()],
-    /// How long the successful operations took.
+    /// The latencies of the successful reads.
     pub reads: LatencyHistogram,
+    /// The latencies of the successful writes.
     pub writes: LatencyHistogram,
 }
 
@@ -59,9 +62,16 @@ pub struct LatencyHistogram(Vec<(SimDuration, u64)>);
 /// Follows the facts of a run and times its operations.
 #[derive(Debug, Default)]
 pub struct LatencyRecorder {
-    /// The operations without an answer yet.
-    open: Vec<(OperationId, OperationKind, SimTime)>,
+    open: Vec<OpenOperation>,
     figures: RunFigures,
+}
+
+/// An operation that has not been answered yet.
+#[derive(Debug)]
+struct OpenOperation {
+    op: OperationId,
+    kind: OperationKind,
+    began: SimTime,
 }
 
 impl Index<RunCount> for RunFigures {
@@ -79,6 +89,7 @@ impl IndexMut<RunCount> for RunFigures {
 }
 
 impl LatencyHistogram {
+    /// Records `count` operations that each took `took`, rounded to three significant digits.
     pub fn add(&mut self, took: SimDuration, count: u64) {
         let unit = 10_u64.pow(took.0.checked_ilog10().unwrap_or(0).saturating_sub(2));
         let rounded = SimDuration(took.0.saturating_add(unit / 2) / unit * unit);
@@ -88,6 +99,7 @@ impl LatencyHistogram {
         }
     }
 
+    /// Returns each duration with its number of operations, the shortest first.
     pub fn buckets(&self) -> &[(SimDuration, u64)] {
         &self.0
     }
@@ -101,13 +113,14 @@ impl LatencyHistogram {
         SimDuration(times.fold(0, u64::saturating_add))
     }
 
-    /// Zero without operations.
+    /// Returns the longest duration, or zero if the histogram is empty.
     pub fn slowest(&self) -> SimDuration {
         self.0.last().map_or(SimDuration::ZERO, |(took, _)| *took)
     }
 }
 
 impl LatencyRecorder {
+    /// Processes the next fact of the run.
     #[inline]
     pub fn observe(&mut self, fact: &Fact) {
         match &fact.kind {
@@ -117,13 +130,17 @@ impl LatencyRecorder {
                 } else {
                     OperationKind::Write
                 };
-                self.open.push((*op, kind, fact.at.at));
+                self.open.push(OpenOperation {
+                    op: *op,
+                    kind,
+                    began: fact.at.at,
+                });
             }
             EventKind::Answered { op, outcome } => {
-                let Some(index) = self.open.iter().rposition(|(open, ..)| open == op) else {
+                let Some(index) = self.open.iter().rposition(|open| open.op == *op) else {
                     return;
                 };
-                let (_, kind, began) = self.open.swap_remove(index);
+                let OpenOperation { kind, began, .. } = self.open.swap_remove(index);
                 let latencies = match kind {
                     OperationKind::Read => &mut self.figures.reads,
                     OperationKind::Write => &mut self.figures.writes,

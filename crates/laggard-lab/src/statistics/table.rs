@@ -10,7 +10,9 @@ use super::{
 /// The columns of figures, without the names of the rows. All lines have the same width.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FigureTable {
+    /// The two lines of column headings.
     pub heading: [String; 2],
+    /// One line of cells for each row.
     pub rows: Vec<String>,
     /// Sentences about the columns that are left out.
     pub notes: Vec<String>,
@@ -18,7 +20,7 @@ pub struct FigureTable {
     columns: Vec<Figure>,
 }
 
-/// What a table gives up for its width. Each level includes the ones before it.
+/// What a table leaves out to fit its width. Each level includes the ones before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Abridgement {
     Nothing,
@@ -40,6 +42,7 @@ impl FigureTable {
         fitting.unwrap_or_else(|| Self::abridged(rows, Medians))
     }
 
+    /// Returns the width of each line, in terminal columns.
     pub fn width(&self) -> usize {
         self.heading[0].width()
     }
@@ -72,10 +75,12 @@ impl FigureTable {
             if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
                 let is_harm =
                     Figure::ANOMALIES.contains(&figure) || Figure::ERRORS.contains(&figure);
-                zero.extend(is_harm.then(|| figure.title()));
+                if is_harm {
+                    zero.push(figure.title());
+                }
             } else if level >= Abridgement::EqualColumns
                 && rows.len() > 1
-                && full.iter().all(|it| *it == full[0])
+                && full.iter().all(|cell| *cell == full[0])
             {
                 equal.push(format!("{} {}", figure.title(), full[0]));
             } else if level < Abridgement::Medians
@@ -96,22 +101,22 @@ impl FigureTable {
                 }
             }
         }
-        let cut = match level {
-            Abridgement::Medians => Some("With more width: medians and intervals."),
-            _ => is_cut.then_some("With more width: all intervals."),
-        };
-        let notes = [
-            list("0 in every run", &zero),
-            list("The same in every line", &equal),
-            cut.map(String::from),
-        ];
+
+        let mut notes = Vec::new();
+        notes.extend(list("0 in every run", &zero));
+        notes.extend(list("The same in every line", &equal));
+        if level == Abridgement::Medians {
+            notes.push("With more width: medians and intervals.".into());
+        } else if is_cut {
+            notes.push("With more width: all intervals.".into());
+        }
         let rows = lines.split_off(2);
         let heading = [lines[0].clone(), lines[1].clone()];
         Self {
             heading,
             rows,
+            notes,
             columns,
-            notes: notes.into_iter().flatten().collect(),
         }
     }
 }

@@ -19,23 +19,34 @@ use super::{
 const ALL_BUFFERS: u64 = 4 << 20;
 const MIN_BUFFER: u64 = 2 << 10;
 
+/// Why the shards of a sweep cannot be merged.
 #[derive(Debug, Error)]
 pub enum MergeError {
+    /// A file or folder cannot be read.
     #[error("{} cannot be read: {}", .0.display(), .1)]
     Unreadable(PathBuf, io::Error),
+    /// The name of a file is not that of a shard.
     #[error("{} is no shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
     NoShard(PathBuf),
+    /// No complete shard was found.
     #[error(
         "no complete shard is there\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` writes one"
     )]
     Empty,
+    /// The shards belong to different sweeps. The list has a file pattern for each sweep.
     #[error("these are shards of different sweeps\nhelp: name the files of one:\n  {}", .0.join("\n  "))]
     SeveralSweeps(Vec<String>),
-    /// The list is in the form of `sbatch --array`.
+    /// Some shards are missing.
     #[error(
         "of {count} shards these are missing: {list}\nhelp: start them again with the same command"
     )]
-    Missing { count: u64, list: String },
+    Missing {
+        /// The number of shards in the sweep.
+        count: u64,
+        /// The indexes of the missing shards, in the syntax of `sbatch --array`.
+        list: String,
+    },
+    /// The file has a missing or damaged row at this line, counted from 1.
     #[error("{}, line {}: a row is missing or damaged\nhelp: remove the file, and play its shard again", .0.display(), .1)]
     Damaged(PathBuf, u64),
 }
@@ -43,13 +54,16 @@ pub enum MergeError {
 /// All shards of one sweep.
 #[derive(Debug)]
 pub struct ShardSet {
+    /// The seeds of the sweep.
     pub seeds: SeedRange,
+    /// The settings of each variant, in order.
     pub variants: Vec<VariantSettings>,
-    /// By index.
+    /// One reader for each shard, in order of their indexes.
     readers: Vec<ShardReader>,
 }
 
-/// Opens its file only while it fills its buffer: there may be more shards than a process may have open files.
+/// Reads the rows of one shard. It opens the file only to fill its buffer, because there may be
+/// more shards than a process may have open files.
 #[derive(Debug, Clone)]
 struct ShardReader {
     path: PathBuf,
@@ -64,25 +78,28 @@ struct ShardReader {
 }
 
 impl ShardSet {
-    /// Finds the shards among `paths`: files, and folders of which all other files are ignored.
+    /// Finds the shards in `paths`, which may be files or folders. Other files in a folder are
+    /// ignored.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless the paths hold all shards of exactly one sweep.
     pub fn find(paths: &[PathBuf]) -> Result<Self, MergeError> {
         let mut sweeps: BTreeMap<_, BTreeMap<u64, PathBuf>> = BTreeMap::new();
         for path in paths {
-            for (
-                ShardName {
+            for (name, path) in shards_at(path)? {
+                let ShardName {
                     digest,
                     seeds,
                     shard,
-                },
-                path,
-            ) in shards_at(path)?
-            {
+                } = name;
                 sweeps
                     .entry((digest, seeds, shard.count))
                     .or_default()
                     .insert(shard.index, path);
             }
         }
+
         if sweeps.len() > 1 {
             let pattern = |(digest, _, count): &(u64, SeedRange, u64)| {
                 format!("sweep-{digest:016x}-*-of-{count}.jsonl")
@@ -91,6 +108,7 @@ impl ShardSet {
                 sweeps.keys().map(pattern).collect(),
             ));
         }
+
         let ((_, seeds, count), files) = sweeps.pop_first().ok_or(MergeError::Empty)?;
         let missing: Vec<u64> = (0..count)
             .filter(|index| !files.contains_key(index))
@@ -101,6 +119,7 @@ impl ShardSet {
                 list: list_ranges(&missing),
             });
         }
+
         let chunk = (ALL_BUFFERS / count).max(MIN_BUFFER);
         let reader = |path| ShardReader {
             path,
@@ -115,6 +134,7 @@ impl ShardSet {
             variants: Vec::new(),
             readers: files.into_values().map(reader).collect(),
         };
+
         let mut first = set.reader_of(seeds.first).clone();
         while let Some((_, settings)) = first
             .next_row()?
@@ -137,7 +157,11 @@ impl ShardSet {
         &mut self.readers[index]
     }
 
-    /// Passes on every row, by seed and then by variant. Each must be there exactly once.
+    /// Passes every row to `consume`, ordered by seed and then by variant.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file cannot be read, or if a row is missing, damaged or superfluous.
     pub fn read(mut self, mut consume: impl FnMut(&SweepRow)) -> Result<(), MergeError> {
         let variants = std::mem::take(&mut self.variants);
         for seed in self.seeds.first..=self.seeds.last {
@@ -151,8 +175,12 @@ impl ShardSet {
                 }
             }
         }
-        let mut readers = self.readers.iter_mut();
-        readers.try_for_each(|reader| reader.next_row()?.map_or(Ok(()), |_| Err(reader.damaged())))
+        for reader in &mut self.readers {
+            if reader.next_row()?.is_some() {
+                return Err(reader.damaged());
+            }
+        }
+        Ok(())
     }
 }
 
@@ -199,7 +227,7 @@ impl ShardReader {
 fn shards_at(path: &Path) -> Result<Vec<(ShardName, PathBuf)>, MergeError> {
     let named = |path: PathBuf| Some((ShardName::parse(path.file_name()?.to_str()?)?, path));
     let unreadable = |error| MergeError::Unreadable(path.into(), error);
-    // A shell's `results/*` names the part files, too.
+    // Skip part files, which a shell pattern such as `results/*` also matches.
     if path.extension().is_some_and(|ending| ending == "part") {
         Ok(Vec::new())
     } else if fs::metadata(path).map_err(unreadable)?.is_dir() {

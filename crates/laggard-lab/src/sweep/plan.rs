@@ -16,61 +16,103 @@ const MAX_SHARDS: u64 = 10_000;
 const BLOCK_STEPS: u64 = 20_000;
 const MAX_BLOCK: u64 = 64;
 
-/// From this number of seeds on, each thread reads the presets for itself.
+/// With at least this many seeds, each thread parses its own copy of the presets.
 const MIN_UNSHARED_SEEDS: u64 = 5_000;
 
 /// Seeds from the first to the last, both included.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SeedRange {
+    /// The first seed.
     pub first: u64,
+    /// The last seed.
     pub last: u64,
 }
 
 /// The seeds with `seed % count == index`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShardIndex {
+    /// The number of this shard, less than `count`.
     pub index: u64,
+    /// The number of shards.
     pub count: u64,
 }
 
 /// A setting and its values: `network.loss=0%,1%,5%`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SweepAxis {
+    /// The path of the setting, such as `network.loss`.
     pub path: String,
+    /// The values to try, as YAML.
     pub values: Vec<String>,
 }
 
 /// The preset with one value of each axis.
 #[derive(Debug, Clone)]
 pub struct SweepVariant {
+    /// The value of each axis.
     pub settings: VariantSettings,
+    /// The preset with those values.
     pub scenario: Arc<Scenario>,
 }
 
+/// The runs of a sweep: every variant with every seed of one shard.
 #[derive(Debug, Clone)]
 pub struct SweepPlan {
-    /// At least one, at most [`SweepPlan::MAX_VARIANTS`].
+    /// The variants to play. There are between 1 and [`SweepPlan::MAX_VARIANTS`].
     pub variants: Vec<SweepVariant>,
+    /// The seeds of the whole sweep.
     pub seeds: SeedRange,
+    /// The share of the seeds to play.
     pub shard: ShardIndex,
 }
 
-impl FromStr for SeedRange {
-    type Err = String;
+/// Why a range of seeds, a shard or an axis cannot be parsed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum SweepArgumentError {
+    /// The text is not two numbers joined by `..`.
+    #[error("seeds are FIRST..LAST, such as 1..1000")]
+    MalformedSeeds,
+    /// The first seed is greater than the last. Holds the range that was probably meant.
+    #[error("the first seed comes first: {0}")]
+    ReversedSeeds(SeedRange),
+    /// A seed is too large for spreadsheets to hold exactly.
+    #[error("a seed of a sweep has at most 15 digits")]
+    SeedTooLarge,
+    /// The text is not two numbers joined by `/`.
+    #[error("a shard is INDEX/COUNT, such as 3/100")]
+    MalformedShard,
+    /// The number of shards is zero or too large.
+    #[error("a sweep has 1 to {MAX_SHARDS} shards")]
+    ShardCount,
+    /// The axis has no `=`.
+    #[error("write SETTING=a,b,c, such as network.loss=0%,1%,5%")]
+    MalformedAxis,
+    /// The axis varies the seed.
+    #[error("seeds have an option of their own: --seeds 1..1000")]
+    SeedAxis,
+    /// One value of the axis is empty.
+    #[error("a value is empty; write ~ for the default")]
+    EmptyValue,
+    /// The axis has this value twice.
+    #[error("`{0}` is given twice")]
+    RepeatedValue(String),
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl FromStr for SeedRange {
+    type Err = SweepArgumentError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         let number = |digits: &str| digits.replace('_', "").parse::<u64>().ok();
         let ends = text
             .split_once("..")
             .and_then(|(a, b)| number(a).zip(number(b.trim_start_matches('='))));
         match ends {
-            None => Err("seeds are FIRST..LAST, such as 1..1000".into()),
-            Some((first, last)) if first > last => {
-                Err(format!("the first seed comes first: {last}..{first}"))
-            }
-            Some((_, last)) if last > MAX_SEED => {
-                Err("a seed of a sweep has at most 15 digits".into())
-            }
+            None => Err(SweepArgumentError::MalformedSeeds),
+            Some((first, last)) if first > last => Err(SweepArgumentError::ReversedSeeds(Self {
+                first: last,
+                last: first,
+            })),
+            Some((_, last)) if last > MAX_SEED => Err(SweepArgumentError::SeedTooLarge),
             Some((first, last)) => Ok(Self { first, last }),
         }
     }
@@ -83,14 +125,15 @@ impl fmt::Display for SeedRange {
 }
 
 impl ShardIndex {
+    /// The only shard of a sweep that is not split.
     pub const WHOLE: Self = Self { index: 0, count: 1 };
 }
 
 impl FromStr for ShardIndex {
-    type Err = String;
+    type Err = SweepArgumentError;
 
-    /// The index counts modulo the number of shards, so engines may count from 0 or from 1.
-    fn from_str(text: &str) -> Result<Self, String> {
+    /// The index is taken modulo the number of shards, so job schedulers may count from 0 or from 1.
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         let numbers = text
             .split_once('/')
             .and_then(|(a, b)| a.parse::<u64>().ok().zip(b.parse().ok()));
@@ -99,23 +142,24 @@ impl FromStr for ShardIndex {
                 index: index % count,
                 count,
             }),
-            Some(_) => Err(format!("a sweep has 1 to {MAX_SHARDS} shards")),
-            None => Err("a shard is INDEX/COUNT, such as 3/100".into()),
+            Some(_) => Err(SweepArgumentError::ShardCount),
+            None => Err(SweepArgumentError::MalformedShard),
         }
     }
 }
 
 impl FromStr for SweepAxis {
-    type Err = String;
+    type Err = SweepArgumentError;
 
     /// Commas inside brackets, braces and double quotes belong to a value.
-    fn from_str(text: &str) -> Result<Self, String> {
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         let (path, list) = text
             .split_once('=')
-            .ok_or("write SETTING=a,b,c, such as network.loss=0%,1%,5%")?;
+            .ok_or(SweepArgumentError::MalformedAxis)?;
         if path == "seed" {
-            return Err("seeds have an option of their own: --seeds 1..1000".into());
+            return Err(SweepArgumentError::SeedAxis);
         }
+
         let mut depth = 0_usize;
         let mut is_quoted = false;
         let values = list.split(|c| {
@@ -129,24 +173,24 @@ impl FromStr for SweepAxis {
             c == ',' && depth == 0 && !is_quoted
         });
         let values: Vec<String> = values.map(|value| value.trim().to_owned()).collect();
+
         if values.iter().any(String::is_empty) {
-            return Err("a value is empty; write ~ for the default".into());
+            return Err(SweepArgumentError::EmptyValue);
         }
-        match values
-            .iter()
-            .enumerate()
-            .find(|(index, value)| values[..*index].contains(value))
-        {
-            Some((_, value)) => Err(format!("`{value}` is given twice")),
-            None => Ok(Self {
-                path: path.into(),
-                values,
-            }),
+        for (index, value) in values.iter().enumerate() {
+            if values[..index].contains(value) {
+                return Err(SweepArgumentError::RepeatedValue(value.clone()));
+            }
         }
+        Ok(Self {
+            path: path.into(),
+            values,
+        })
     }
 }
 
 impl SweepPlan {
+    /// The maximum number of variants in a sweep.
     pub const MAX_VARIANTS: usize = 1_000;
 
     fn first_seed(&self) -> u64 {
@@ -176,7 +220,7 @@ impl SweepPlan {
         };
         add(&format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds));
         for SweepVariant { settings, scenario } in &self.variants {
-            // The commands of a journal are no part of its text.
+            // The commands of a saved session are not part of its text.
             let commands = if scenario.is_saved_session() {
                 format!("{:?}", scenario.script)
             } else {
@@ -202,12 +246,14 @@ impl SweepPlan {
         )
     }
 
-    /// A copy that shares no reference counts with this plan. Cores would take turns with their cache lines.
+    /// Returns a copy that shares no reference counts with this plan, so that cores do not contend
+    /// for their cache lines.
     fn unshared(&self) -> Self {
         let mut copy = self.clone();
         let is_worthwhile = self.runs() / self.variants.len() as u64 >= MIN_UNSHARED_SEEDS;
         for SweepVariant { scenario, .. } in &mut copy.variants {
-            // The commands of a journal are no part of its text.
+            // A saved session cannot be parsed again, because its commands are not part of its
+            // text.
             if is_worthwhile
                 && !scenario.is_saved_session()
                 && let Ok(parsed) = laggard_preset::parse("", scenario.text.as_bytes())
@@ -218,8 +264,12 @@ impl SweepPlan {
         copy
     }
 
-    /// Plays the runs from number `first` on, and passes them to `consume` in their order, a few at a time. Stops at
-    /// the first error of `consume`.
+    /// Plays the runs from number `first` on, and passes them to `consume` in order, a few at a
+    /// time.
+    ///
+    /// # Errors
+    ///
+    /// Stops at the first error of `consume` and returns it.
     pub fn play<E>(
         &self,
         first: u64,

@@ -1,20 +1,27 @@
-//! One run as a line of JSON or CSV. Every line has every column, nothing is nested or missing, and a fraction always has its
-//! point: loaders guess the type of a column from its first rows.
+//! Writes one run as a line of JSON or CSV. Loaders guess the type of a column from its first rows,
+//! so every line has every column, nothing is nested, and a fraction always has a decimal point.
+//!
+//! Times are exact decimals without an exponent. `serde_json` would write them as floats, so it
+//! only encodes the strings here.
 
 use std::fmt::Write as _;
 
 use laggard_sim::{Seed, SimDuration};
+use serde_json::Value;
 
 use crate::{
     export::csv_field,
     statistics::{LatencyHistogram, RunCount, RunFigures},
 };
 
+/// The result of one run of a sweep.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SweepRow {
+    /// The seed of the run.
     pub seed: Seed,
     /// An index into the variants of the sweep.
     pub variant: usize,
+    /// What was measured.
     pub figures: RunFigures,
 }
 
@@ -22,9 +29,12 @@ pub struct SweepRow {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct VariantSettings(pub Vec<(String, String)>);
 
+/// The file format of the rows of a sweep.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RowFormat {
+    /// One JSON object on each line.
     JsonLines,
+    /// CSV as in RFC 4180, with a header.
     Csv,
 }
 
@@ -88,55 +98,72 @@ impl RowFormat {
 
     /// Appends a whole line to `text`.
     pub fn write(self, text: &mut String, row: &SweepRow, settings: &VariantSettings) {
-        let is_json = self == Self::JsonLines;
-        let begin = |text: &mut String, name: &str| {
-            if is_json {
-                text.extend([",\"", name, "\":"]);
-            } else {
-                text.push(',');
-            }
-        };
-        let _ = write!(
-            text,
-            "{}{}",
-            if is_json { "{\"seed\":" } else { "" },
-            row.seed.0
-        );
+        if self == Self::JsonLines {
+            text.push_str("{\"seed\":");
+        }
+        let _ = write!(text, "{}", row.seed.0);
+
         for (path, value) in &settings.0 {
-            let json = |text: &str| serde_json::Value::from(text);
-            let _ = if is_json {
-                write!(text, ",{}:{}", json(path), json(value))
-            } else {
-                write!(text, ",{}", csv_field(value))
-            };
+            self.write_setting(text, path, value);
         }
         for count in RunCount::ALL {
-            begin(text, count.column().0);
+            let (name, _) = count.column();
+            self.begin_field(text, name);
             let _ = write!(text, "{}", row.figures[count]);
         }
-        let histograms = [&row.figures.reads, &row.figures.writes];
-        for (latencies, [total, slowest, all]) in histograms.into_iter().zip(LATENCY_COLUMNS) {
-            for (name, time) in [
-                (total.0, latencies.total()),
-                (slowest.0, latencies.slowest()),
-            ] {
-                begin(text, name);
-                write_millis(text, time, ".0");
-            }
-            begin(text, all.0);
-            text.push('"');
-            for (index, (took, count)) in latencies.buckets().iter().enumerate() {
-                let _ = write!(text, "{}{count}*", if index == 0 { "" } else { " " });
-                write_millis(text, *took, "");
-                text.push_str("ms");
-            }
-            text.push('"');
+        let [read_columns, write_columns] = &LATENCY_COLUMNS;
+        self.write_latencies(text, &row.figures.reads, read_columns);
+        self.write_latencies(text, &row.figures.writes, write_columns);
+
+        text.push_str(match self {
+            Self::JsonLines => "}\n",
+            Self::Csv => "\r\n",
+        });
+    }
+
+    /// Appends the separator, and in JSON the field's `name`, which must not need escaping.
+    fn begin_field(self, text: &mut String, name: &str) {
+        match self {
+            Self::JsonLines => text.extend([",\"", name, "\":"]),
+            Self::Csv => text.push(','),
         }
-        text.push_str(if is_json { "}\n" } else { "\r\n" });
+    }
+
+    fn write_setting(self, text: &mut String, path: &str, value: &str) {
+        let _ = match self {
+            Self::JsonLines => write!(text, ",{}:{}", Value::from(path), Value::from(value)),
+            Self::Csv => write!(text, ",{}", csv_field(value)),
+        };
+    }
+
+    fn write_latencies(
+        self,
+        text: &mut String,
+        latencies: &LatencyHistogram,
+        columns: &[(&str, &str); 3],
+    ) {
+        let [total, slowest, all] = columns.map(|(name, _)| name);
+        self.begin_field(text, total);
+        write_millis(text, latencies.total(), ".0");
+        self.begin_field(text, slowest);
+        write_millis(text, latencies.slowest(), ".0");
+
+        self.begin_field(text, all);
+        text.push('"');
+        for (index, (took, count)) in latencies.buckets().iter().enumerate() {
+            if index > 0 {
+                text.push(' ');
+            }
+            let _ = write!(text, "{count}*");
+            write_millis(text, *took, "");
+            text.push_str("ms");
+        }
+        text.push('"');
     }
 }
 
-/// Exact, and without an exponent. A whole number ends with `whole_ending`.
+/// Appends `time` in milliseconds, exactly and without an exponent. A whole number ends with
+/// `whole_ending`.
 fn write_millis(text: &mut String, time: SimDuration, whole_ending: &str) {
     let whole = time.0 / 1_000_000;
     let nanos = time.0 % 1_000_000;
@@ -162,6 +189,7 @@ pub(super) fn parse_row(line: &[u8]) -> Option<(SweepRow, VariantSettings)> {
             .0
             .push((take_string(&mut rest)?, take_string(&mut rest)?));
     }
+
     let mut values = tail
         .strip_suffix("}\n")?
         .split(',')
@@ -177,6 +205,7 @@ pub(super) fn parse_row(line: &[u8]) -> Option<(SweepRow, VariantSettings)> {
         variant: 0,
         figures,
     };
+
     let mut written = String::with_capacity(line.len());
     RowFormat::JsonLines.write(&mut written, &row, &settings);
     (written == line).then_some((row, settings))
@@ -223,7 +252,7 @@ mod tests {
             }
             let mut line = String::new();
             RowFormat::JsonLines.write(&mut line, &row, &settings);
-            prop_assert!(serde_json::from_str::<serde_json::Value>(&line).is_ok());
+            prop_assert!(serde_json::from_str::<Value>(&line).is_ok());
             prop_assert_eq!(parse_row(&line.as_bytes()[..cut.index(line.len())]), None);
             prop_assert_eq!(parse_row(line.as_bytes()), Some((row, settings)));
         }

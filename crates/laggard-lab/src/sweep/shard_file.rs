@@ -1,8 +1,8 @@
 //! Writes the file of a shard. The process may be killed at any moment, and another one may play the same shard meanwhile.
 //!
-//! Each attempt has a part file with a random name. It begins as a copy of the longest valid part of any earlier attempt, and
-//! grows in the order of the runs. So every part is a beginning of the complete file, and the complete file has the same
-//! bytes whichever attempt renames it.
+//! Each attempt writes a part file with a random name. The file starts as a copy of the longest
+//! valid part of any earlier attempt, and grows in the order of the runs. Every part is therefore a
+//! prefix of the complete file, which has the same bytes whichever attempt finishes.
 
 use std::{
     fmt,
@@ -17,10 +17,10 @@ use super::{
     row::{RowFormat, SweepRow, parse_row},
 };
 
-/// A longer line is no row.
+/// The maximum length of a row, in bytes.
 pub(super) const MAX_LINE: u64 = 1 << 20;
 
-/// `sweep-DIGEST-seeds-1-1000-shard-3-of-7.jsonl`.
+/// The file name of a shard, such as `sweep-DIGEST-seeds-1-1000-shard-3-of-7.jsonl`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShardName {
     pub(super) digest: u64,
@@ -28,11 +28,13 @@ pub struct ShardName {
     pub(super) shard: ShardIndex,
 }
 
+/// One attempt at writing the file of a shard.
 #[derive(Debug)]
 pub struct ShardWriter<'a> {
     plan: &'a SweepPlan,
     complete: PathBuf,
-    part: (PathBuf, File),
+    part_path: PathBuf,
+    part: File,
     /// The number of runs that earlier attempts have played.
     pub resumed: u64,
 }
@@ -52,6 +54,7 @@ impl fmt::Display for ShardName {
 }
 
 impl ShardName {
+    /// Returns the name of the file for the shard that `plan` plays.
     pub fn of(plan: &SweepPlan) -> Self {
         Self {
             digest: plan.digest(),
@@ -86,14 +89,21 @@ impl ShardName {
 }
 
 impl<'a> ShardWriter<'a> {
-    /// Begins an attempt at the file `complete`, and creates its folder. `None` if that file exists.
+    /// Starts an attempt at the file `complete`, and creates its folder. Returns `None` if the file
+    /// exists already.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the folder or the part file cannot be written.
     pub fn begin(plan: &'a SweepPlan, complete: &Path) -> io::Result<Option<Self>> {
-        complete.parent().map_or(Ok(()), fs::create_dir_all)?;
+        if let Some(folder) = complete.parent() {
+            fs::create_dir_all(folder)?;
+        }
         if complete.exists() {
             remove_parts(complete);
             return Ok(None);
         }
-        // Host name and process id would not do: two pods of one Kubernetes index share both.
+        // The name is random, because two Kubernetes pods can share both host name and process id.
         let path = complete.with_extension(format!(
             "jsonl.{:016x}.part",
             RandomState::new().hash_one(0)
@@ -116,28 +126,37 @@ impl<'a> ShardWriter<'a> {
         Ok(Some(Self {
             plan,
             complete: complete.into(),
-            part: (path, file),
+            part_path: path,
+            part: file,
             resumed,
         }))
     }
 
-    /// Hands the next rows to the operating system.
+    /// Appends the next rows to the part file, without syncing it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file cannot be written.
     pub fn append(&mut self, rows: &[SweepRow]) -> io::Result<()> {
         let mut text = String::new();
         for row in rows {
             RowFormat::JsonLines.write(&mut text, row, &self.plan.variants[row.variant].settings);
         }
-        self.part.1.write_all(text.as_bytes())
+        self.part.write_all(text.as_bytes())
     }
 
-    /// Call it after the last row. It syncs and renames the part, and removes all other parts.
+    /// Syncs the part file, renames it to the complete file, and removes all other parts. Call this
+    /// after the last row.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file cannot be synced or renamed, unless another attempt has completed it.
     pub fn finish(self) -> io::Result<()> {
-        let (path, file) = self.part;
-        let renamed = file.sync_all().and_then(|()| {
-            drop(file);
-            fs::rename(path, &self.complete)
+        let renamed = self.part.sync_all().and_then(|()| {
+            drop(self.part);
+            fs::rename(&self.part_path, &self.complete)
         });
-        // A faster attempt has removed this part.
+        // The rename also fails if a faster attempt has finished and removed this part.
         if renamed.is_err() && !self.complete.exists() {
             return renamed;
         }
@@ -187,9 +206,10 @@ fn longest_part(plan: &SweepPlan, complete: &Path) -> io::Result<Option<ValidPar
         if size > known
             && let Ok(file) = File::open(path)
         {
-            longest = Some(valid_part(plan, file))
-                .filter(|part| part.bytes > known)
-                .or(longest);
+            let part = valid_part(plan, file);
+            if part.bytes > known {
+                longest = Some(part);
+            }
         }
     }
     Ok(longest)
