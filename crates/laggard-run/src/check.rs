@@ -1,6 +1,9 @@
-//! Floor 4: judges runs. The [`Ledger`] follows the facts of a run: it knows how stale a value is, which acknowledged writes
-//! were lost and which guarantees broke. Conditions and explanations are computed from it and the simulation. [`history`]
-//! and [`linear`] judge histories of clients from any source; [`run_history`] records a run. Nothing here changes the run.
+//! Judges runs without changing them.
+//!
+//! The [`Ledger`] follows the facts of a run. It knows how stale a value is, which acknowledged
+//! writes were lost and which session guarantees broke. [`run_history`] records the operations of
+//! the clients, and [`ConsistencyChecker`] checks them against consistency models.
+//! [`StalenessForecast`] and [`WarsSampler`] predict stale reads without a run.
 
 mod anomalies;
 mod anomaly_kind;
@@ -23,12 +26,14 @@ mod write_outcomes;
 
 pub use anomalies::{Anomalies, Anomaly, AnomalyCount};
 pub use anomaly_kind::AnomalyKind;
-pub use conditions::ConditionJudge;
+pub(crate) use conditions::ConditionJudge;
 pub use duration_histogram::DurationHistogram;
 pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Tally, WriteRecord};
 pub use meters::{Bucket, Meters, Reads};
-pub use models::{ConsistencyChecker, MAX_K};
-pub use prediction::{CoordinatorModel, ForecastResult, StalenessForecast, TrialResult};
+pub use models::ConsistencyChecker;
+pub use prediction::{
+    CoordinatorModel, ForecastError, ForecastResult, StalenessForecast, TrialResult,
+};
 pub use read_probe::{ProbeOutcome, ReadProbe};
 pub use sides::SideAvailability;
 pub use staleness_cause::{DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain};

@@ -1,5 +1,5 @@
-//! The headless run: performs the script of a preset, waits until nothing changes any more, and judges the
-//! expectations.
+//! Plays a scenario without a screen: performs its script, waits until nothing changes any more,
+//! and judges its expectations.
 
 use std::{fmt, sync::Arc};
 
@@ -15,10 +15,13 @@ use crate::{
     timeline::{CommandSource, LoggedCommand, Timeline},
 };
 
+/// The result of [`run`]: the finished timeline and the verdicts on the scenario's expectations.
 #[derive(Debug)]
 pub struct RunReport {
-    /// See [`Timeline::new`].
+    /// The finished run. Its [ledger](Timeline::ledger) has the lost writes and all other
+    /// anomalies.
     pub timeline: Timeline,
+    /// The verdicts on the claims and answers of the script, then those on the expectations.
     pub findings: Vec<ExpectationResult>,
     /// The sentences of the script, each with the position at which everything before it has happened.
     pub said: Vec<(RunPosition, LessonPrompt)>,
@@ -26,23 +29,29 @@ pub struct RunReport {
     pub judged: Vec<(usize, Arc<str>)>,
     /// The positions after each performed step.
     pub step_positions: Vec<RunPosition>,
-    /// The number of steps that were refused or waited in vain.
+    /// The number of steps that were refused, or whose condition never held.
     pub failed_steps: u64,
 }
 
+/// The verdict on one claim, answer, expectation or step of a scenario.
 #[derive(Debug)]
 pub struct ExpectationResult {
     /// The line of the preset; 0 without a file.
     pub line: usize,
+    /// What was judged.
     pub what: ExpectationName,
+    /// Whether it held.
     pub verdict: Verdict,
 }
 
 /// Names the claim, answer, expectation or step. Numbers count from 1.
 #[derive(Debug)]
 pub enum ExpectationName {
+    /// The number of a step, and the part that was judged: `the claim` or `the answer`.
     PartOfStep(usize, &'static str),
+    /// The number of an entry under `expect`.
     Expectation(usize),
+    /// Anything else, by its description.
     Other(String),
 }
 
@@ -57,7 +66,7 @@ impl fmt::Display for ExpectationName {
 }
 
 impl ExpectationResult {
-    /// The verdict on something that is neither a step nor one of the preset's expectations.
+    /// Creates a result for something that is neither a step nor an expectation of the preset.
     pub fn other(line: usize, what: &str, verdict: Verdict) -> Self {
         Self {
             line,
@@ -68,37 +77,37 @@ impl ExpectationResult {
 }
 
 impl RunReport {
-    /// 0: everything holds. 1: something is violated. 3: nothing is violated, but something is unknown.
+    /// Returns 1 if a finding is violated, otherwise 3 if one is unknown, and 0 if all hold.
     pub fn exit_code(&self) -> u8 {
-        let any =
-            |test: fn(&Verdict) -> bool| self.findings.iter().any(|finding| test(&finding.verdict));
-        if any(|verdict| matches!(verdict, Verdict::Violated(_))) {
-            return 1;
+        let mut code = 0;
+        for finding in &self.findings {
+            match finding.verdict {
+                Verdict::Violated(_) => return 1,
+                Verdict::Unknown(_) => code = 3,
+                Verdict::Holds => {}
+            }
         }
-        if any(|verdict| matches!(verdict, Verdict::Unknown(_))) {
-            3
-        } else {
-            0
-        }
+        code
     }
 }
 
-/// For a workload that the preset never stops.
+/// How long a workload runs on after the script if the preset never stops it.
 const WORKLOAD_LIMIT: SimDuration = SimDuration::secs(10);
 /// After the script, the run waits at most this long until nothing changes any more.
 const REST_LIMIT: SimDuration = SimDuration::secs(600);
-/// A longer run is cut off: a pause of ten years is full of idle gossip.
+/// The default limit for steps. A long pause can hold any number of idle gossip rounds.
 const MAX_STEPS: u64 = 5_000_000;
 /// Facts are delivered after this many steps: before the journal drops them, and while the ledger remembers their
 /// writes.
 const DELIVERY_INTERVAL: usize = 64;
 
-/// What the caller needs of a run.
+/// How much a [`RunReport`] contains, and how promptly facts are passed on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RunDetail {
-    /// Every finding, and each fact before the next step of the script: a narrator looks at the state beside it.
+    /// Reports every finding. Each fact is passed on before the next step of the script, so the
+    /// caller can inspect the state that it led to.
     Story,
-    /// Only the findings that do not hold, and facts in larger batches.
+    /// Reports only the findings that do not hold, and passes facts on in larger batches.
     Figures,
 }
 
@@ -138,131 +147,53 @@ pub fn run_with(
     play(scenario, seed, options, &mut on_fact)
 }
 
-/// Not generic, so that it is compiled once, and in this crate.
+/// Does the work of [`run_with`]. It is not generic, so it is compiled only once.
 fn play(
     scenario: &Arc<Scenario>,
     seed: Seed,
     options: RunOptions,
     on_fact: &mut dyn FnMut(&Timeline, &Fact),
 ) -> RunReport {
-    let RunOptions {
-        max_steps,
-        detail,
-        describe_failure,
-    } = options;
-    let facts = FactFeed {
-        delivered: 0,
-        on_fact,
-    };
     let mut run = HeadlessRun {
         timeline: Timeline::new(Arc::clone(scenario), seed),
-        max_steps,
-        detail,
-        facts,
+        options,
+        facts: FactFeed {
+            delivered: 0,
+            on_fact,
+        },
+        findings: Vec::with_capacity(16),
+        said: Vec::with_capacity(16),
+        judged: Vec::new(),
+        step_positions: Vec::with_capacity(scenario.script.len()),
+        failed_steps: 0,
     };
-    let mut runner = ScriptRunner::new(Arc::clone(scenario));
-    let mut failed_steps = 0;
-    let mut findings = Vec::with_capacity(16);
-    let mut said = Vec::with_capacity(16);
-    let mut judged = Vec::new();
-    let mut step_positions = Vec::with_capacity(scenario.script.len());
-    let mut report = |line, what, verdict: Verdict| {
-        if detail == RunDetail::Story || !verdict.holds() {
-            findings.push(ExpectationResult {
-                line,
-                what,
-                verdict,
-            });
-        }
-    };
-    // A claim of a lesson that is never false teaches nothing.
-    let is_true = |step: &usize| scenario.lesson.is_some() && claim_holds(*step, &run.timeline);
-    let mut always_true: Vec<usize> = (0..scenario.script.len()).filter(is_true).collect();
-    loop {
-        let next = runner.next();
-        let Some(done) = run.perform_step(&mut runner) else {
-            if let Some(step) = scenario.script.get(next) {
-                let what = ExpectationName::Other(format!("step {} and all after it", next + 1));
-                report(step.line, what, cut_off(&run.timeline));
-            }
-            break;
-        };
-        always_true.retain(|step| claim_holds(*step, &run.timeline));
-        let at = run.timeline.position();
-        let failure = describe_failure(&done, &run.timeline);
-        said.extend(
-            done.said
-                .filter(|_| detail == RunDetail::Story)
-                .map(|said| (at, said)),
-        );
-        judged.extend(done.judged.map(|choice| (done.step, choice)));
-        step_positions.push(at);
-        let number = done.step + 1;
-        for (what, verdict) in done.verdicts {
-            report(
-                done.line,
-                ExpectationName::PartOfStep(number, what),
-                verdict,
-            );
-        }
-        if failure.is_some() {
-            failed_steps += 1;
-            let what = ExpectationName::Other(format!("step {number}"));
-            report(done.line, what, Verdict::from_evidence(failure, at));
-        }
-    }
-    for step in always_true {
-        let why = "it is true at every moment of the lesson, and so it teaches nothing; still true";
-        let verdict = Verdict::from_evidence(Some(why.into()), run.timeline.position());
-        report(
-            scenario.script[step].line,
-            ExpectationName::PartOfStep(step + 1, "the claim"),
-            verdict,
-        );
-    }
+    run.play_script(scenario);
     run.finish();
-    let timeline = &run.timeline;
-    let is_complete = timeline.position().step < max_steps;
-    for (number, expectation) in (1..).zip(&scenario.expect) {
-        let verdict = if is_complete {
-            timeline.judge(&expectation.condition)
-        } else {
-            cut_off(timeline)
-        };
-        report(
-            expectation.line,
-            ExpectationName::Expectation(number),
-            verdict,
-        );
-    }
-    if !is_complete && scenario.expect.is_empty() && step_positions.len() == scenario.script.len() {
-        report(
-            0,
-            ExpectationName::Other("the end of the run".into()),
-            cut_off(timeline),
-        );
-    }
+    run.judge_expectations(scenario);
+
     RunReport {
         timeline: run.timeline,
-        findings,
-        said,
-        judged,
-        step_positions,
-        failed_steps,
+        findings: run.findings,
+        said: run.said,
+        judged: run.judged,
+        step_positions: run.step_positions,
+        failed_steps: run.failed_steps,
     }
 }
 
-/// True if [`run`] ended this line at its limit of steps.
+/// Returns true if [`run`] stopped this timeline at its limit of steps.
 pub fn is_cut_off(timeline: &Timeline) -> bool {
     timeline.position().step >= MAX_STEPS
 }
 
-/// The number of operations that the workload asks for in [`run`], on average. Steps that wait for a condition may add more.
+/// Returns the average number of operations that the workload submits in [`run`]. Steps that wait
+/// for a condition may add more.
 pub fn workload_operations(scenario: &Scenario) -> u64 {
     let Some(workload) = &scenario.workload else {
         return 0;
     };
     let later = |time: SimTime, span: SimDuration| SimTime(time.0.saturating_add(span.0));
+
     let mut now = SimTime::ZERO;
     let mut stopped_at = None;
     for step in &scenario.script {
@@ -279,6 +210,7 @@ pub fn workload_operations(scenario: &Scenario) -> u64 {
             _ => {}
         }
     }
+
     let after_script = if workload.max_operations.is_some() {
         REST_LIMIT
     } else {
@@ -289,7 +221,7 @@ pub fn workload_operations(scenario: &Scenario) -> u64 {
     (end.0 / workload.mean_interval.0.max(1)).min(workload.max_operations.unwrap_or(u64::MAX))
 }
 
-/// False for a step without a claim.
+/// Returns true if the step has a claim, and the claim holds at the playhead.
 fn claim_holds(step: usize, timeline: &Timeline) -> bool {
     let simulation = timeline.simulation();
     let claim = simulation.scenario().script[step].claim.as_ref();
@@ -299,7 +231,8 @@ fn claim_holds(step: usize, timeline: &Timeline) -> bool {
 /// Replays a log up to `end` and passes every fact to `on_fact`.
 pub fn replay(
     mut timeline: Timeline,
-    (log, end): (&[LoggedCommand], RunPosition),
+    log: &[LoggedCommand],
+    end: RunPosition,
     on_fact: impl FnMut(&Timeline, &Fact),
 ) -> Timeline {
     let mut facts = FactFeed {
@@ -338,15 +271,103 @@ impl<F: FnMut(&Timeline, &Fact)> FactFeed<F> {
     }
 }
 
+/// A run in progress. The last five fields become those of its [`RunReport`].
 struct HeadlessRun<F> {
     timeline: Timeline,
-    max_steps: u64,
-    detail: RunDetail,
+    options: RunOptions,
     facts: FactFeed<F>,
+    findings: Vec<ExpectationResult>,
+    said: Vec<(RunPosition, LessonPrompt)>,
+    judged: Vec<(usize, Arc<str>)>,
+    step_positions: Vec<RunPosition>,
+    failed_steps: u64,
 }
 
 impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
-    /// `None` after the last step of the script, or if the run is cut off.
+    fn play_script(&mut self, scenario: &Arc<Scenario>) {
+        // A claim of a lesson that is never false teaches nothing, so it is reported.
+        let mut always_true: Vec<usize> = Vec::new();
+        if scenario.lesson.is_some() {
+            let steps = 0..scenario.script.len();
+            always_true.extend(steps.filter(|step| claim_holds(*step, &self.timeline)));
+        }
+
+        let mut runner = ScriptRunner::new(Arc::clone(scenario));
+        while let Some(result) = self.perform_step(&mut runner) {
+            always_true.retain(|step| claim_holds(*step, &self.timeline));
+            self.record_step(result);
+        }
+
+        let next = runner.next();
+        if let Some(step) = scenario.script.get(next) {
+            let what = ExpectationName::Other(format!("step {} and all after it", next + 1));
+            self.report(step.line, what, cut_off(&self.timeline));
+        }
+        for step in always_true {
+            let why =
+                "it is true at every moment of the lesson, and so it teaches nothing; still true";
+            let verdict = Verdict::from_evidence(Some(why.into()), self.timeline.position());
+            let what = ExpectationName::PartOfStep(step + 1, "the claim");
+            self.report(scenario.script[step].line, what, verdict);
+        }
+    }
+
+    fn record_step(&mut self, result: StepResult) {
+        let at = self.timeline.position();
+        let failure = (self.options.describe_failure)(&result, &self.timeline);
+        self.step_positions.push(at);
+        if self.options.detail == RunDetail::Story
+            && let Some(prompt) = result.said
+        {
+            self.said.push((at, prompt));
+        }
+        if let Some(choice) = result.judged {
+            self.judged.push((result.step, choice));
+        }
+
+        let number = result.step + 1;
+        for (part, verdict) in result.verdicts {
+            let what = ExpectationName::PartOfStep(number, part);
+            self.report(result.line, what, verdict);
+        }
+        if failure.is_some() {
+            self.failed_steps += 1;
+            let what = ExpectationName::Other(format!("step {number}"));
+            self.report(result.line, what, Verdict::from_evidence(failure, at));
+        }
+    }
+
+    fn judge_expectations(&mut self, scenario: &Scenario) {
+        let is_complete = self.timeline.position().step < self.options.max_steps;
+        for (number, expectation) in (1..).zip(&scenario.expect) {
+            let verdict = if is_complete {
+                self.timeline.judge(&expectation.condition)
+            } else {
+                cut_off(&self.timeline)
+            };
+            let what = ExpectationName::Expectation(number);
+            self.report(expectation.line, what, verdict);
+        }
+
+        // Report the cut-off here if no step and no expectation has done so.
+        let is_script_done = self.step_positions.len() == scenario.script.len();
+        if !is_complete && is_script_done && scenario.expect.is_empty() {
+            let what = ExpectationName::Other("the end of the run".into());
+            self.report(0, what, cut_off(&self.timeline));
+        }
+    }
+
+    fn report(&mut self, line: usize, what: ExpectationName, verdict: Verdict) {
+        if self.options.detail == RunDetail::Story || !verdict.holds() {
+            self.findings.push(ExpectationResult {
+                line,
+                what,
+                verdict,
+            });
+        }
+    }
+
+    /// Performs the next step of the script. Returns `None` after the last, or if the run is cut off.
     fn perform_step(&mut self, runner: &mut ScriptRunner) -> Option<StepResult> {
         loop {
             let poll = runner.poll(&mut self.timeline);
@@ -359,13 +380,18 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         }
     }
 
-    /// Runs on until the target is reached or can no longer be; `None` if the run is cut off before. A second without
-    /// events counts as a step.
+    /// Runs until the target is reached or can no longer be reached. Returns `None` if the run is
+    /// cut off first. A second without events counts as a step.
     fn reach(&mut self, target: &RunTarget) -> Option<()> {
-        let mut left = self.max_steps.saturating_sub(self.timeline.position().step);
+        let mut left = self
+            .options
+            .max_steps
+            .saturating_sub(self.timeline.position().step);
         let mut is_over = target.state(&self.timeline).is_some();
         while !is_over {
-            (left > 0).then_some(())?;
+            if left == 0 {
+                return None;
+            }
             let began = self.timeline.position();
             let until = if let RunTarget::Time(time) = target {
                 *time
@@ -416,7 +442,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         self.reach(&self.until_settled());
         // A client without a timeout (WAIT 0) may never get its answer.
         while self.timeline.simulation().operations_with_timeout() > 0
-            && self.timeline.position().step < self.max_steps
+            && self.timeline.position().step < self.options.max_steps
             && self.timeline.step_within(SimTime(u64::MAX))
         {
             self.deliver();
@@ -426,7 +452,8 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
 
     fn deliver(&mut self) {
         let waiting = self.timeline.position().step - self.facts.delivered;
-        if waiting > 0 && self.detail == RunDetail::Story || waiting >= DELIVERY_INTERVAL as u64 {
+        let is_prompt = self.options.detail == RunDetail::Story;
+        if (is_prompt && waiting > 0) || waiting >= DELIVERY_INTERVAL as u64 {
             self.facts.deliver(&self.timeline);
         }
     }

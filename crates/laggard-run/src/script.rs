@@ -31,7 +31,7 @@ pub const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
 /// A look into the future gives up after this many steps, which take a few hundredths of a second.
 const LOOKAHEAD_STEPS: usize = 20_000;
 
-/// Something that a run goes on for.
+/// The point up to which a run should continue.
 #[derive(Debug, Clone)]
 pub enum RunTarget {
     /// A time.
@@ -40,39 +40,59 @@ pub enum RunTarget {
     Moment(RunPosition),
     /// A condition. At the deadline it has failed.
     Condition {
+        /// The condition.
         condition: Condition,
+        /// When to give up.
         deadline: SimTime,
     },
-    /// The answer that the client has been waiting for since then.
-    Answer { client: ClientId, since: SimTime },
-    /// An anomaly of this kind, or of any, after the first `count`.
+    /// The answer to a client's open request.
+    Answer {
+        /// The client that waits.
+        client: ClientId,
+        /// When the wait began.
+        since: SimTime,
+    },
+    /// A new anomaly.
     Anomaly {
+        /// The kind to wait for, or `None` for any.
         kind: Option<AnomalyKind>,
+        /// The number of anomalies before the wait.
         count: u64,
+        /// When to give up.
         deadline: SimTime,
     },
-    /// An event that had happened `count` times before.
+    /// The next occurrence of an event.
     Event {
+        /// The event.
         goal: AwaitedEvent,
+        /// How often it had happened before the wait.
         count: u64,
+        /// When to give up.
         deadline: SimTime,
     },
 }
 
+/// The result of [`ScriptRunner::poll`].
 #[derive(Debug)]
 pub enum RunnerPoll {
     /// The driver must reach this target, then poll again.
     Pending(RunTarget),
+    /// A step has ended.
     StepDone(StepResult),
+    /// The script has no more steps.
     Finished,
 }
 
+/// What happened in one step of a script.
 #[derive(Debug)]
 pub struct StepResult {
+    /// The index of the step.
     pub step: usize,
+    /// Its line in the preset.
     pub line: usize,
     /// Where the script came to the step. The beginning of the run if that is unknown.
     pub began: RunPosition,
+    /// The text or question that the step shows.
     pub said: Option<LessonPrompt>,
     /// The choice with which a `judge` step has answered the last question.
     pub judged: Option<Arc<str>>,
@@ -109,9 +129,13 @@ pub enum StepFailure {
 /// What a step says to the class.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LessonPrompt {
+    /// A sentence.
     Text(Arc<str>),
+    /// A question that the class answers before the run does.
     Question {
+        /// The text of the question.
         question: Arc<str>,
+        /// The possible answers.
         choices: Vec<PredictionChoice>,
     },
 }
@@ -136,11 +160,13 @@ impl LessonPrompt {
     }
 }
 
+/// Performs the steps of a scenario's script on a [`Timeline`].
 #[derive(Debug, Clone)]
 pub struct ScriptRunner {
     scenario: Arc<Scenario>,
+    /// How far the script has come.
     pub position: ScriptPosition,
-    /// Where the script came to the next step. `None` while it rests before it.
+    /// Where the run was when the next step began. `None` until it begins.
     pub began: Option<RunPosition>,
     /// By step: when it was done. Valid for the steps before `next`.
     step_ends: Vec<SimTime>,
@@ -157,7 +183,8 @@ pub struct ScriptPosition {
 }
 
 impl RunTarget {
-    /// True if it is reached, false if it can no longer be.
+    /// Returns `Some(true)` if the target is reached, `Some(false)` if it can no longer be reached,
+    /// and `None` while it is pending.
     pub fn state(&self, timeline: &Timeline) -> Option<bool> {
         let now = timeline.position();
         let ledger = timeline.ledger();
@@ -203,7 +230,7 @@ impl RunTarget {
         }
     }
 
-    /// It makes no sense to run beyond this time.
+    /// Returns the latest time to which the run needs to go for this target.
     pub fn limit(&self) -> SimTime {
         match self {
             Self::Time(time)
@@ -215,8 +242,8 @@ impl RunTarget {
         }
     }
 
-    /// The time at which the run reaches it if nobody gives a command. `None` if it does not, or not within
-    /// [`LOOKAHEAD_STEPS`].
+    /// Returns the time at which the run reaches the target if nobody gives a command. Returns
+    /// `None` if it does not within 20,000 steps.
     pub fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
         let mut fork = timeline.fork();
         for _ in 0..LOOKAHEAD_STEPS {
@@ -242,6 +269,7 @@ impl RunTarget {
 }
 
 impl ScriptRunner {
+    /// Creates a runner at the start of the script.
     pub fn new(scenario: Arc<Scenario>) -> Self {
         let step_ends = vec![SimTime::ZERO; scenario.script.len()];
         Self {
@@ -264,25 +292,19 @@ impl ScriptRunner {
         }
     }
 
+    /// Returns the index of the next step.
     pub fn next(&self) -> usize {
         self.position.next
     }
 
-    pub fn set_position(
-        &mut self,
-        ScriptPosition {
-            next,
-            acted_at,
-            done_at,
-        }: ScriptPosition,
-    ) {
+    /// Restores a saved position. A position beyond the script becomes its end.
+    pub fn set_position(&mut self, position: ScriptPosition) {
+        self.position = position;
         let steps = self.scenario.script.len();
-        let acted_at = acted_at.filter(|_| next < steps);
-        self.position = ScriptPosition {
-            next: next.min(steps),
-            acted_at,
-            done_at,
-        };
+        if position.next >= steps {
+            self.position.next = steps;
+            self.position.acted_at = None;
+        }
     }
 
     /// Ends a step at the playhead without performing its action. `None` if the script has no such step.
@@ -318,6 +340,7 @@ impl ScriptRunner {
         }
     }
 
+    /// Makes `step` the next step. The step before it counts as done at `done_at`.
     pub fn go_to(&mut self, step: usize, done_at: SimTime) {
         self.position = ScriptPosition {
             next: step,
@@ -396,8 +419,10 @@ impl ScriptRunner {
 
     /// A client does one thing at a time, so the step waits for the answer to the client's previous request.
     fn awaited_of_client(&self, step: &ScriptStep) -> Option<RunTarget> {
-        let is_exact = matches!(step.timing, StepTiming::AtPosition(_));
-        let operation = submitted(step).filter(|_| !is_exact)?;
+        if matches!(step.timing, StepTiming::AtPosition(_)) {
+            return None;
+        }
+        let operation = submitted(step)?;
         Some(RunTarget::Answer {
             client: operation.client,
             since: self.position.done_at,

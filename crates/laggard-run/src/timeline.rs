@@ -26,4 +26,3 @@ pub use journal::FactJournal;
 pub use keyframes::{LOOKBACK as KEYFRAME_LOOKBACK, MAX_INTERVAL as MAX_KEYFRAME_INTERVAL};
 pub use knowledge_replay::KnowledgeReplay;
 pub use rewrite::{RewriteKind, TimelineRewrite};
-pub use run_state::RunState;

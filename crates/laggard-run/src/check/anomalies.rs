@@ -21,31 +21,37 @@ use super::{AnomalyKind, Evidence, anomaly_note::AnomalyNote};
 /// One thing that went wrong, and what shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Anomaly {
-    /// Its place among those of the run, from 1.
+    /// Its number among the anomalies of the run, from 1.
     pub number: u64,
     /// Right after the step in which it came to light.
     pub at: RunPosition,
+    /// What went wrong.
     pub kind: AnomalyKind,
+    /// The key that it concerns.
     pub key: KeyId,
     /// The replica that showed it.
     pub node: NodeId,
     /// The client of the operation or of the broken guarantee.
     pub client: Option<ClientId>,
+    /// The operation that showed it, if any.
     pub op: Option<OperationId>,
-    /// The write that was missed, shown too early, lost, or taken twice.
+    /// The write that was missed, shown too early, lost, or accepted by a second primary.
     pub write: Option<WriteId>,
     /// What came before and what happened then: one line each, with where to look.
     pub evidence: LazyValue<Vec<Evidence>>,
 }
 
-/// All of one kind.
+/// The anomalies of one kind.
 #[derive(Debug, Clone)]
 pub struct AnomalyCount {
+    /// How many there were, including forgotten ones.
     pub count: u64,
+    /// The first of them.
     pub first: Arc<Anomaly>,
 }
 
-/// The log.
+/// The log of a run's anomalies. It keeps about the newest 2,000, and the count and the first of
+/// each kind.
 #[derive(Debug, Clone)]
 pub struct Anomalies {
     /// The full chunks.
@@ -70,7 +76,7 @@ const CHUNK: usize = 32;
 const MAX_CHUNKS: usize = 64;
 
 impl Anomaly {
-    /// Kind, time and the line that tells what happened.
+    /// Returns one line with the kind, the time and what happened.
     pub fn told(&self) -> String {
         let text = self.evidence.last().map_or("", |evidence| &*evidence.text);
         format!("{} at {}: {text}", self.kind.name(), self.at.at)
@@ -142,7 +148,7 @@ impl Anomalies {
         }
     }
 
-    /// The run has new keys or clients.
+    /// Replaces the names after keys or clients were added.
     pub(super) fn set_names(&mut self, names: DisplayNames) {
         self.newest.names = Arc::new(names);
     }
@@ -166,11 +172,9 @@ impl Anomalies {
     #[inline(never)]
     fn describe_last(&mut self, kind: AnomalyKind) {
         let last = self.newest.describe(self.newest.notes.len() - 1);
-        self.newest
-            .described
-            .get_mut()
-            .into_iter()
-            .for_each(|described| described.push(Arc::clone(&last)));
+        if let Some(described) = self.newest.described.get_mut() {
+            described.push(Arc::clone(&last));
+        }
         match self.kinds.iter_mut().find(|(known, _)| *known == kind) {
             Some((_, anomalies)) => anomalies.count += 1,
             None => self.kinds.push((
@@ -209,7 +213,7 @@ impl Anomalies {
         self.count
     }
 
-    /// Those of one kind.
+    /// Returns the count and the first anomaly of one kind.
     pub fn of(&self, kind: AnomalyKind) -> Option<&AnomalyCount> {
         self.kinds
             .iter()
@@ -235,15 +239,16 @@ impl Anomalies {
             .take_while(move |anomaly| anomaly.at.step == step)
     }
 
-    /// The first of them about `key`. Describes no others.
+    /// Returns the first anomaly of `key` in this step, without describing any other.
     pub(super) fn first_in_step(&self, step: u64, key: KeyId) -> Option<Arc<Anomaly>> {
         self.chunks_from(0).find_map(|chunk| {
-            let may_have = chunk.notes.last()?.at.step >= step;
+            if chunk.notes.last()?.at.step < step {
+                return None;
+            }
             let index = chunk
                 .notes
                 .iter()
-                .take_while(|_| may_have)
-                .position(|it| (it.at.step, it.key) == (step, key))?;
+                .position(|note| note.at.step == step && note.key == key)?;
             Some(chunk.describe(index))
         })
     }
@@ -259,7 +264,8 @@ impl Anomalies {
         self.in_step(last.at.step).next()
     }
 
-    /// Whether one of this kind, or any, has been seen since there were `count`.
+    /// Returns the first anomaly after the first `count` that has this kind, or any kind for
+    /// `None`.
     pub fn since(&self, count: u64, kind: Option<AnomalyKind>) -> Option<&Arc<Anomaly>> {
         let newer = self
             .iter()

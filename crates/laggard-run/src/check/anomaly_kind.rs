@@ -9,16 +9,16 @@ pub enum AnomalyKind {
     StaleRead,
     /// A session guarantee did not hold (Terry et al. 1994).
     Broken(SessionGuarantee),
-    /// An acknowledged write is held nowhere and comes from nowhere any more, though nothing was written on
-    /// top of it.
+    /// No copy of an acknowledged write is left, although no later write was made on top of it.
     LostWrite,
-    /// Two members of one set took themselves for the primary, and both took writes.
+    /// Two members of one replica set both accepted writes as its primary.
     SplitBrain,
-    /// An operation failed or stayed unknown, the first of its client since one was answered.
+    /// An operation failed or timed out. Only a client's first failure after a success is logged.
     Unavailable,
 }
 
 impl AnomalyKind {
+    /// Every kind.
     pub const ALL: [Self; 8] = [
         Self::StaleRead,
         Self::Broken(SessionGuarantee::ReadYourWrites),
@@ -30,7 +30,7 @@ impl AnomalyKind {
         Self::Unavailable,
     ];
 
-    /// In a few words.
+    /// Returns the name of the kind in a few words.
     pub fn name(self) -> &'static str {
         match self {
             Self::StaleRead => "stale read",

@@ -1,5 +1,5 @@
-//! An anomaly as data, and its evidence in words. A run may have one for each write and people read few, so the words come
-//! on demand.
+//! An anomaly as data, and its evidence as text. A run may have an anomaly for each write and few
+//! are read, so the text is formatted on demand.
 
 use std::{borrow::Cow, sync::Arc};
 
@@ -54,7 +54,7 @@ pub(super) enum AnomalyDetail {
         may_have_happened: bool,
         why: Cow<'static, str>,
     },
-    /// A rare anomaly has its words at once.
+    /// A rare anomaly, whose evidence is formatted at once.
     Described {
         kind: AnomalyKind,
         write: Option<WriteId>,
@@ -187,7 +187,7 @@ impl AnomalyNote {
                     names.write(shown)
                 );
                 let text =
-                    broken_order_text(*guarantee, (id, self.node), [shown, &lacked.version], names);
+                    broken_order_text(*guarantee, id, self.node, shown, &lacked.version, names);
                 (Some(lacked.evidence(&order, names)), text)
             }
             AnomalyDetail::Lost(loss) => {
@@ -257,14 +257,15 @@ impl WriteOrigin {
 
 pub(super) fn broken_order_text(
     guarantee: SessionGuarantee,
-    (client, node): (ClientId, NodeId),
-    versions: [&Version; 2],
+    client: ClientId,
+    node: NodeId,
+    shown: &Version,
+    lacked: &Version,
     names: &DisplayNames,
 ) -> String {
-    let ([shown, lacked], client) = (
-        versions.map(|version| names.write(version)),
-        names.client(client),
-    );
+    let shown = names.write(shown);
+    let lacked = names.write(lacked);
+    let client = names.client(client);
     let order = if guarantee == SessionGuarantee::WritesFollowReads {
         "read before writing it"
     } else {
@@ -278,11 +279,13 @@ pub(super) fn broken_order_text(
 
 pub(super) fn broken_read_text(
     guarantee: SessionGuarantee,
-    (client, key): (ClientId, KeyId),
+    client: ClientId,
+    key: KeyId,
     found: &KeyState,
     names: &DisplayNames,
 ) -> String {
-    let (client, key) = (names.client(client), names.key(key));
+    let client = names.client(client);
+    let key = names.key(key);
     let values: Vec<String> = found
         .versions()
         .iter()
@@ -300,28 +303,41 @@ pub(super) fn broken_read_text(
     }
 }
 
+/// A write that a member accepted while another member of its replica set was also primary.
+#[derive(Debug, Clone)]
+pub(super) struct RivalWrite {
+    pub(super) node: NodeId,
+    pub(super) version: Arc<Version>,
+    pub(super) at: RunPosition,
+}
+
 pub(super) fn split_brain_evidence(
-    (rival, first_write, first_at): &(NodeId, Arc<Version>, RunPosition),
-    (node, write, at): (NodeId, &Version, RunPosition),
+    first: &RivalWrite,
+    second: &RivalWrite,
     names: &DisplayNames,
 ) -> Vec<Evidence> {
-    let (node, rival) = (names.node(node), names.node(*rival));
+    let rival = names.node(first.node);
+    let node = names.node(second.node);
     vec![
         Evidence {
-            at: *first_at,
-            text: format!("{rival} took {} as the primary", names.write(first_write)),
+            at: first.at,
+            text: format!(
+                "{rival} took {} as the primary",
+                names.write(&first.version)
+            ),
         },
         Evidence {
-            at,
+            at: second.at,
             text: format!(
                 "{node} took {} as the primary, and {rival} is primary, too",
-                names.write(write)
+                names.write(&second.version)
             ),
         },
     ]
 }
 
-/// `None` if the cluster has served the client, be it with a no or with the name of the primary, or if the client has left.
+/// Returns why the cluster was unavailable. Returns `None` if the client has left or was served;
+/// a failed condition and a redirect to the primary count as served.
 pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'static, str>> {
     use OperationOutcome as Outcome;
     Some(match outcome {

@@ -19,7 +19,7 @@ use super::{
 
 /// Judges conditions at one instant of a run.
 #[derive(Debug, Clone, Copy)]
-pub struct ConditionJudge<'a> {
+pub(crate) struct ConditionJudge<'a> {
     simulation: &'a Simulation,
     ledger: &'a Ledger,
     history: &'a RunHistory,
@@ -28,7 +28,11 @@ pub struct ConditionJudge<'a> {
 }
 
 impl<'a> ConditionJudge<'a> {
-    pub fn new(simulation: &'a Simulation, ledger: &'a Ledger, history: &'a RunHistory) -> Self {
+    pub(crate) fn new(
+        simulation: &'a Simulation,
+        ledger: &'a Ledger,
+        history: &'a RunHistory,
+    ) -> Self {
         Self {
             simulation,
             ledger,
@@ -53,7 +57,7 @@ impl<'a> ConditionJudge<'a> {
     }
 
     /// True if `condition` holds. Quicker than [`Self::judge`] for conditions that scripts wait for.
-    pub fn meets(&self, condition: &Condition) -> bool {
+    pub(crate) fn meets(&self, condition: &Condition) -> bool {
         match condition {
             Condition::Settled => self.simulation.settled(),
             Condition::Converged { within: None } => self.simulation.converged(),
@@ -63,7 +67,7 @@ impl<'a> ConditionJudge<'a> {
     }
 
     /// Judges `condition` at the present instant.
-    pub fn judge(&self, condition: &Condition) -> Verdict {
+    pub(crate) fn judge(&self, condition: &Condition) -> Verdict {
         let at = self.simulation.position();
         let claim = |holds: bool, text: fmt::Arguments<'_>| {
             self.verdict((!holds).then_some(&|| text.to_string()), at)
@@ -299,7 +303,7 @@ impl<'a> ConditionJudge<'a> {
             HistoryModel::Pram => VerdictSubject::Model(ConsistencyModel::Pram),
         };
         let verdicts =
-            ConsistencyChecker::default().verdicts((self.history, 0), self.ledger, self.simulation);
+            ConsistencyChecker::default().verdicts(self.history, 0, self.ledger, self.simulation);
         let judged = verdicts
             .into_iter()
             .find(|judged| judged.subject == subject);
@@ -311,38 +315,51 @@ impl<'a> ConditionJudge<'a> {
 
     /// Violated if any part is, with the evidence against all of them.
     fn judge_all(&self, parts: &[Condition]) -> Verdict {
-        match self.judge_parts(parts) {
-            (_, Some(evidence), _) => Verdict::violated(evidence),
-            (_, _, unknown) => unknown.map_or(Verdict::Holds, Verdict::Unknown),
+        let parts = self.judge_parts(parts);
+        match (parts.evidence, parts.unknown) {
+            (Some(evidence), _) => Verdict::violated(evidence),
+            (None, Some(why)) => Verdict::Unknown(why),
+            (None, None) => Verdict::Holds,
         }
     }
 
     fn judge_any(&self, parts: &[Condition]) -> Verdict {
-        match self.judge_parts(parts) {
-            (true, ..) => Verdict::Holds,
-            (_, evidence, unknown) => unknown.map_or(
-                Verdict::violated(evidence.unwrap_or_default()),
-                Verdict::Unknown,
-            ),
+        let parts = self.judge_parts(parts);
+        if parts.any_holds {
+            Verdict::Holds
+        } else if let Some(why) = parts.unknown {
+            Verdict::Unknown(why)
+        } else {
+            Verdict::violated(parts.evidence.unwrap_or_default())
         }
     }
 
-    /// True if some part holds; with the evidence against the others, and the first reason for an unknown verdict.
-    fn judge_parts(&self, parts: &[Condition]) -> (bool, Option<Vec<Evidence>>, Option<String>) {
-        let mut holds = false;
-        let mut evidence = None;
-        let mut unknown = None;
+    fn judge_parts(&self, parts: &[Condition]) -> PartVerdicts {
+        let mut verdicts = PartVerdicts::default();
         for part in parts {
             match self.judge(part) {
-                Verdict::Holds => holds = true,
-                Verdict::Violated(more) => evidence
-                    .get_or_insert_with(Vec::new)
+                Verdict::Holds => verdicts.any_holds = true,
+                Verdict::Violated(more) => verdicts
+                    .evidence
+                    .get_or_insert_default()
                     .extend_from_slice(&more),
-                Verdict::Unknown(why) => unknown = unknown.or(Some(why)),
+                Verdict::Unknown(why) => {
+                    verdicts.unknown.get_or_insert(why);
+                }
             }
         }
-        (holds, evidence, unknown)
+        verdicts
     }
+}
+
+/// The verdicts on the parts of an `all` or an `any`.
+#[derive(Default)]
+struct PartVerdicts {
+    any_holds: bool,
+    /// The evidence against the violated parts, or `None` if no part is violated.
+    evidence: Option<Vec<Evidence>>,
+    /// The reason of the first unknown part.
+    unknown: Option<String>,
 }
 
 fn satisfies(held: &KeyState, condition: &ReplicaCondition) -> bool {

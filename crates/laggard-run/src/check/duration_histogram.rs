@@ -28,6 +28,7 @@ impl Default for DurationHistogram {
 }
 
 impl DurationHistogram {
+    /// Records one duration.
     pub fn record(&mut self, duration: SimDuration) {
         self.counts[bucket_of_duration(duration)] += 1;
     }
@@ -35,8 +36,9 @@ impl DurationHistogram {
     /// Records `COUNT` durations, in nanoseconds by their index. A negative one counts as zero.
     #[inline]
     pub(super) fn record_all<const COUNT: usize>(&mut self, nanos: impl Fn(usize) -> f32) {
-        // The processor finds several buckets at once, if nothing is counted in between. Zeros are frequent, and
-        // take turns among their buckets: otherwise each count would wait for the one before.
+        // The buckets are computed in a loop of their own, so that it can be vectorised. Zeros are
+        // frequent and are spread over 16 buckets, so that an increment need not wait for the
+        // previous one.
         let mut buckets = [0; COUNT];
         for (index, bucket) in (0..).zip(&mut buckets) {
             let zero = f32::from_bits((FIRST_BUCKET + index % 16) << IGNORED_BITS);
@@ -48,6 +50,7 @@ impl DurationHistogram {
         }
     }
 
+    /// Adds the counts of `other`.
     pub fn merge(&mut self, other: &Self) {
         self.counts
             .iter_mut()

@@ -1,6 +1,5 @@
-//! The series that can be plotted of a run: its state over time, the age of the values read, the messages sent. They are
-//! rewound with the run, so this is small and of one size however long the run: when the buckets of time are full, two
-//! become one.
+//! The series that can be plotted for a run. They are copied into keyframes, so their size is
+//! fixed: when all buckets of time are used, neighbours are merged.
 
 use laggard_sim::{
     EventKind, Fact, OperationOutcome, SharedSort, SimDuration, SimTime, protocol::MessageKind,
@@ -8,6 +7,7 @@ use laggard_sim::{
 
 use super::{Ledger, Tally};
 
+/// Series for plots: a run's state over time, its stale reads by age, and its messages by kind.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Meters {
     /// How much time a bucket stands for; 0 before the first fact.
@@ -17,7 +17,7 @@ pub struct Meters {
     /// The finished ones with a fact. Neighbours are joined when the list is full, or when somebody looks.
     buckets: Vec<ActiveBucket>,
     last: ActiveBucket,
-    /// As things stand: messages on their way, keys that differ.
+    /// The present numbers of messages in flight and of keys on which replicas differ.
     level: (u64, u64),
     /// Messages sent, each kind in its own place.
     sent: Vec<(MessageKind, u64)>,
@@ -27,10 +27,11 @@ pub struct Meters {
 /// A stretch of time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Bucket {
-    /// The most messages on their way at once, idle gossip too.
+    /// The peak number of messages in flight, including idle gossip.
     pub in_flight: u64,
     /// The most keys at once on which replicas differed.
     pub diverged: u64,
+    /// The reads that were answered.
     pub reads: Reads,
     /// Operations answered without error.
     pub answered: u64,
@@ -50,7 +51,9 @@ struct ActiveBucket {
 /// Reads, and how many of them were stale.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Reads {
+    /// All reads.
     pub all: u64,
+    /// The stale ones.
     pub stale: u64,
 }
 
@@ -62,7 +65,8 @@ const FIRST_WIDTH: u64 = 10_000_000;
 const AGES: usize = 24;
 
 impl Bucket {
-    fn at_level((in_flight, diverged): (u64, u64)) -> Self {
+    fn at_level(level: (u64, u64)) -> Self {
+        let (in_flight, diverged) = level;
         Self {
             in_flight,
             diverged,
@@ -168,7 +172,9 @@ impl Meters {
         };
         let count = |reads: &mut Reads| {
             reads.all += 1;
-            reads.stale += u64::from(read.staleness.is_some());
+            if read.staleness.is_some() {
+                reads.stale += 1;
+            }
         };
         let bucket = self.bucket(read.at.at);
         bucket.answered += 1;
@@ -181,12 +187,10 @@ impl Meters {
     /// The run until now, in equal stretches; the last may not be over. Those without a fact keep the last state.
     pub fn over_time(&self) -> Vec<Bucket> {
         let mut all = Vec::new();
-        for active in self
-            .buckets
-            .iter()
-            .chain([&self.last])
-            .filter(|_| self.width > 0)
-        {
+        if self.width == 0 {
+            return all;
+        }
+        for active in self.buckets.iter().chain([&self.last]) {
             let index = usize::try_from(active.since / self.width).unwrap_or(0);
             all.resize(index + 1, Bucket::at_level(active.level_before));
             all[index] = all[index].joined(active.bucket);

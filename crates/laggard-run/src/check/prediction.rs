@@ -24,8 +24,31 @@ pub struct StalenessForecast {
     visible: Vec<SimDuration>,
 }
 
-/// The error says why the model does not apply.
-pub type ForecastResult = Result<StalenessForecast, &'static str>;
+/// A forecast, or the reason why the model does not apply.
+pub type ForecastResult = Result<StalenessForecast, ForecastError>;
+
+/// Why the staleness of reads cannot be predicted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ForecastError {
+    /// The protocol has a leader.
+    #[error("replicas follow a leader here, and the model is of quorums")]
+    HasLeader,
+    /// Writes spread by gossip only.
+    #[error("only anti-entropy carries writes on here, and the model sends them to all replicas")]
+    OnlyGossip,
+    /// The key holds a CRDT.
+    #[error("what this key holds merges: a read of it is not simply old or new")]
+    MergingValue,
+    /// The key has more than 128 replicas, or none.
+    #[error("too many copies to predict")]
+    TooManyCopies,
+    /// A hint counts towards the write level.
+    #[error("a hint is enough for a write here: nobody knows where it is read")]
+    HintSuffices,
+    /// The read or write level cannot be met.
+    #[error("the levels ask for more replicas than hold the key")]
+    LevelTooHigh,
+}
 
 /// The limits for the number of trials, and about how many delays are drawn in all.
 const MAX_TRIALS: usize = 4_000;
@@ -58,7 +81,9 @@ pub struct CoordinatorModel<'a> {
 pub struct TrialResult {
     /// How long after the acknowledgement the read must begin to see the write.
     pub visible_after: SimDuration,
+    /// How long the read took.
     pub read_latency: SimDuration,
+    /// How long the write took.
     pub write_latency: SimDuration,
 }
 
@@ -67,33 +92,34 @@ impl<'a> CoordinatorModel<'a> {
     ///
     /// # Errors
     /// Says why the model does not apply.
-    pub fn of(simulation: &'a Simulation, key: KeyId) -> Result<Self, &'static str> {
+    pub fn of(simulation: &'a Simulation, key: KeyId) -> Result<Self, ForecastError> {
         let settings = simulation.settings();
-        let Some(asks) = settings.protocol.read_targets() else {
-            return Err("replicas follow a leader here, and the model is of quorums");
-        };
+        let asks = settings
+            .protocol
+            .read_targets()
+            .ok_or(ForecastError::HasLeader)?;
         if settings.propagation == WritePropagation::Gossip {
-            return Err(
-                "only anti-entropy carries writes on here, and the model sends them to all replicas",
-            );
+            return Err(ForecastError::OnlyGossip);
         }
         if settings.is_crdt(key) {
-            return Err("what this key holds merges: a read of it is not simply old or new");
+            return Err(ForecastError::MergingValue);
         }
+
         let placement = Placement::new(simulation.topology(), settings);
         let replicas: Vec<NodeId> = owners(placement, key).collect();
         if replicas.is_empty() || replicas.len() > MAX_COPIES {
-            return Err("too many copies to predict");
+            return Err(ForecastError::TooManyCopies);
         }
-        let quorums = quorums_by_coordinator(simulation, &replicas, (asks, placement));
+        let quorums = quorums_by_coordinator(simulation, &replicas, asks, placement);
         if quorums
             .iter()
-            .any(|end| end.write.counted == CountedReplicas::AllAndHints)
+            .any(|quorum| quorum.write.counted == CountedReplicas::AllAndHints)
         {
-            return Err("a hint is enough for a write here: nobody knows where it is read");
+            return Err(ForecastError::HintSuffices);
         }
-        let writers = coordinators(simulation, &replicas, (key, OperationKind::Write));
-        let readers = coordinators(simulation, &replicas, (key, OperationKind::Read));
+
+        let writers = coordinators(simulation, &replicas, key, OperationKind::Write);
+        let readers = coordinators(simulation, &replicas, key, OperationKind::Read);
         Ok(Self {
             simulation,
             replicas,
@@ -103,7 +129,7 @@ impl<'a> CoordinatorModel<'a> {
         })
     }
 
-    /// N.
+    /// Returns N, the number of replicas of the key.
     pub fn copies(&self) -> usize {
         self.replicas.len()
     }
@@ -121,7 +147,7 @@ impl<'a> CoordinatorModel<'a> {
     ///
     /// # Errors
     /// If a level cannot be met.
-    pub fn trial(&self, seed: Seed, trial: u64) -> Result<TrialResult, &'static str> {
+    pub fn trial(&self, seed: Seed, trial: u64) -> Result<TrialResult, ForecastError> {
         let network = self.simulation.network();
         let placement = Placement::new(self.simulation.topology(), self.simulation.settings());
         let (writer, reader) = self.coordinators(seed, trial);
@@ -157,7 +183,7 @@ impl<'a> CoordinatorModel<'a> {
         let written = |nodes: &[NodeId]| is_met(from.write, nodes.iter().copied(), placement);
         let answered = |nodes: &[NodeId]| is_met(by.read, nodes.iter().copied(), placement);
         trial_result(&delays, &by.read_targets, written, answered)
-            .ok_or("the levels ask for more replicas than hold the key")
+            .ok_or(ForecastError::LevelTooHigh)
     }
 }
 
@@ -170,7 +196,7 @@ impl StalenessForecast {
         let model = CoordinatorModel::of(simulation, key)?;
         let trials = (MAX_DRAWS / (4 * model.copies())).clamp(MIN_TRIALS, MAX_TRIALS);
         let visible = (0..trials as u64).map(|trial| Ok(model.trial(seed, trial)?.visible_after));
-        let mut visible = visible.collect::<Result<Vec<SimDuration>, &str>>()?;
+        let mut visible = visible.collect::<Result<Vec<SimDuration>, ForecastError>>()?;
         visible.sort();
         Ok(Self { visible })
     }
@@ -209,7 +235,8 @@ struct CoordinatorQuorums {
 fn coordinators(
     simulation: &Simulation,
     replicas: &[NodeId],
-    (key, operation): (KeyId, OperationKind),
+    key: KeyId,
+    operation: OperationKind,
 ) -> Vec<NodeId> {
     let scenario = simulation.scenario();
     if scenario.workload.is_none() {
@@ -218,13 +245,14 @@ fn coordinators(
     let forwards = needs_replica_coordinator(simulation.settings(), key, operation);
     let zone = |node: NodeId| simulation.topology().zone_of(node);
     let coordinator_for = |asked: NodeId| {
+        if !forwards || replicas.contains(&asked) {
+            return asked;
+        }
         let nearest = replicas
             .iter()
             .copied()
             .min_by_key(|node| zone(*node) != zone(asked));
-        nearest
-            .filter(|_| forwards && !replicas.contains(&asked))
-            .unwrap_or(asked)
+        nearest.unwrap_or(asked)
     };
     (0..scenario.replicas.len())
         .map(|index| coordinator_for(NodeId::at(index)))
@@ -235,7 +263,8 @@ fn coordinators(
 fn quorums_by_coordinator(
     simulation: &Simulation,
     replicas: &[NodeId],
-    (asks, placement): (ReadTargets, Placement<'_>),
+    asks: ReadTargets,
+    placement: Placement<'_>,
 ) -> Vec<CoordinatorQuorums> {
     let settings = simulation.settings();
     let zone = |node: NodeId| simulation.topology().zone_of(node);
@@ -279,7 +308,8 @@ fn trial_result(
         of.into_iter()
             .unzip::<SimDuration, NodeId, Vec<SimDuration>, Vec<NodeId>>()
     };
-    // The fewest that are enough: more of them never suffice less.
+    // The smallest number of responses that meets a level. More responses never hurt, so a binary
+    // search finds it.
     let count_needed = |nodes: &[NodeId], met: &dyn Fn(&[NodeId]) -> bool| {
         met(nodes).then(|| {
             let counts: Vec<usize> = (0..=nodes.len()).collect();
@@ -500,7 +530,7 @@ mod tests {
         let simulation = Simulation::new(Arc::new(scenario), Seed(1));
         assert!(
             StalenessForecast::of(&simulation, KeyId(0), Seed(1))
-                .is_err_and(|why| why.contains("anti-entropy"))
+                .is_err_and(|why| why.to_string().contains("anti-entropy"))
         );
     }
 }

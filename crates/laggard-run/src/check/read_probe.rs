@@ -19,7 +19,9 @@ const READER: ClientId = ClientId(1);
 /// What became of a write and the read after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProbeOutcome {
+    /// The read returned the write.
     Fresh,
+    /// The read missed the write.
     Stale,
     /// The write or the read was refused, or timed out.
     Failed,
@@ -35,6 +37,7 @@ pub struct ReadProbe {
 }
 
 impl ReadProbe {
+    /// Creates a probe for `key` on the cluster and network of `scenario`.
     pub fn new(scenario: &Scenario, key: KeyId) -> Self {
         let clients = ["writer", "reader"]
             .map(|name| ClientSpec::new(name, NodeId(0)))
@@ -55,12 +58,13 @@ impl ReadProbe {
     pub fn run(
         &self,
         seed: Seed,
-        (writer, reader): (NodeId, NodeId),
+        writer: NodeId,
+        reader: NodeId,
         waits: &[SimDuration],
     ) -> Vec<ProbeOutcome> {
         let mut written = Simulation::new(Arc::clone(&self.scenario), seed);
         let write = KeyOperation::write(Value::text("probe"));
-        let write = match self.perform(&mut written, SimDuration::ZERO, (WRITER, writer), write) {
+        let write = match self.perform(&mut written, SimDuration::ZERO, WRITER, writer, write) {
             Ok(OperationOutcome::Written(write)) => write,
             other => return vec![other.err().unwrap_or(ProbeOutcome::Failed); waits.len()],
         };
@@ -68,7 +72,8 @@ impl ReadProbe {
             self.perform(
                 &mut written.clone(),
                 wait,
-                (READER, reader),
+                READER,
+                reader,
                 KeyOperation::Read,
             )
         };
@@ -85,11 +90,13 @@ impl ReadProbe {
         &self,
         simulation: &mut Simulation,
         wait: SimDuration,
-        (client, node): (ClientId, NodeId),
+        client: ClientId,
+        node: NodeId,
         action: KeyOperation,
     ) -> Result<OperationOutcome, ProbeOutcome> {
-        let (start, mut facts, mut steps) =
-            (simulation.position().at + wait, Vec::new(), 0..MAX_STEPS);
+        let start = simulation.position().at + wait;
+        let mut facts = Vec::new();
+        let mut steps = 0..MAX_STEPS;
         while simulation.next_at().is_some_and(|at| at <= start) {
             steps.next().ok_or(ProbeOutcome::TooLong)?;
             simulation.step(&mut facts);

@@ -1,6 +1,6 @@
-//! The history of one run: every operation of every client, and every fault, on one axis. A [`Recorder`] keeps it
-//! beside a run: complete, for exports and final verdicts, or only the newest part, which is rewound
-//! with the run and costs next to nothing to copy.
+//! The history of a run: every operation of every client and every fault, in one order. A
+//! [`Recorder`] keeps either all of it, for exports and final verdicts, or only the newest part,
+//! which is cheap to copy into keyframes.
 //!
 //! ```text
 //! recorder   facts → operations and faults

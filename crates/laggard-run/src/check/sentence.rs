@@ -2,7 +2,7 @@
 
 use std::fmt::{Arguments, Write as _};
 
-/// As `format!`, which makes room only for the literal parts and then grows two or three times.
+/// Works like `format!`, but reserves room for a whole sentence, so the string seldom has to grow.
 macro_rules! sentence {
     ($($part:tt)*) => { $crate::check::sentence::format_sentence(format_args!($($part)*)) };
 }

@@ -9,6 +9,7 @@ use crate::check::sentence::sentence;
 /// The operations on replicas that could reach each other and no others.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SideAvailability {
+    /// The replicas on this side.
     pub replicas: Arc<[NodeId]>,
     /// Operations answered without error.
     pub answered: u64,
@@ -50,10 +51,11 @@ fn find_or_add_side(
         answered: 0,
         total: 0,
     };
-    (sides.len() < MAX_SIDES).then(|| {
-        sides.push(side);
-        sides.len() - 1
-    })
+    if sides.len() >= MAX_SIDES {
+        return None;
+    }
+    sides.push(side);
+    Some(sides.len() - 1)
 }
 
 impl SideAvailability {

@@ -10,37 +10,44 @@ use super::{Ledger, Staleness};
 /// Why one replica is stale on one key.
 #[derive(Debug, Clone)]
 pub struct StalenessExplanation {
+    /// The replica.
     pub node: NodeId,
+    /// The key.
     pub key: KeyId,
     /// `None`: it misses no acknowledged write that the ledger remembers.
     pub staleness: Option<Staleness>,
     /// The node's status if it lost its disk and holds nothing of the key: it may be stale even if it misses nothing known.
     pub lost_disk: Option<NodeStatus>,
-    /// The missing writes, oldest first; at most [`MAX_TRACES`].
+    /// The first three missing writes, oldest first.
     pub traces: Vec<MissingWriteTrace>,
 }
 
 /// A missing write and the copies of it that were sent to the replica.
 #[derive(Debug, Clone)]
 pub struct MissingWriteTrace {
+    /// The id of the write.
     pub write: WriteId,
+    /// Its key and version number.
     pub name: VersionName,
+    /// Its value as text.
     pub value: String,
-    /// `None` for the initial value.
+    /// The replica that accepted the write. `None` for the initial value.
     pub coordinator: Option<NodeId>,
-    /// The copies on their way, by arrival, each with what will stop it as things are now.
+    /// The copies in flight in the order of arrival, each with the obstacle that will stop it if
+    /// nothing changes.
     pub in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)>,
     /// The copies that were dropped.
     pub dropped: Vec<(DropReason, SimTime)>,
-    /// The copy has arrived, and the replica shows it only after this: a write, or applying it.
+    /// What the replica waits for if the copy has arrived but is not visible yet.
     pub waits_for: Option<String>,
     /// The replica's present value wins over it.
     pub is_overridden: bool,
 }
 
-/// Why a copy on its way will not arrive.
+/// Why a copy in flight will not arrive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeliveryObstacle {
+    /// It will be dropped for this reason.
     Dropped(DropReason),
     /// This partition stopped it, and the sender tries again.
     Retried(PartitionId),
@@ -60,8 +67,11 @@ pub fn explain(
 ) -> StalenessExplanation {
     let held = simulation.held(node, key);
     // A node without a copy cannot be stale.
-    let has_copy = simulation.owners(key).any(|owner| owner == node);
-    let staleness = ledger.staleness(key, held, simulation).filter(|_| has_copy);
+    let staleness = if simulation.owners(key).any(|owner| owner == node) {
+        ledger.staleness(key, held, simulation)
+    } else {
+        None
+    };
     let missing = staleness
         .as_ref()
         .map_or(&[][..], |staleness| &staleness.missing);
@@ -95,6 +105,7 @@ fn trace_write(
     let in_batch = |id: MessageId| {
         simulation.settings().sql().is_some() && simulation.message_carries(id, version)
     };
+
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()
         .filter(|it| {
@@ -116,6 +127,7 @@ fn trace_write(
         })
         .collect();
     in_flight.sort_by_key(|(_, arrives, _)| *arrives);
+
     let waits = simulation
         .held_back(node)
         .find(|waiting| waiting.write == write);
@@ -132,6 +144,7 @@ fn trace_write(
     });
     let waits_for = waits_for
         .or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
+
     let dropped = record
         .into_iter()
         .filter_map(|record| record.dropped_copies.as_deref())

@@ -1,5 +1,5 @@
-//! Every verdict of a run at the present instant: each property holds, is violated (and where), or was never tested. Each
-//! states only the observations.
+//! The verdicts on a run at the present instant. Each property holds, is violated, or was never
+//! tested.
 
 use std::{fmt::Write as _, sync::Arc};
 
@@ -19,24 +19,30 @@ use crate::check::sentence::sentence;
 /// The property that a verdict is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VerdictSubject {
+    /// A session guarantee, for all clients.
     Guarantee(SessionGuarantee),
     /// A model of all keys together.
     Model(ConsistencyModel),
-    /// Key by key, which is the same as all together.
+    /// Linearizability. It is checked for each key, which implies it for all keys together.
     Linearizable,
+    /// Whether any read missed an acknowledged write.
     StaleReads,
     /// The smallest k with which a key is k-atomic.
     Atomicity(KeyId),
+    /// Whether any acknowledged write was lost.
     LostWrites,
     /// The outcomes of all acknowledged writes.
     WriteOutcomes,
+    /// Whether two primaries accepted writes at the same time.
     SplitBrain,
+    /// Whether all replicas agree.
     Convergence,
+    /// Whether every operation was answered without error.
     Availability,
 }
 
 impl VerdictSubject {
-    /// The name that people read; `keys` are the names of the run's keys.
+    /// Returns the display name of the property. `keys` are the names of the run's keys.
     pub fn name(self, keys: &[Arc<str>]) -> String {
         match self {
             Self::Guarantee(guarantee) => guarantee.name().replace('_', " "),
@@ -59,8 +65,11 @@ impl VerdictSubject {
 /// One verdict, in words.
 #[derive(Debug, Clone)]
 pub struct PropertyVerdict {
+    /// The property.
     pub subject: VerdictSubject,
+    /// Whether it holds, with the evidence if it does not.
     pub verdict: Verdict,
+    /// A one-line summary, such as `1 of 2 acknowledged writes is lost`.
     pub says: String,
     /// The first anomaly that shows it.
     pub first_anomaly: Option<Arc<Anomaly>>,
@@ -83,7 +92,7 @@ impl PropertyVerdict {
         Self::new(subject, Verdict::Unknown(why.clone()), why)
     }
 
-    /// A violation whose only evidence is what it says.
+    /// Creates a violation whose only evidence is its summary.
     fn violated(subject: VerdictSubject, says: String, at: RunPosition) -> Self {
         Self::new(
             subject,
@@ -96,9 +105,11 @@ impl PropertyVerdict {
 /// The result for one guarantee and one client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GuaranteeTally {
+    /// The guarantee.
     pub guarantee: SessionGuarantee,
     /// How often an operation could have violated it.
     pub checks: u64,
+    /// How often it was violated.
     pub violations: u64,
 }
 
@@ -107,7 +118,8 @@ pub(super) const MAX_KEYS: usize = 4;
 const NO_WRITE: &str = "no write was acknowledged";
 
 impl Ledger {
-    /// In the order of [`SessionGuarantee::ALL`].
+    /// Returns the counts of a client for each guarantee, in the order of
+    /// [`SessionGuarantee::ALL`].
     pub fn guarantee_tallies(&self, client: ClientId) -> [GuaranteeTally; 4] {
         SessionGuarantee::ALL.map(|guarantee| {
             let (checks, violations) = self.observed(client, guarantee);
@@ -335,7 +347,8 @@ pub fn convergence_blocker(simulation: &Simulation) -> Option<String> {
     })
 }
 
-/// Violated if there is an anomaly; else unknown if there is a reason.
+/// Creates a verdict that is violated if there is a `first` anomaly, otherwise unknown if there is
+/// an `unknown_reason`, and otherwise holds.
 fn judged(
     subject: VerdictSubject,
     unknown_reason: Option<&str>,
@@ -356,7 +369,7 @@ fn judged(
     }
 }
 
-/// The end of a sentence on the operations that were judged.
+/// Returns the clause that says how many operations could not be judged, if any.
 pub(super) fn skipped_text(unjudged: u64) -> String {
     if unjudged == 0 {
         String::new()

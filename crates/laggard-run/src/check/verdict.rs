@@ -10,24 +10,29 @@ use crate::check::sentence::sentence;
 /// A verdict and its evidence.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
+    /// The property holds.
     Holds,
+    /// The property is violated, as this evidence shows.
     Violated(EvidenceList),
-    /// No observation could tell, for this reason.
+    /// The run does not decide the property, for this reason.
     Unknown(String),
 }
 
 /// One event in plain words, with its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Evidence {
+    /// When it happened.
     pub at: RunPosition,
+    /// A sentence that describes it.
     pub text: String,
 }
 
 /// The evidence of a violation, oldest first.
 #[derive(Clone, Eq)]
 pub enum EvidenceList {
+    /// Evidence whose sentences are already formatted.
     Worded(Vec<Evidence>),
-    /// That of an anomaly. Its sentences are made when somebody reads them.
+    /// The evidence of an anomaly. Its sentences are formatted on first access.
     OnDemand(LazyValue<Vec<Evidence>>),
 }
 
@@ -65,10 +70,12 @@ impl Evidence {
 }
 
 impl Verdict {
+    /// Creates a violation with this evidence.
     pub fn violated(evidence: Vec<Evidence>) -> Self {
         Self::Violated(EvidenceList::Worded(evidence))
     }
 
+    /// Returns true for [`Self::Holds`].
     pub fn holds(&self) -> bool {
         matches!(self, Self::Holds)
     }
@@ -93,7 +100,7 @@ impl Verdict {
 /// How far behind a value is (`docs/verdicts.md#stale-lost-superseded`).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Staleness {
-    /// Steps of acknowledged writes that are newer; concurrent ones count as one step.
+    /// The number of newer acknowledged writes. Concurrent writes count as one.
     pub versions: u64,
     /// When the first newer write was acknowledged.
     pub since: SimTime,
@@ -120,7 +127,7 @@ pub enum LossReason {
     TombstonePurged,
     /// The replicas that kept it lost it, with a disk or in a crash.
     StorageLost,
-    /// It was acknowledged for a hint, or while it waited, and never reached the store of a replica.
+    /// It was acknowledged while it was only a hint or held back, and no replica ever stored it.
     NeverStored,
 }
 
@@ -140,7 +147,7 @@ impl LossReason {
     }
 }
 
-/// `1 version`, `2 versions`.
+/// Formats a count with a regular noun: `1 version`, `2 versions`.
 pub fn pluralize(number: u64, what: &str) -> String {
     sentence!("{number} {what}{}", if number == 1 { "" } else { "s" })
 }

@@ -23,7 +23,7 @@ const TAIL_SHARE: f64 = 1.0 / 256.0;
 /// Nanoseconds, one figure for each trial of a batch.
 type BatchColumn = [f32; WARS_BATCH];
 
-/// A distribution of delays, as quantiles at equal steps. Clones share their memory, which spares the cache.
+/// A distribution of delays, as quantiles at equal steps. Clones share their memory.
 #[derive(Debug, Clone)]
 pub struct DelayTable {
     /// Shuffled, and followed by its own beginning, so that a window may start anywhere.
@@ -32,7 +32,7 @@ pub struct DelayTable {
 }
 
 impl DelayTable {
-    /// `quantile` gives the nanoseconds for a share between 0 and 1.
+    /// Builds a table from a quantile function, which maps a share between 0 and 1 to nanoseconds.
     #[expect(
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,
@@ -80,7 +80,8 @@ impl DelayTable {
     }
 }
 
-/// Geometric: the same as if each draw fell into the tail by itself.
+/// Draws the number of delays before the next one from the tail. It is geometric, as if each delay
+/// fell into the tail independently.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
@@ -107,20 +108,25 @@ pub struct WarsModel {
 /// How many replicas a read and a write wait for: R and W, each from 1 to N.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct QuorumSizes {
+    /// R.
     pub read: usize,
+    /// W.
     pub write: usize,
 }
 
-/// What the trials of one pair of levels gave.
+/// The results of the trials for one pair of R and W.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct QuorumHistograms {
     /// How long after the acknowledgement a read must begin to see the write.
     pub visible_after: DurationHistogram,
+    /// How long reads took.
     pub read_latency: DurationHistogram,
+    /// How long writes took.
     pub write_latency: DurationHistogram,
 }
 
 impl QuorumHistograms {
+    /// Adds the trials of `other`.
     pub fn merge(&mut self, other: &Self) {
         self.visible_after.merge(&other.visible_after);
         self.read_latency.merge(&other.read_latency);
@@ -146,6 +152,7 @@ pub struct WarsSampler<'a> {
 }
 
 impl<'a> WarsSampler<'a> {
+    /// Creates a sampler that counts results for each of `quorums`.
     pub fn new(model: &'a WarsModel, quorums: &[QuorumSizes]) -> Self {
         let partial = quorums
             .iter()
@@ -255,7 +262,9 @@ impl<'a> WarsSampler<'a> {
         for replica in (1..self.model.replicas).flat_map(|last| (1..=last).rev()) {
             let (first, second) = neighbours(&mut self.acknowledged, replica);
             for (first, second) in first.iter_mut().zip(second) {
-                (*first, *second) = (lesser(*first, *second), greater(*first, *second));
+                let smaller = lesser(*first, *second);
+                *second = greater(*first, *second);
+                *first = smaller;
             }
             let (first, second) = neighbours(&mut self.answered, replica);
             let (first_lag, second_lag) = neighbours(&mut self.lag, replica);
@@ -280,7 +289,7 @@ fn neighbours(columns: &mut [BatchColumn], index: usize) -> (&mut BatchColumn, &
     (&mut before[index - 1], &mut rest[0])
 }
 
-/// One instruction, unlike `f32::min`, which also looks for NaN.
+/// Returns the smaller number in one instruction. `f32::min` is slower because it handles NaN.
 fn lesser(one: f32, other: f32) -> f32 {
     if one < other { one } else { other }
 }

@@ -5,7 +5,7 @@
 //!   ├─ a majority of them do ............................................ visible
 //!   ├─ a later write was made on top of it .............................. superseded
 //!   ├─ some do, and a message that will arrive brings it to another ...... visible
-//!   ├─ some do, or it is on its way, or kept as a hint .................. stranded
+//!   ├─ some do, or it is in flight, or kept as a hint .................. stranded
 //!   └─ nobody does and nobody will
 //!       ├─ a delete whose tombstone was forgotten in good order ......... superseded
 //!       ├─ a member gave it up to follow its primary .................... rolled back
@@ -19,17 +19,19 @@
 
 use strum::{IntoStaticStr, VariantArray};
 
+/// What has become of an acknowledged write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum WriteOutcome {
-    /// A majority of its key's replicas show it, or some do and it is on its way to more.
+    /// A majority of its key's replicas show it, or some do and it is in flight to more.
     Visible,
     /// A later write was made on top of it.
     Superseded,
     /// A concurrent write replaced it silently.
     #[strum(serialize = "overwritten while concurrent")]
     Overwritten,
-    /// Only a minority shows it, or no replica does while it is on its way, kept as a hint or hidden by a winner.
+    /// Only a minority shows it, or none does while it is in flight, kept as a hint or hidden by a
+    /// winner.
     Stranded,
     /// A member of a replica set discarded it to follow its primary.
     #[strum(serialize = "rolled back")]
@@ -48,13 +50,19 @@ impl WriteOutcome {
 /// The number of acknowledged writes with each outcome.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct WriteOutcomeCounts {
+    /// See [`WriteOutcome::Visible`].
     pub visible: u64,
+    /// See [`WriteOutcome::Superseded`].
     pub superseded: u64,
+    /// See [`WriteOutcome::Overwritten`].
     pub overwritten: u64,
+    /// See [`WriteOutcome::Stranded`].
     pub stranded: u64,
+    /// See [`WriteOutcome::RolledBack`].
     pub rolled_back: u64,
+    /// See [`WriteOutcome::Lost`].
     pub lost: u64,
-    /// Acknowledged and no longer followed: there were too many at a time.
+    /// Writes that the ledger stopped tracking because there were too many at a time.
     pub unfollowed: u64,
 }
 
@@ -69,6 +77,7 @@ impl WriteOutcomeCounts {
             + self.unfollowed
     }
 
+    /// Returns the number of writes with this outcome.
     pub fn of(&self, outcome: WriteOutcome) -> u64 {
         let mut counts = *self;
         *counts.of_mut(outcome)

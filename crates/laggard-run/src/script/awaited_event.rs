@@ -1,13 +1,15 @@
-//! Events that people run to. They are no conditions of presets: they are counted from the moment of the request.
+//! Events that a user can run to. Unlike the conditions of presets, they are counted from the
+//! moment of the request.
 
 use laggard_sim::{KeyId, NodeId};
 use thiserror::Error;
 
 use crate::timeline::Timeline;
 
-/// An event that people run for and that is no condition of a preset.
+/// An event that a user can run to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum AwaitedEvent {
+    /// A client receives the acknowledgement of a write.
     #[error("a write is acknowledged")]
     Acknowledged,
     /// It ends with an error, or with an outcome that its client never learns.

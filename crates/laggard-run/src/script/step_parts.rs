@@ -7,6 +7,7 @@ use laggard_sim::{
 
 use crate::timeline::{CommandSource, LoggedCommand};
 
+/// Returns the command that a step gives, if any.
 pub fn step_command(step: &ScriptStep) -> Option<&Command> {
     match &step.action {
         StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),

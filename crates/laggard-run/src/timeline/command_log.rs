@@ -20,11 +20,14 @@ use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_histo
 /// A command and the position `at` which it was given. A journal leaves out the fields that a replay finds again.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct LoggedCommand {
+    /// Where the run was before the command.
     pub at: RunPosition,
     /// The id of the next operation that was submitted.
     #[serde(skip)]
     pub op: OperationId,
+    /// The command.
     pub command: Command,
+    /// Who gave it.
     pub cause: CommandSource,
     /// True for an operation whose client still waited for an earlier answer.
     #[serde(skip)]
@@ -58,25 +61,33 @@ pub enum CommandSource {
 /// A future that was abandoned.
 #[derive(Debug, Clone)]
 pub struct Branch {
+    /// All commands of the branch, including those before the fork point.
     pub log: Vec<LoggedCommand>,
+    /// Its latest position.
     pub end: RunPosition,
-    /// Where it separates from the line that replaced it.
+    /// Where it separates from the branch that replaced it.
     pub fork_point: RunPosition,
 }
 
+/// Why a timeline cannot make the requested move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum CannotTravel {
+    /// No command lies before the playhead.
     #[error("nothing to undo")]
     NothingToUndo,
+    /// No command has been undone.
     #[error("nothing to redo")]
     NothingToRedo,
+    /// The playhead is at the beginning of the run.
     #[error("this is the beginning")]
     AtBeginning,
     /// The beginning of a long run was forgotten.
     #[error("what happened before {0} is no longer kept")]
     Pruned(SimTime),
+    /// No event is pending.
     #[error("nothing more will happen by itself")]
     Quiescent,
+    /// No branch has this index.
     #[error("there is no such branch")]
     NoSuchBranch,
 }
@@ -84,19 +95,24 @@ pub enum CannotTravel {
 /// The limits for branches, and for the commands in all of them; the oldest are dropped first.
 const MAX_BRANCHES: usize = 64;
 const MAX_BRANCHED: usize = 2 * MAX_COMMANDS;
-/// The limit for the log, which a class or a program can reach in hours. Then the older half or so is forgotten, and the
-/// line begins at a keyframe.
+/// The default limit for the log. Beyond it, about the older half is forgotten and the timeline
+/// begins at a keyframe.
 const MAX_COMMANDS: usize = 100_000;
 
+/// A run that can be rewound: a scenario, a seed and a log of commands, with a playhead anywhere in
+/// it.
+///
+/// Going back restores a keyframe and repeats the steps after it. A command in the past keeps the
+/// old future as a [`Branch`]. The [`Ledger`] always describes the run up to the playhead.
 #[derive(Debug, Clone)]
 pub struct Timeline {
     pub(super) seed: Seed,
-    /// Some kilobytes, which need not move with the timeline.
+    /// The state at the playhead.
     pub(super) live: LiveState,
     pub(super) log: Vec<LoggedCommand>,
     /// How many commands of the log lie before the playhead.
     pub(super) cursor: usize,
-    /// The latest position of this line.
+    /// The latest position of this branch.
     pub(super) end: RunPosition,
     pub(super) keyframes: Keyframes,
     pub(super) journal: FactJournal,
@@ -117,6 +133,7 @@ pub struct Timeline {
 }
 
 impl Timeline {
+    /// Starts a run of `scenario`, at time zero and without commands.
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         Self::from_keyframe(seed, Keyframe::start(scenario, seed, seed))
     }
@@ -126,7 +143,7 @@ impl Timeline {
         self.max_commands = max_commands;
     }
 
-    /// A line that begins at a keyframe.
+    /// Creates a timeline that begins at a keyframe.
     pub(super) fn from_keyframe(seed: Seed, beginning: Keyframe) -> Self {
         let at = beginning.at;
         Self {
@@ -148,17 +165,18 @@ impl Timeline {
         }
     }
 
-    /// A separate line that begins at the playhead and has no commands. Running it shows what happens if nobody acts.
+    /// Returns a separate timeline that begins at the playhead and has no commands. Running it
+    /// shows what happens if nobody acts.
     #[must_use]
     pub fn fork(&self) -> Self {
         self.fork_from(RunState::clone(&self.live))
     }
 
-    /// As [`Self::fork`], but all later draws follow from `luck`: delays, losses, timers. The workload stays the same.
+    /// As [`Self::fork`], but all later draws follow from `new_seed`: delays, losses, timers. The workload stays the same.
     #[must_use]
-    pub fn fork_with_new_seed(&self, luck: Seed) -> Self {
+    pub fn fork_with_new_seed(&self, new_seed: Seed) -> Self {
         let mut state = RunState::clone(&self.live);
-        state.simulation.reseed(luck);
+        state.simulation.reseed(new_seed);
         self.fork_from(state)
     }
 
@@ -167,12 +185,16 @@ impl Timeline {
         Self::from_keyframe(self.seed, Keyframe::new(state, &journal, 0))
     }
 
-    /// A new run with the same workload. Also the draws before the first step follow from `luck`: the phases of timers.
+    /// A new run with the same workload. Also the draws before the first step follow from `new_seed`: the phases of timers.
     #[must_use]
-    pub fn restarted_with_new_seed(&self, luck: Seed) -> Self {
+    pub fn restarted_with_new_seed(&self, new_seed: Seed) -> Self {
         Self::from_keyframe(
             self.seed,
-            Keyframe::start(Arc::clone(self.simulation().scenario()), self.seed, luck),
+            Keyframe::start(
+                Arc::clone(self.simulation().scenario()),
+                self.seed,
+                new_seed,
+            ),
         )
     }
 
@@ -195,14 +217,17 @@ impl Timeline {
         ConditionJudge::new(self.simulation(), self.ledger(), self.history())
     }
 
+    /// Returns the simulation at the playhead.
     pub fn simulation(&self) -> &Simulation {
         &self.live.simulation
     }
 
+    /// Returns the ledger, which has judged the run up to the playhead.
     pub fn ledger(&self) -> &Ledger {
         &self.live.ledger
     }
 
+    /// Returns the time series of the run up to the playhead.
     pub fn meters(&self) -> &Meters {
         &self.live.meters
     }
@@ -212,11 +237,13 @@ impl Timeline {
         self.live.recorder.history()
     }
 
-    /// The number of the present line. As long as it stays the same, so does the past of every position.
+    /// Returns a number that changes whenever the past is rewritten, so that callers can cache
+    /// results by position.
     pub fn generation(&self) -> u64 {
         self.generation
     }
 
+    /// Returns the seed of the run.
     pub fn seed(&self) -> Seed {
         self.seed
     }
@@ -226,6 +253,7 @@ impl Timeline {
         self.live.simulation.position()
     }
 
+    /// Returns the latest position that this branch has reached.
     pub fn end(&self) -> RunPosition {
         self.end
     }
@@ -241,22 +269,25 @@ impl Timeline {
         (beginning.step > 0).then_some(CannotTravel::Pruned(beginning.at))
     }
 
-    /// All anomalies up to the end of this line, before and after the playhead.
+    /// All anomalies up to the end of this timeline, before and after the playhead.
     pub fn known_anomalies(&self) -> &Anomalies {
-        let is_before_end = self.position().step < self.end.step;
-        let at_end = self.anomalies_at_end.as_ref().filter(|_| is_before_end);
-        at_end.unwrap_or_else(|| self.live.ledger.anomalies())
+        match &self.anomalies_at_end {
+            Some(at_end) if self.position().step < self.end.step => at_end,
+            _ => self.live.ledger.anomalies(),
+        }
     }
 
-    /// True if the line continues after the playhead.
+    /// True if the timeline continues after the playhead.
     pub fn is_in_past(&self) -> bool {
         self.cursor < self.log.len() || self.position().step < self.end.step
     }
 
+    /// Returns the newest facts up to the playhead.
     pub fn journal(&self) -> &FactJournal {
         &self.journal
     }
 
+    /// Returns the commands of this branch, before and after the playhead.
     pub fn log(&self) -> &[LoggedCommand] {
         &self.log
     }
@@ -310,10 +341,12 @@ impl Timeline {
             .nth(id.0.checked_sub(before)? as usize)
     }
 
+    /// Returns true if an undone command can be restored.
     pub fn can_redo(&self) -> bool {
         !self.undone.is_empty()
     }
 
+    /// Returns the abandoned futures, oldest first.
     pub fn branches(&self) -> &[Branch] {
         &self.branches
     }
@@ -337,6 +370,10 @@ impl Timeline {
     }
 
     /// Performs a command at the playhead. In the past this starts a branch.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the simulation refuses the command.
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
         let at = self.position();
         let op = self.live.simulation.next_op();
@@ -362,7 +399,7 @@ impl Timeline {
         Ok(())
     }
 
-    /// Lets the line begin at the keyframe that leaves about half of its log. Drops branches that separate before it.
+    /// Lets the timeline begin at the keyframe that leaves about half of its log. Drops branches that separate before it.
     fn prune_log(&mut self) {
         let gone = self.keyframes.prune(self.log.len() - self.max_commands / 2);
         if gone == 0 {
@@ -414,7 +451,7 @@ impl Timeline {
         self.truncate_future();
     }
 
-    /// Ends the line at the playhead and forgets its future.
+    /// Ends the timeline at the playhead and forgets its future.
     pub fn truncate_future(&mut self) {
         let at = self.position();
         self.note_change(self.cursor);
@@ -447,7 +484,7 @@ impl Timeline {
         self.keyframes.insert(frame, self.end.step);
     }
 
-    /// Performs the next step if it is due by `limit`.
+    /// Performs the next step and returns true, if one is due by `limit`.
     pub fn step_within(&mut self, limit: SimTime) -> bool {
         let is_command = self.next_is_command();
         if self.next_at().is_none_or(|at| at > limit) {

@@ -3,12 +3,14 @@
 use super::command_log::Timeline;
 
 impl Timeline {
-    /// Copies will share the state until the next step. If a seek comes first, nobody has to clone it.
+    /// Lets copies share the state at the playhead until it next changes, which often saves a
+    /// clone.
     pub fn share_state(&mut self) {
         self.live.share();
     }
 
-    /// `earlier` is a copy of this timeline that nobody needs any more. With it, only the new commands are cloned.
+    /// Returns a copy for another thread. Pass an `earlier` copy that is no longer needed to reuse
+    /// its log.
     #[must_use]
     pub fn copy(&self, earlier: Option<Self>) -> Self {
         let is_same_line = |it: &Self| {

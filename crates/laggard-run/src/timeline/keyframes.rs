@@ -1,6 +1,6 @@
 //! Keyframes: copies of the complete state, so that a seek re-executes few steps. They are close together near the
 //! playhead, far apart elsewhere, and never more than a fixed number. Larger states are copied less often, so that copying
-//! stays a small part of the cost of a run. Most runs never go back, so a seek adds the closer ones on its way.
+//! stays a small part of the cost of a run. Most runs never go back, so a seek adds the closer ones in flight.
 
 use std::sync::Arc;
 
@@ -19,7 +19,8 @@ pub(super) struct Keyframe {
 
 #[derive(Debug, Clone)]
 enum KeptState {
-    /// Most runs never go back, so the start is built again on demand. The seeds: of the workload, of all other draws.
+    /// The start of the run, which is rebuilt on demand because most runs never go back. The first
+    /// seed is for the workload, the second for all other draws.
     Start(Arc<Scenario>, Seed, Seed),
     /// With the facts of the last [`LOOKBACK`] steps. Branches share it.
     Copy(Arc<(RunState, FactJournal)>),
@@ -33,9 +34,10 @@ pub(super) struct Keyframes {
     next: u64,
 }
 
-/// The fewest steps between two keyframes. For a large state: an eighth of its weight in the past, half of it at the end of the line.
+/// The fewest steps between two keyframes. Large states are copied less often.
 pub(super) const INTERVAL: u64 = 1_024;
-/// At the end of the line keyframes are four times the weight apart, up to this number of steps: a first seek repeats them in 30 ms.
+/// The most steps between two keyframes, unless the state is very large. A seek repeats them in
+/// about 30 ms.
 pub const MAX_INTERVAL: u64 = 60_000;
 /// After a seek the journal reaches back at least this many steps.
 pub const LOOKBACK: u64 = 2_048;
@@ -59,8 +61,8 @@ impl Keyframe {
         }
     }
 
-    pub(super) fn start(scenario: Arc<Scenario>, seed: Seed, luck: Seed) -> Self {
-        let state = KeptState::Start(scenario, seed, luck);
+    pub(super) fn start(scenario: Arc<Scenario>, seed: Seed, new_seed: Seed) -> Self {
+        let state = KeptState::Start(scenario, seed, new_seed);
         Self {
             state,
             at: RunPosition::default(),
@@ -71,10 +73,10 @@ impl Keyframe {
 
     pub(super) fn restore(&self) -> RunState {
         match &self.state {
-            KeptState::Start(scenario, seed, luck) => RunState::new(Simulation::with_new_seed(
+            KeptState::Start(scenario, seed, new_seed) => RunState::new(Simulation::with_new_seed(
                 Arc::clone(scenario),
                 *seed,
-                *luck,
+                *new_seed,
             )),
             KeptState::Copy(copy) => copy.0.clone(),
         }
@@ -110,7 +112,7 @@ impl Keyframes {
         }
     }
 
-    /// True if this state should become a keyframe. `end` is the last step of the line.
+    /// True if this state should become a keyframe. `end` is the last step of the timeline.
     #[inline]
     pub(super) fn should_keep(&mut self, state: &RunState, end: u64) -> bool {
         let step = state.simulation.position().step;
@@ -145,12 +147,12 @@ impl Keyframes {
         &self.frames[index]
     }
 
-    /// For a line that nobody will seek in.
+    /// Stops adding keyframes, for a timeline that nobody will rewind.
     pub(super) fn add_no_more(&mut self) {
         self.next = u64::MAX;
     }
 
-    /// Adds a frame at the playhead. `end` is the last step of the line.
+    /// Adds a frame at the playhead. `end` is the last step of the timeline.
     pub(super) fn insert(&mut self, frame: Keyframe, end: u64) {
         let playhead = frame.step();
         self.next = playhead + INTERVAL;

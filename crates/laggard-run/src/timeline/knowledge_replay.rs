@@ -1,4 +1,5 @@
-//! What replicas know of each other, for the fog. No run keeps that: a second simulation repeats the line when a view asks.
+//! Computes what replicas know of each other. A run does not track that, so a second simulation
+//! repeats the run on demand.
 
 use std::sync::Arc;
 
@@ -9,21 +10,23 @@ use super::command_log::Timeline;
 /// A replay begins at least this many steps before the playhead. Older messages are forgotten.
 const REMEMBERED_STEPS: u64 = if cfg!(test) { 3_000 } else { 100_000 };
 
-/// Follows the playhead of a line, and begins anew if that has gone back.
+/// A second simulation that follows the playhead of a timeline and tracks what replicas know. It
+/// restarts when the playhead goes back.
 #[derive(Debug, Default)]
 pub struct KnowledgeReplay(Option<ReplayProgress>);
 
 #[derive(Debug)]
 struct ReplayProgress {
     simulation: Simulation,
-    /// The line's generation, and the step of the keyframe at which the replay began.
+    /// The timeline's generation, and the step of the keyframe at which the replay began.
     origin: (u64, u64),
     /// The index of the next command in the log.
     cursor: usize,
 }
 
 impl KnowledgeReplay {
-    /// The simulation at the playhead, with [`Simulation::peer_knowledge`]. True if it knows all messages since the run began.
+    /// Returns the simulation at the playhead, with [`Simulation::peer_knowledge`], and whether it
+    /// has seen all messages since the run began.
     pub fn follow(&mut self, line: &Timeline) -> (&Simulation, bool) {
         let playhead = line.position().step;
         let frame = line.keyframes.get(

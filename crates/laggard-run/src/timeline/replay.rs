@@ -1,11 +1,11 @@
 //! Plays a log again: each command comes at its own position, and the events between them follow by themselves.
 //!
 //! ```text
-//! log     ──c────c──────c──────c──     of another line, of a journal, or with one command more or less
+//! log     ──c────c──────c──────c──     of another timeline, of a journal, or with one command more or less
 //! line    ──c────c───●─ ─ ─ ▶ to       has the commands before its playhead, and knows nothing of later ones
 //! ```
 //!
-//! Undo, redo, branches, resumed sessions, exports, pictures and the history of a write all replay this way.
+//! Undo, redo, branches, resumed sessions, exports and the history of a write all replay this way.
 
 use laggard_sim::RunPosition;
 
@@ -13,7 +13,7 @@ use super::command_log::{LoggedCommand, Timeline};
 
 impl Timeline {
     /// Goes on towards `to` by one event, one command of `log`, or the quiet time before either. Returns false once it is
-    /// there. The line must have begun where the log begins.
+    /// there. The timeline must have begun where the log begins.
     ///
     /// # Errors
     ///
@@ -31,16 +31,18 @@ impl Timeline {
         if is_there || !self.step_within(stop.at) {
             self.rest_until(stop.at);
         }
-        let has_moved = self.position() != here;
-        let Some(next) = next.filter(|_| !has_moved) else {
-            return Ok(has_moved);
+        if self.position() != here {
+            return Ok(true);
+        }
+        let Some(next) = next else {
+            return Ok(false);
         };
         let is_given =
             here == next.at && self.apply(next.command.clone(), next.cause.clone()).is_ok();
         if is_given { Ok(true) } else { Err(next) }
     }
 
-    /// Repeats the run of `line` up to `to`. This line must have begun as [`line.restarted()`](Self::restarted).
+    /// Repeats the run of `line` up to `to`. This timeline must have begun as [`line.restarted()`](Self::restarted).
     pub fn replay_to(&mut self, line: &Self, to: RunPosition) {
         while self.replay_step(&line.log, to) == Ok(true) {}
     }

@@ -1,19 +1,21 @@
-//! Undo, redo and the switch to a branch: each replaces the line by another one. The new line is replayed in slices, from
+//! Undo, redo and the switch to a branch: each replaces the timeline by another one. The new timeline is replayed in slices, from
 //! the last keyframe that both share; the present one stays unchanged until the new one is complete.
 //!
 //! ```text
 //! line        ──c──c──┃──c────c──●          undo: without the last c; ┃ is the keyframe
-//! rewrite             ┃──c───────▶ ─ ●      replayed up to the present, then it replaces the line
+//! rewrite             ┃──c───────▶ ─ ●      replayed up to the present, then it replaces the timeline
 //! ```
 
 use laggard_sim::{RunPosition, SimTime};
 
 use super::command_log::{Branch, CannotTravel, LoggedCommand, Timeline};
 
+/// An undo, a redo or a switch in progress. [Advance](Self::advance) it to its end, then pass it to
+/// [`Timeline::replace_with`].
 #[derive(Debug)]
 pub struct TimelineRewrite {
     line: Timeline,
-    /// All commands of the new line.
+    /// All commands of the new timeline.
     log: Vec<LoggedCommand>,
     began: SimTime,
     /// The final position of the playhead.
@@ -21,14 +23,20 @@ pub struct TimelineRewrite {
     kind: RewriteKind,
 }
 
+/// What a [`TimelineRewrite`] changes.
 #[derive(Debug, Clone)]
 pub enum RewriteKind {
     /// Without this command.
     Undone(LoggedCommand),
     /// With this command again.
     Redone(LoggedCommand),
-    /// To this branch, which separates from the line at the step `parted`.
-    Switched { index: usize, parted: u64 },
+    /// The timeline switches to a branch.
+    Switched {
+        /// The index of the branch.
+        index: usize,
+        /// The last step that both share.
+        parted: u64,
+    },
 }
 
 impl TimelineRewrite {
@@ -37,7 +45,7 @@ impl TimelineRewrite {
         (0..steps).all(|_| self.line.replay_step(&self.log, self.to) == Ok(true))
     }
 
-    /// In percent of the simulated time.
+    /// Returns the share of the simulated time that is replayed, in percent.
     pub fn progress(&self) -> u64 {
         let done = self.line.position().at.since(self.began);
         let all = self.to.at.since(self.began);
@@ -46,6 +54,7 @@ impl TimelineRewrite {
             .unwrap_or(100)
     }
 
+    /// Returns what the rewrite changes.
     pub fn kind(&self) -> &RewriteKind {
         &self.kind
     }
@@ -64,7 +73,7 @@ impl Timeline {
             .map(|rewrite| self.complete_rewrite(rewrite))
     }
 
-    /// Makes a branch the line; the present line becomes a branch in its place.
+    /// Makes a branch the timeline; the present timeline becomes a branch in its place.
     pub fn switch(&mut self, index: usize) -> Result<(), CannotTravel> {
         self.prepare_switch(index)
             .map(|rewrite| self.complete_rewrite(rewrite))
@@ -75,6 +84,7 @@ impl Timeline {
         self.replace_with(rewrite);
     }
 
+    /// Prepares [`Self::undo`], so that the caller can replay it in slices.
     pub fn prepare_undo(&self) -> Result<TimelineRewrite, CannotTravel> {
         let Some(taken) = self
             .cursor
@@ -94,6 +104,7 @@ impl Timeline {
         Ok(self.rewrite_from(taken.at.step, log, to, RewriteKind::Undone(taken)))
     }
 
+    /// Prepares [`Self::redo`], so that the caller can replay it in slices.
     pub fn prepare_redo(&self) -> Result<TimelineRewrite, CannotTravel> {
         let back = self
             .undone
@@ -116,6 +127,7 @@ impl Timeline {
         Ok(self.rewrite_from(back.at.step, log, to, RewriteKind::Redone(back)))
     }
 
+    /// Prepares [`Self::switch`], so that the caller can replay it in slices.
     pub fn prepare_switch(&self, index: usize) -> Result<TimelineRewrite, CannotTravel> {
         let branch = self.branches.get(index).ok_or(CannotTravel::NoSuchBranch)?;
         let parted = self.fork_point(&branch.log, branch.end).step;
@@ -127,7 +139,7 @@ impl Timeline {
         ))
     }
 
-    /// The last position that this line shares with another line of the same run, which has this log and this end.
+    /// The last position that this timeline shares with another timeline of the same run, which has this log and this end.
     pub fn fork_point(&self, log: &[LoggedCommand], end: RunPosition) -> RunPosition {
         let common = self.shared_commands(log);
         let leaves = |log: &[LoggedCommand], end| log.get(common).map_or(end, |logged| logged.at);
@@ -139,7 +151,7 @@ impl Timeline {
         self.log.iter().zip(log).take_while(|(a, b)| a == b).count()
     }
 
-    /// A branch as a separate line, at a position before the two separate.
+    /// A branch as a separate timeline, at a position before the two separate.
     pub fn branch(&self, index: usize) -> Option<Self> {
         let TimelineRewrite {
             line, log, to: end, ..
@@ -147,7 +159,7 @@ impl Timeline {
         Some(Self { log, end, ..line })
     }
 
-    /// Prepares a line that shares its first `parted` steps with this one. Its playhead is somewhere in them.
+    /// Prepares a timeline that shares its first `parted` steps with this one. Its playhead is somewhere in them.
     fn rewrite_from(
         &self,
         parted: u64,
@@ -164,7 +176,8 @@ impl Timeline {
             ..beginning
         };
         line.load(line.keyframes.index_at_step(parted), self.position().step);
-        (line.log, line.end) = (log[..line.cursor].to_vec(), line.position());
+        line.log = log[..line.cursor].to_vec();
+        line.end = line.position();
         TimelineRewrite {
             began: line.position().at,
             line,
@@ -174,7 +187,7 @@ impl Timeline {
         }
     }
 
-    /// Replaces this line by a completed rewrite.
+    /// Replaces this timeline by a completed rewrite.
     pub fn replace_with(&mut self, rewrite: TimelineRewrite) -> RewriteKind {
         let TimelineRewrite { line, kind, .. } = rewrite;
         self.note_change(self.shared_commands(&line.log));
@@ -207,24 +220,14 @@ impl Timeline {
             }
         }
         let branches = std::mem::take(&mut self.branches);
-        let generation = self.generation + 1;
-        let Self {
-            max_commands,
-            pruned_commands,
-            first_change,
-            ..
-        } = *self;
-        let line = Self {
-            anomalies_at_end: None,
-            max_commands,
-            pruned_commands,
-            first_change,
-            ..line
-        };
         *self = Self {
             undone,
             branches,
-            generation,
+            generation: self.generation + 1,
+            anomalies_at_end: None,
+            max_commands: self.max_commands,
+            pruned_commands: self.pruned_commands,
+            first_change: self.first_change,
             ..line
         };
         kind

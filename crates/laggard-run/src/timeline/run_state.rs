@@ -11,12 +11,12 @@ use crate::check::{Ledger, Meters, run_history::Recorder};
 
 /// The complete state at one position: enough to continue the run.
 #[derive(Debug, Clone)]
-pub struct RunState {
-    pub simulation: Simulation,
-    pub ledger: Ledger,
-    pub meters: Meters,
-    /// The newest part of its history.
-    pub recorder: Recorder,
+pub(super) struct RunState {
+    pub(super) simulation: Simulation,
+    pub(super) ledger: Ledger,
+    pub(super) meters: Meters,
+    /// The newest part of the history.
+    pub(super) recorder: Recorder,
 }
 
 /// The state at the playhead. It is the timeline's own, or shared with copies until its next change.
@@ -64,12 +64,11 @@ fn unshare(shared: Option<Arc<RunState>>) -> Box<RunState> {
 
 impl RunState {
     pub(super) fn new(simulation: Simulation) -> Self {
-        let (meters, recorder) = (Meters::default(), Recorder::of_newest());
         Self {
             ledger: Ledger::new(&simulation),
             simulation,
-            meters,
-            recorder,
+            meters: Meters::default(),
+            recorder: Recorder::of_newest(),
         }
     }
 

@@ -182,7 +182,7 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
     }
     let mut found = BTreeSet::new();
     let history = recorder.finish();
-    for judged in ConsistencyChecker::default().verdicts((&history, 0), &ledger, &simulation) {
+    for judged in ConsistencyChecker::default().verdicts(&history, 0, &ledger, &simulation) {
         let name = match judged.subject {
             VerdictSubject::Guarantee(guarantee) => guarantee.name(),
             VerdictSubject::StaleReads => "stale",

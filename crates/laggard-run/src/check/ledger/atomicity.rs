@@ -8,7 +8,7 @@ use laggard_sim::RunPosition;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Atomicity {
     pub judged: u64,
-    /// Reads of forgotten writes, of siblings, of counters and sets.
+    /// The number of reads that cannot be judged: of forgotten writes, siblings, counters and sets.
     pub unjudged: u64,
     /// The least k that no judged read rules out; 0 if none was judged.
     pub k: u64,
@@ -21,7 +21,8 @@ impl Atomicity {
     #[inline]
     pub(super) fn add_read(&mut self, missed: Option<u64>, at: RunPosition) {
         let Some(missed) = missed else {
-            return self.unjudged += 1;
+            self.unjudged += 1;
+            return;
         };
         self.judged += 1;
         if missed + 1 > self.k {

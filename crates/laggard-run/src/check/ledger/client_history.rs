@@ -70,7 +70,8 @@ pub(super) struct PastEntry {
 pub(super) struct KeySession {
     pub(super) client: ClientId,
     pub(super) known: KnownVersions,
-    /// A write that the client has read, and that reflects all known versions. To read it again changes nothing.
+    /// A write that the client has read and that reflects all known versions, so reading it again
+    /// changes nothing.
     pub(super) harmless_read: Option<WriteId>,
 }
 
@@ -163,7 +164,8 @@ impl ClientPast {
     pub(super) fn push(
         &mut self,
         known: &mut ShortList<KnownVersion>,
-        (version, since): (&Arc<Version>, RunPosition),
+        version: &Arc<Version>,
+        since: RunPosition,
         conflicts: ConflictResolution,
     ) {
         let number = self.length;

@@ -17,7 +17,8 @@ const MAX_SETTLED: usize = 16;
 const MAX_SETTLED_DURING_READS: usize = 128;
 
 impl KeyHistory {
-    /// Several at a time, because each time looks at every record.
+    /// Forgets old records once there are too many. It does so in batches, because each batch scans
+    /// all records.
     #[inline]
     pub(super) fn forget_old_writes(&mut self, simulation: &Simulation) {
         let limit = if self.open_reads > 0 {
@@ -91,8 +92,12 @@ impl KeyHistory {
             quota.checked_sub(1).map(|left| *quota = left).is_some()
         };
         for record in writes.extract_if(.., goes).take(leaving) {
-            self.spreading -= usize::from(record.missing > 0);
-            self.first_active -= usize::from(index.get() <= first_active);
+            if record.missing > 0 {
+                self.spreading -= 1;
+            }
+            if index.get() <= first_active {
+                self.first_active -= 1;
+            }
             self.forgotten.count += 1;
             if is_candidate.get() || record.loss == LossStatus::Reported {
                 self.summarize(record);

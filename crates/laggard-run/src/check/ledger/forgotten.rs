@@ -20,8 +20,16 @@ pub(super) struct ForgottenWrites {
     pub(super) outcomes: WriteOutcomeCounts,
     /// The acknowledged ones that are not lost: the first acknowledgement, the steps of versions since then, and the last one.
     pub(super) survivors: Option<(SimTime, u64, Arc<Version>)>,
-    /// Their dots, if a later loss can take them: the actor, and its first and last counter.
-    dots: Vec<(NodeId, u32, u32)>,
+    /// The dots of the survivors, if a later loss can still take them.
+    dots: Vec<DotRange>,
+}
+
+/// Consecutive dots of one actor, from `first` to `last` inclusive.
+#[derive(Debug, Clone)]
+struct DotRange {
+    actor: NodeId,
+    first: u32,
+    last: u32,
 }
 
 /// Older ranges of dots are dropped.
@@ -43,40 +51,42 @@ impl ForgottenWrites {
     pub(super) fn add_dot(&mut self, version: &Version) {
         let actor = version.dot.node;
         let counter = version.dot.counter;
-        if let Some((.., last)) = self
-            .dots
-            .iter_mut()
-            .rfind(|range| (range.0, range.2 + 1) == (actor, counter))
-        {
-            *last = counter;
+        let continues = |range: &&mut DotRange| range.actor == actor && range.last + 1 == counter;
+        if let Some(range) = self.dots.iter_mut().rfind(continues) {
+            range.last = counter;
             return;
         }
         if self.dots.len() == MAX_RANGES {
             self.dots.remove(0);
         }
-        self.dots.push((actor, counter, counter));
+        self.dots.push(DotRange {
+            actor,
+            first: counter,
+            last: counter,
+        });
     }
 
-    /// True if `kept` lacks any of the dots.
+    /// Returns true if `kept` lacks any of the dots.
     pub(super) fn exceeds(&self, kept: &VersionVector) -> bool {
         self.dots
             .iter()
-            .any(|(actor, _, last)| kept.get(*actor) < *last)
+            .any(|range| kept.get(range.actor) < range.last)
     }
 
-    /// The writes that `kept` lacks had the outcome `before`, and now have the outcome `after`.
+    /// Changes the outcome of the writes that `kept` lacks from `before` to `after`.
     pub(super) fn lose_beyond(
         &mut self,
         kept: &VersionVector,
-        (before, after): (WriteOutcome, WriteOutcome),
+        before: WriteOutcome,
+        after: WriteOutcome,
     ) {
-        for (actor, first, last) in &mut self.dots {
-            let last_kept = kept.get(*actor).clamp(*first - 1, *last);
+        for range in &mut self.dots {
+            let last_kept = kept.get(range.actor).clamp(range.first - 1, range.last);
             self.outcomes
-                .change(u64::from(*last - last_kept), before, after);
-            *last = last_kept;
+                .change(u64::from(range.last - last_kept), before, after);
+            range.last = last_kept;
         }
-        self.dots.retain(|(_, first, last)| first <= last);
+        self.dots.retain(|range| range.first <= range.last);
         self.survivors = None;
     }
 }

@@ -23,7 +23,7 @@ use super::{
     },
     key_history::KeyHistory,
     state::{Ledger, OperationRequest},
-    write_record::WriteRecord,
+    write_record::{WriteRecord, WriteRequest},
 };
 use crate::check::{
     Anomaly, AnomalyKind, Evidence,
@@ -69,7 +69,7 @@ impl Ledger {
         }
     }
 
-    /// A client has written or read these versions.
+    /// Adds versions that a client has written or read to its past.
     #[inline]
     pub(super) fn remember(
         &mut self,
@@ -104,7 +104,7 @@ impl Ledger {
                 past.prune(|entry| self.keys[entry.key.index()].is_everywhere(entry.write));
                 let session = &mut self.keys[key].sessions[index];
                 session.harmless_read = None;
-                past.push(&mut session.known[kind as usize], (version, at), conflicts);
+                past.push(&mut session.known[kind as usize], version, at, conflicts);
             }
         }
     }
@@ -113,13 +113,14 @@ impl Ledger {
     /// [`OpenRequest::known`](super::state::OpenRequest::known).
     pub(super) fn judge_and_remember_read(
         &mut self,
-        (request, known): (&OperationRequest, Option<&KnownVersions>),
+        request: &OperationRequest,
+        known: Option<&KnownVersions>,
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         let anomalies = self.anomalies.count();
-        self.judge_read((request, known), found, at, simulation);
+        self.judge_read(request, known, found, at, simulation);
         self.remember(request, PastKind::Read, found.versions(), at);
         let history = &mut self.keys[request.key.index()];
         // No client knows a newer write than the key's last one.
@@ -135,7 +136,8 @@ impl Ledger {
         }
     }
 
-    /// Counts a read of the key's last write, if that is fresh and the client has read it before. Most reads are such.
+    /// The fast path for most reads: the client reads the key's last write again, and it is fresh.
+    /// Counts such a read and returns true; returns false for any other.
     #[inline]
     pub(super) fn count_repeated_read(
         &mut self,
@@ -154,8 +156,9 @@ impl Ledger {
         if is_repeated {
             let checks = &mut self.clients[request.client.index()].checks;
             checks[SessionGuarantee::MonotonicReads as usize].count += 1;
-            checks[SessionGuarantee::ReadYourWrites as usize].count +=
-                u64::from(!session.known[PastKind::Written as usize].is_empty());
+            if !session.known[PastKind::Written as usize].is_empty() {
+                checks[SessionGuarantee::ReadYourWrites as usize].count += 1;
+            }
             history.atomicity.add_read(Some(0), at);
         }
         is_repeated
@@ -163,7 +166,8 @@ impl Ledger {
 
     fn judge_read(
         &mut self,
-        (request, known): (&OperationRequest, Option<&KnownVersions>),
+        request: &OperationRequest,
+        known: Option<&KnownVersions>,
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
@@ -199,7 +203,8 @@ impl Ledger {
             checks.add_violation(|| {
                 let text = broken_read_text(
                     guarantee,
-                    (request.client, request.key),
+                    request.client,
+                    request.key,
                     found,
                     &simulation.names(),
                 );
@@ -226,7 +231,7 @@ impl Ledger {
             ));
         }
         if let Some((_, index)) = newer {
-            self.judge_reversal(request, (found, index), at, simulation);
+            self.judge_reversal(request, found, index, at, simulation);
         }
     }
 
@@ -293,17 +298,18 @@ impl Ledger {
     fn judge_reversal(
         &mut self,
         request: &OperationRequest,
-        (held, newer): (&KeyState, usize),
+        held: &KeyState,
+        newer_index: usize,
         at: RunPosition,
         simulation: &Simulation,
     ) {
-        let (history, node) = (&self.keys[request.key.index()], request.node);
-        let (Some(earlier), later) = (
-            held.newest().and_then(|write| history.record(write)),
-            &history.writes[newer],
-        ) else {
+        let history = &self.keys[request.key.index()];
+        let node = request.node;
+        let later = &history.writes[newer_index];
+        let Some(earlier) = held.newest().and_then(|write| history.record(write)) else {
             return;
         };
+
         let guarantee = SessionGuarantee::MonotonicWrites;
         let write = Some(earlier.id);
         let kind = AnomalyKind::Broken(guarantee);
@@ -312,12 +318,13 @@ impl Ledger {
         };
         let is_reversed =
             later.replaces(earlier) && held.reflects(&later.version, history.conflicts);
-        let Some(writer) = later
-            .writer()
-            .filter(|_| is_reversed && !self.anomalies.iter().any(is_reported))
-        else {
+        if !is_reversed || self.anomalies.iter().any(is_reported) {
+            return;
+        }
+        let Some(writer) = later.writer() else {
             return;
         };
+
         let names = simulation.names();
         let text = format!(
             "{} was shown {} at {}, which {} had written before {}",
@@ -345,7 +352,9 @@ impl Ledger {
     /// guarantee once, at the first replica that shows it too early.
     pub(super) fn judge_order(
         &mut self,
-        (node, key, held): (NodeId, KeyId, &KeyState),
+        node: NodeId,
+        key: KeyId,
+        held: &KeyState,
         stored: Option<WriteId>,
         at: RunPosition,
         simulation: &Simulation,
@@ -362,13 +371,8 @@ impl Ledger {
             let is_new = stored == Some(shown.id)
                 || record.reflected(node).is_none_or(|since| since == at.at)
                 || history.conflicts.keeps_revisions();
-            if let Some(client) = record.writer().filter(|_| is_new) {
-                self.judge_pasts(
-                    (client, record.unbroken_pasts),
-                    (node, shown),
-                    at,
-                    simulation,
-                );
+            if is_new && let Some(client) = record.writer() {
+                self.judge_pasts(client, record.unbroken_pasts, node, shown, at, simulation);
             }
         }
     }
@@ -376,14 +380,16 @@ impl Ledger {
     #[inline(never)]
     pub(super) fn judge_pasts(
         &mut self,
-        (client, lengths): (ClientId, [u32; 2]),
-        (node, shown): (NodeId, &Arc<Version>),
+        client: ClientId,
+        lengths: [u32; 2],
+        node: NodeId,
+        shown: &Arc<Version>,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         self.complete_pasts();
         for kind in PASTS.into_iter().filter(|kind| lengths[*kind as usize] > 0) {
-            let Some(lacked) = self.lacked_write(node, (client, kind, lengths), simulation) else {
+            let Some(lacked) = self.lacked_write(node, client, kind, lengths, simulation) else {
                 continue;
             };
             if let Some(record) = self.keys[shown.key.index()].record_mut(shown.id) {
@@ -393,8 +399,10 @@ impl Ledger {
             self.clients[client.index()].checks[guarantee as usize].add_violation(|| {
                 let text = broken_order_text(
                     guarantee,
-                    (client, node),
-                    [shown, &lacked.version],
+                    client,
+                    node,
+                    shown,
+                    &lacked.version,
                     &simulation.names(),
                 );
                 Evidence { at, text }
@@ -433,13 +441,7 @@ impl Ledger {
                 if self.clients[write.client.index()].checks[kind.write_guarantee() as usize]
                     .needs_evidence()
                 {
-                    self.add_order_evidence(
-                        request,
-                        shown,
-                        (write.client, kind, write.pasts),
-                        at,
-                        simulation,
-                    );
+                    self.add_order_evidence(request, shown, &write, kind, at, simulation);
                 }
             }
         }
@@ -448,24 +450,25 @@ impl Ledger {
     #[inline(never)]
     fn add_order_evidence(
         &mut self,
-        &OperationRequest {
-            client: reader,
-            node,
-            ..
-        }: &OperationRequest,
+        read: &OperationRequest,
         shown: &Version,
-        (writer, kind, lengths): (ClientId, PastKind, [u32; 2]),
+        write: &WriteRequest,
+        kind: PastKind,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         self.complete_pasts();
-        let lacked = self.lacked_write(node, (writer, kind, lengths), simulation);
-        let Some(lacked) = lacked.filter(|_| simulation.held(node, shown.key).contains(shown))
-        else {
+        let node = read.node;
+        let writer = write.client;
+        let Some(lacked) = self.lacked_write(node, writer, kind, write.pasts, simulation) else {
             return;
         };
+        if !simulation.held(node, shown.key).contains(shown) {
+            return;
+        }
+
         let names = simulation.names();
-        let reader = names.client(reader);
+        let reader = names.client(read.client);
         let node = names.node(node);
         let shown = names.write(shown);
         let lacked = names.write(&lacked.version);
@@ -479,7 +482,9 @@ impl Ledger {
     fn lacked_write(
         &self,
         node: NodeId,
-        (client, kind, lengths): (ClientId, PastKind, [u32; 2]),
+        client: ClientId,
+        kind: PastKind,
+        lengths: [u32; 2],
         simulation: &Simulation,
     ) -> Option<WriteOrigin> {
         let mut past =
@@ -553,10 +558,13 @@ impl KeyHistory {
         if self.spreading == 0 && self.wiped.is_empty() && self.initial.is_none() {
             return None;
         }
-        let held = || Some(simulation.held(node, self.key)).filter(|_| self.is_owner(node));
+        if !self.is_owner(node) {
+            return None;
+        }
+        let held = || simulation.held(node, self.key);
         let Some(record) = self.record(entry.write) else {
             let initial = self
-                .missing_initial(held()?)
+                .missing_initial(held())
                 .filter(|initial| initial.id == entry.write)?;
             return Some(WriteOrigin {
                 version: Arc::clone(initial),
@@ -566,7 +574,7 @@ impl KeyHistory {
         let version = entry.reading.as_ref().unwrap_or(&record.version);
         let may_lack =
             record.reflected(node).is_none() && (record.missing > 0 || self.wiped.contains(&node));
-        (may_lack && !held()?.reflects(version, self.conflicts)).then(|| WriteOrigin {
+        (may_lack && !held().reflects(version, self.conflicts)).then(|| WriteOrigin {
             version: version.without_dependencies(),
             accepted: Some((record.accepted, record.coordinator)),
         })

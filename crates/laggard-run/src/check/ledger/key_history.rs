@@ -41,8 +41,10 @@ pub(super) struct KeyHistory {
     owner_set: NodeSet,
     /// By replica: the digest of its state.
     digests: Vec<u64>,
-    /// One of these digests, and the number of owners with it.
-    common: (u64, usize),
+    /// The digest of at least one owner's state.
+    common_digest: u64,
+    /// The number of owners whose state has `common_digest`.
+    common_holders: usize,
     /// The newest tombstone that a replica has purged.
     pub(super) purged_tombstone: Option<Arc<Version>>,
     /// Replicas that have lost data or got the key late, and so come to reflect old writes after all others.
@@ -81,7 +83,8 @@ impl KeyHistory {
             open_reads: 0,
             owner_set: owners.iter().copied().collect(),
             digests: vec![held.digest(); simulation.scenario().replicas.len()],
-            common: (held.digest(), owners.len()),
+            common_digest: held.digest(),
+            common_holders: owners.len(),
             owners,
             purged_tombstone: None,
             wiped: Vec::new(),
@@ -97,7 +100,7 @@ impl KeyHistory {
     }
 
     pub(super) fn replicas_differ(&self) -> bool {
-        self.common.1 < self.owners.len()
+        self.common_holders < self.owners.len()
     }
 
     pub(super) fn is_owner(&self, node: NodeId) -> bool {
@@ -113,7 +116,7 @@ impl KeyHistory {
         }
     }
 
-    /// Most questions are about the newest writes, and old records are seldom in the processor's cache.
+    /// Finds a write's index. It scans the newest records first, because most lookups are for them.
     #[inline(never)]
     fn search(&self, write: WriteId) -> Option<usize> {
         let start = self.writes.len().saturating_sub(8);
@@ -160,7 +163,8 @@ impl KeyHistory {
     pub(super) fn accept(
         &mut self,
         version: &Arc<Version>,
-        (coordinator, at): (NodeId, RunPosition),
+        coordinator: NodeId,
+        at: RunPosition,
         request: Option<WriteRequest>,
         simulation: &Simulation,
     ) -> bool {
@@ -171,15 +175,17 @@ impl KeyHistory {
         self.supersede(version, request.as_ref());
         let mut reflected = ReflectionTimes::never(self.digests.len());
         let mut missing = 0;
-        let mut last = (0, false);
+        let mut last_digest = 0;
+        let mut last_reflects = false;
         for node in self.owners.iter() {
             let held = simulation.held(*node, self.key);
             let has_it = held.single_write() == Some(version.id);
-            // Most hold the same as the one before.
-            if !has_it && held.digest() != last.0 {
-                last = (held.digest(), held.reflects(version, self.conflicts));
+            // Most replicas hold the same as the previous one, so its answer is reused.
+            if !has_it && held.digest() != last_digest {
+                last_digest = held.digest();
+                last_reflects = held.reflects(version, self.conflicts);
             }
-            if has_it || last.1 {
+            if has_it || last_reflects {
                 reflected.set(*node, Some(at.at));
             } else {
                 missing += 1;
@@ -219,7 +225,9 @@ impl KeyHistory {
             unbroken_pasts: request.map_or([0; 2], |request| request.pasts),
             dropped_copies: None,
         });
-        self.spreading += usize::from(missing > 0);
+        if missing > 0 {
+            self.spreading += 1;
+        }
         self.fresh_digest = None;
         self.forget_old_writes(simulation);
         missing == 0
@@ -229,7 +237,8 @@ impl KeyHistory {
     fn supersede(&mut self, version: &Version, request: Option<&WriteRequest>) {
         // A client that writes again means the later write, even if the replicas did not see the earlier. But merged
         // updates add up, and a write that a primary gives up is undone for every client.
-        let request = request.filter(|_| !self.conflicts.uses_log_order() && !self.is_crdt);
+        let adds_up = self.conflicts.uses_log_order() || self.is_crdt;
+        let request = if adds_up { None } else { request };
         let may_come_back = !self.wiped.is_empty() || self.purged_tombstone.is_some();
         for index in self.first_active..self.writes.len() {
             let old = &mut self.writes[index];
@@ -243,7 +252,9 @@ impl KeyHistory {
                     && (version.covers(&old.version)
                         || request.is_some_and(|it| it.follows_own(old)));
             let is_final = old.missing == 0 && (old.superseded || has_vanished && !may_come_back);
-            self.first_active += usize::from(is_final && index == self.first_active);
+            if is_final && index == self.first_active {
+                self.first_active += 1;
+            }
         }
     }
 
@@ -266,14 +277,15 @@ impl KeyHistory {
     pub(super) fn drop_for(
         &mut self,
         loser: WriteId,
-        (winner, relation): (WriteId, CausalOrder),
+        winner: WriteId,
+        relation: CausalOrder,
         at: RunPosition,
     ) -> bool {
         let Some(index) = self.index_of(loser) else {
             return false;
         };
         if self.writes[index].dropped_for.is_none() {
-            self.record_first_drop(index, (winner, relation), at);
+            self.record_first_drop(index, winner, relation, at);
         }
         !self.writes[index].superseded
     }
@@ -282,7 +294,8 @@ impl KeyHistory {
     fn record_first_drop(
         &mut self,
         index: usize,
-        (winner, relation): (WriteId, CausalOrder),
+        winner: WriteId,
+        relation: CausalOrder,
         at: RunPosition,
     ) {
         let reason = || Some(self.record(winner)?.reason_for_beating(&self.writes[index]));
@@ -300,10 +313,12 @@ impl KeyHistory {
             && record.loss != LossStatus::Reported;
     }
 
-    /// The state of a replica has changed to `held`, or has withstood a write.
+    /// Notes that a replica now holds `held`, after it has stored or rejected a write.
     pub(super) fn store(
         &mut self,
-        (node, held, digest): (NodeId, &KeyState, u64),
+        node: NodeId,
+        held: &KeyState,
+        digest: u64,
         at: SimTime,
         times: &mut ConsistencyTimes,
     ) {
@@ -325,8 +340,8 @@ impl KeyHistory {
                 continue;
             }
             record.reflected.set(node, Some(at));
-            if is_owner && record.missing > 0 {
-                self.spreading -= usize::from(record.count_replica(at, times));
+            if is_owner && record.missing > 0 && record.count_replica(at, times) {
+                self.spreading -= 1;
             }
         }
     }
@@ -338,7 +353,9 @@ impl KeyHistory {
                 && !held.reflects(&record.version, ConflictResolution::LogOrder)
             {
                 record.reflected.set(node, None);
-                self.spreading += usize::from(record.missing == 0);
+                if record.missing == 0 {
+                    self.spreading += 1;
+                }
                 record.missing += 1;
             }
         }
@@ -352,8 +369,9 @@ impl KeyHistory {
         }
         let is_owner = self.is_owner(node);
         for record in &mut self.writes {
-            record.missing +=
-                u16::from(is_owner && record.missing > 0 && record.reflected(node).is_some());
+            if is_owner && record.missing > 0 && record.reflected(node).is_some() {
+                record.missing += 1;
+            }
             record.reflected.set(node, None);
         }
         self.first_active = 0;
@@ -437,21 +455,24 @@ impl KeyHistory {
     #[inline]
     fn count_digest(&mut self, node: NodeId, digest: u64) {
         let before = std::mem::replace(&mut self.digests[node.index()], digest);
-        let (common, holders) = &mut self.common;
-        *holders = *holders + usize::from(digest == *common) - usize::from(before == *common);
-        if *holders == 0 {
+        if digest == self.common_digest {
+            self.common_holders += 1;
+        }
+        if before == self.common_digest {
+            self.common_holders -= 1;
+        }
+        if self.common_holders == 0 {
             self.recount(digest);
         }
     }
 
     fn recount(&mut self, digest: u64) {
-        self.common = (
-            digest,
-            self.owners
-                .iter()
-                .filter(|node| self.digests[node.index()] == digest)
-                .count(),
-        );
+        self.common_digest = digest;
+        self.common_holders = self
+            .owners
+            .iter()
+            .filter(|node| self.digests[node.index()] == digest)
+            .count();
     }
 }
 

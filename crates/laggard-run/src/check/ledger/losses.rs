@@ -14,19 +14,24 @@ use crate::check::{LossReason, WriteOutcome};
 /// An acknowledged write that no replica holds any more, though no write was made on top of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Loss {
+    /// The key that was written.
     pub key: KeyId,
+    /// The id of the write.
     pub write: WriteId,
+    /// Its key and version number.
     pub name: VersionName,
+    /// The lost value as text.
     pub value: String,
     /// See [`WriteRecord::dropped_for`].
     pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
+    /// Why it was lost.
     pub reason: LossReason,
-    /// The same in a few words, with the name of a wrong clock.
+    /// The reason in a few words. If a clock was wrong, this names its replica.
     pub why: Cow<'static, str>,
 }
 
 /// True if a message, a hint or the log of a standby can still bring this write to a replica.
-pub(super) fn is_on_its_way(version: &Version, simulation: &Simulation) -> bool {
+pub(super) fn is_in_flight(version: &Version, simulation: &Simulation) -> bool {
     simulation.may_still_spread(version)
         || simulation.is_hinted(version)
         || simulation.is_only_logged(version)
@@ -35,7 +40,7 @@ pub(super) fn is_on_its_way(version: &Version, simulation: &Simulation) -> bool 
 impl KeyHistory {
     /// True if a replica, a message or a hint keeps this write.
     pub(super) fn is_kept(&self, version: &Version, simulation: &Simulation) -> bool {
-        self.is_held(version, simulation) || is_on_its_way(version, simulation)
+        self.is_held(version, simulation) || is_in_flight(version, simulation)
     }
 
     /// True if a replica holds this write. A log also holds every write that its last one was made on top of.
@@ -79,10 +84,10 @@ impl KeyHistory {
         held: &KeyState,
         simulation: &Simulation,
     ) {
-        let gone = self
-            .record(write)
-            .filter(|_| simulation.settings().sql().is_some());
-        let Some(gone) = gone.map(|record| Arc::clone(&record.version)) else {
+        if simulation.settings().sql().is_none() {
+            return;
+        }
+        let Some(gone) = self.record(write).map(|record| Arc::clone(&record.version)) else {
             return;
         };
         for record in &mut self.writes {
@@ -133,24 +138,25 @@ impl KeyHistory {
         let winner = record
             .dropped_for
             .and_then(|(winner, ..)| self.record(winner));
-        let error =
-            |record: &WriteRecord| (record.coordinator, simulation.skew(record.coordinator));
-        let errors = winner
-            .filter(|_| reason == LossReason::ClockSkew)
-            .map(|it| [error(it), error(record)]);
-        match errors
-            .into_iter()
-            .flatten()
-            .max_by_key(|(_, error)| error.unsigned_abs())
+        if reason == LossReason::ClockSkew
+            && let Some(winner) = winner
         {
-            Some((node, error)) if error != 0 => format!(
-                "later, but {}'s clock is {}",
-                simulation.names().node(node),
-                describe_skew(error)
-            )
-            .into(),
-            Some(_) | None => reason.description().into(),
+            // Blame the coordinator whose clock is further off.
+            let node = std::cmp::max_by_key(winner.coordinator, record.coordinator, |node| {
+                simulation.skew(*node).unsigned_abs()
+            });
+            let skew = simulation.skew(node);
+            if skew != 0 {
+                let names = simulation.names();
+                return format!(
+                    "later, but {}'s clock is {}",
+                    names.node(node),
+                    describe_skew(skew)
+                )
+                .into();
+            }
         }
+        reason.description().into()
     }
 
     /// Counts the forgotten writes that no replica has any more as lost. Returns true if a message may still bring them.
@@ -163,7 +169,7 @@ impl KeyHistory {
             return false;
         }
         let last = self.forgotten.survivors.as_ref();
-        if last.is_some_and(|(.., version)| is_on_its_way(version, simulation)) {
+        if last.is_some_and(|(.., version)| is_in_flight(version, simulation)) {
             return true;
         }
         let is_rollback = self
@@ -176,7 +182,7 @@ impl KeyHistory {
             WriteOutcome::Lost
         };
         self.forgotten
-            .lose_beyond(&kept, (self.surviving_outcome(), outcome));
+            .lose_beyond(&kept, self.surviving_outcome(), outcome);
         false
     }
 
@@ -198,7 +204,7 @@ impl KeyHistory {
             WriteOutcome::Superseded
         } else if showing > 0 && simulation.is_spreading(version) {
             WriteOutcome::Visible
-        } else if is_held() || is_on_its_way(version, simulation) {
+        } else if is_held() || is_in_flight(version, simulation) {
             WriteOutcome::Stranded
         } else if self.is_finished_delete(record, simulation) {
             WriteOutcome::Superseded

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_sim::{
     DropReason, EventKind, Fact, KeyId, NodeId, RunPosition, SimTime, Simulation, WriteId,
     action::{Command, NodeFault, NodeStatus, SettingChange},
-    data::CausalOrder,
+    data::{CausalOrder, KeyState},
     protocol::primary::DiscardReason,
 };
 
@@ -18,6 +18,27 @@ use crate::check::LossReason;
 
 /// The limit for remembered dropped copies of one write.
 const MAX_DROPPED_COPIES: usize = 64;
+
+/// The state of one key at one replica, right after it has changed.
+#[derive(Clone, Copy)]
+struct ReplicaState<'a> {
+    node: NodeId,
+    key: KeyId,
+    held: &'a KeyState,
+    digest: u64,
+}
+
+impl<'a> ReplicaState<'a> {
+    #[inline]
+    fn new(node: NodeId, key: KeyId, digest: u64, simulation: &'a Simulation) -> Self {
+        Self {
+            node,
+            key,
+            held: simulation.held(node, key),
+            digest,
+        }
+    }
+}
 
 impl Ledger {
     /// Follows the facts of one step.
@@ -36,6 +57,8 @@ impl Ledger {
         }
     }
 
+    /// Follows one fact. `simulation` must stand right after the step of the fact. Call
+    /// [`Self::end_step`] after the last fact of each step.
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
         let at = fact.at;
@@ -52,7 +75,8 @@ impl Ledger {
                 content,
                 over,
             } => {
-                self.on_stored((node, key, content), (write, over), at, simulation);
+                let state = ReplicaState::new(node, key, content, simulation);
+                self.on_stored(state, write, over, at, simulation);
             }
             EventKind::Asked {
                 op,
@@ -89,23 +113,26 @@ impl Ledger {
     #[inline(never)]
     fn on_stored(
         &mut self,
-        (node, key, digest): (NodeId, KeyId, u64),
-        (write, over): (WriteId, Option<(WriteId, CausalOrder)>),
+        state: ReplicaState<'_>,
+        write: WriteId,
+        over: Option<(WriteId, CausalOrder)>,
         at: RunPosition,
         simulation: &Simulation,
     ) {
+        let ReplicaState {
+            node, key, held, ..
+        } = state;
         self.suspects.wake(Some(key));
-        let held = simulation.held(node, key);
         if let Some((loser, relation)) = over {
-            self.on_drop(key, loser, (write, relation), at);
+            self.on_drop(key, loser, write, relation, at);
             let history = &mut self.keys[key.index()];
             if relation != CausalOrder::After && history.conflicts.uses_log_order() {
                 history.roll_back(node, held);
                 history.blame_rollback(loser, held, simulation);
             }
         }
-        self.on_state((node, key, digest), at, simulation);
-        self.judge_order((node, key, held), Some(write), at, simulation);
+        self.on_state(state, at);
+        self.judge_order(node, key, held, Some(write), at, simulation);
     }
 
     #[inline(never)]
@@ -127,20 +154,17 @@ impl Ledger {
                 winner,
                 relation,
             } => {
-                self.on_drop(key, write, (winner, relation.reversed()), at);
+                self.on_drop(key, write, winner, relation.reversed(), at);
                 // The replica reflects a version that has lost there.
-                self.on_state(
-                    (node, key, simulation.held(node, key).digest()),
-                    at,
-                    simulation,
-                );
+                let digest = simulation.held(node, key).digest();
+                self.on_state(ReplicaState::new(node, key, digest, simulation), at);
             }
             EventKind::HintStored {
                 key, write, over, ..
             } => {
                 self.keys[key.index()].set_storage(write, WriteStorage::Hint);
                 if let Some((loser, relation)) = over {
-                    self.on_drop(key, loser, (write, relation), at);
+                    self.on_drop(key, loser, write, relation, at);
                 }
             }
             EventKind::HintExpired { key, write, .. } => {
@@ -148,10 +172,9 @@ impl Ledger {
                 self.suspect_all();
             }
             EventKind::Redirected { op, to, .. } => {
-                self.open
-                    .get_mut(op)
-                    .into_iter()
-                    .for_each(|it| it.request.node = to);
+                if let Some(open) = self.open.get_mut(op) {
+                    open.request.node = to;
+                }
             }
             EventKind::Discarded {
                 node,
@@ -162,9 +185,8 @@ impl Ledger {
                 ..
             } => {
                 let history = &mut self.keys[key.index()];
-                if let Some(record) = history
-                    .record_mut(write)
-                    .filter(|_| why != DiscardReason::Crashed)
+                if why != DiscardReason::Crashed
+                    && let Some(record) = history.record_mut(write)
                 {
                     record.removal = Some(LossReason::RolledBack);
                     history.blame_rollback(write, simulation.held(node, key), simulation);
@@ -174,17 +196,21 @@ impl Ledger {
                     history.wipe(node);
                 }
                 self.disturbed = at.at;
-                self.on_data_loss((node, key, content), at, simulation);
+                self.on_data_loss(
+                    ReplicaState::new(node, key, content, simulation),
+                    at,
+                    simulation,
+                );
             }
             EventKind::Purged { node, key, write } => {
                 self.keys[key.index()].purge(write);
                 if simulation.is_owner(node, key) {
-                    self.on_state((node, key, 0), at, simulation);
+                    self.on_state(ReplicaState::new(node, key, 0, simulation), at);
                 }
             }
             EventKind::PartitionHealed { .. } => self.disturbed = at.at,
             EventKind::NodeFault { node, fault, count } => {
-                self.on_fault((node, fault, count), at, simulation);
+                self.on_fault(node, fault, count, at, simulation);
             }
             EventKind::ConfigChanged(ref command) => match **command {
                 Command::AddKey(_) | Command::Join(_) => {
@@ -214,7 +240,9 @@ impl Ledger {
 
     fn on_fault(
         &mut self,
-        (node, fault, count): (NodeId, NodeFault, u32),
+        node: NodeId,
+        fault: NodeFault,
+        count: u32,
         at: RunPosition,
         simulation: &Simulation,
     ) {
@@ -226,7 +254,7 @@ impl Ledger {
             for key in simulation.key_ids() {
                 self.keys[key.index()].wipe(node);
                 if simulation.is_owner(node, key) {
-                    self.on_data_loss((node, key, 0), at, simulation);
+                    self.on_data_loss(ReplicaState::new(node, key, 0, simulation), at, simulation);
                 }
             }
         }
@@ -235,25 +263,18 @@ impl Ledger {
         }
     }
 
-    fn on_data_loss(
-        &mut self,
-        (node, key, digest): (NodeId, KeyId, u64),
-        at: RunPosition,
-        simulation: &Simulation,
-    ) {
+    fn on_data_loss(&mut self, state: ReplicaState<'_>, at: RunPosition, simulation: &Simulation) {
+        let ReplicaState {
+            node, key, held, ..
+        } = state;
         let history = &mut self.keys[key.index()];
         if history.conflicts.uses_log_order() {
-            history.roll_back(node, simulation.held(node, key));
+            history.roll_back(node, held);
         }
         self.pasts_are_incomplete = true;
         self.suspect_key(key);
-        self.on_state((node, key, digest), at, simulation);
-        self.judge_order(
-            (node, key, simulation.held(node, key)),
-            None,
-            at,
-            simulation,
-        );
+        self.on_state(state, at);
+        self.judge_order(node, key, held, None, at, simulation);
     }
 
     fn on_message_drop(&mut self, copy: (NodeId, DropReason, SimTime), write: Option<WriteId>) {
@@ -278,49 +299,45 @@ impl Ledger {
         &mut self,
         key: KeyId,
         loser: WriteId,
-        winner: (WriteId, CausalOrder),
+        winner: WriteId,
+        relation: CausalOrder,
         at: RunPosition,
     ) {
-        if self.keys[key.index()].drop_for(loser, winner, at) {
+        if self.keys[key.index()].drop_for(loser, winner, relation, at) {
             self.suspect(key, loser);
         }
     }
 
-    /// A replica's state of a key has this digest now.
-    fn on_state(
-        &mut self,
-        (node, key, digest): (NodeId, KeyId, u64),
-        at: RunPosition,
-        simulation: &Simulation,
-    ) {
-        let history = &mut self.keys[key.index()];
+    /// Follows a change of a replica's state.
+    fn on_state(&mut self, state: ReplicaState<'_>, at: RunPosition) {
+        let history = &mut self.keys[state.key.index()];
         let was_diverged = history.replicas_differ();
         history.store(
-            (node, simulation.held(node, key), digest),
+            state.node,
+            state.held,
+            state.digest,
             at.at,
             &mut self.times_to_consistency,
         );
         let is_diverged = history.replicas_differ();
         let may_resurrect = history.purged_tombstone.is_some();
-        self.count_diverged([was_diverged, is_diverged], at.at);
-        if may_resurrect {
-            self.suspect_where(key, WriteRecord::is_purged);
-        }
-    }
 
-    /// Whether the replicas of one key differed before a change, and after it.
-    #[inline]
-    fn count_diverged(&mut self, [before, after]: [bool; 2], at: SimTime) {
-        if before != after {
-            self.set_diverged(
-                self.diverged_keys + usize::from(after) - usize::from(before),
-                at,
-            );
+        match (was_diverged, is_diverged) {
+            (false, true) => self.set_diverged(self.diverged_keys + 1, at.at),
+            (true, false) => self.set_diverged(self.diverged_keys - 1, at.at),
+            _ => {}
+        }
+        if may_resurrect {
+            self.suspect_where(state.key, WriteRecord::is_purged);
         }
     }
 
     fn set_diverged(&mut self, keys: usize, at: SimTime) {
         self.diverged_keys = keys;
-        self.converged_since = self.converged_since.or(Some(at)).filter(|_| keys == 0);
+        if keys == 0 {
+            self.converged_since.get_or_insert(at);
+        } else {
+            self.converged_since = None;
+        }
     }
 }

@@ -17,7 +17,8 @@ use super::{
 use crate::check::{
     AnomalyKind, Staleness,
     anomaly_note::{
-        AnomalyDetail, AnomalyNote, WriteOrigin, split_brain_evidence, unavailability_reason,
+        AnomalyDetail, AnomalyNote, RivalWrite, WriteOrigin, split_brain_evidence,
+        unavailability_reason,
     },
     sides::side_index,
 };
@@ -88,21 +89,17 @@ impl Ledger {
         self.written_keys.1 = version.id;
         if let Some(WriteRequest { client, pasts, .. }) = request {
             for kind in PASTS {
-                self.clients[client.index()].checks[kind.write_guarantee() as usize].count +=
-                    u64::from(pasts[kind as usize] > 0);
+                if pasts[kind as usize] > 0 {
+                    self.clients[client.index()].checks[kind.write_guarantee() as usize].count += 1;
+                }
             }
         }
-        if self.keys[version.key.index()].accept(version, (node, at), request, simulation) {
+        if self.keys[version.key.index()].accept(version, node, at, request, simulation) {
             self.times_to_consistency.push(SimDuration::ZERO);
             self.suspect(version.key, version.id);
         }
         if let Some(group) = simulation.settings().protocol.group_of(node) {
-            let client = request.map(|request| request.client);
-            self.judge_split_brain(
-                (op, client, &group.members),
-                (node, version, at),
-                simulation,
-            );
+            self.judge_split_brain(op, &group.members, node, version, at, simulation);
         }
     }
 
@@ -110,35 +107,44 @@ impl Ledger {
     #[inline(never)]
     fn judge_split_brain(
         &mut self,
-        (op, client, members): (OperationId, Option<ClientId>, &[NodeId]),
-        (node, version, at): (NodeId, &Arc<Version>, RunPosition),
+        op: OperationId,
+        members: &[NodeId],
+        node: NodeId,
+        version: &Arc<Version>,
+        at: RunPosition,
         simulation: &Simulation,
     ) {
-        let is_primary = |member: &NodeId| simulation.primaries().any(|primary| primary == *member);
-        if !is_primary(&node)
-            || !members
+        let is_primary = |member: NodeId| simulation.primaries().any(|primary| primary == member);
+        let is_split = is_primary(node)
+            && members
                 .iter()
-                .any(|member| *member != node && is_primary(member))
-        {
-            return self
-                .rival_writes
-                .retain(|(rival, ..)| !members.contains(rival));
+                .any(|&other| other != node && is_primary(other));
+        if !is_split {
+            self.rival_writes
+                .retain(|rival| !members.contains(&rival.node));
+            return;
         }
-        let rivals: Vec<_> = self
+
+        let write = RivalWrite {
+            node,
+            version: version.without_dependencies(),
+            at,
+        };
+        let rivals: Vec<&RivalWrite> = self
             .rival_writes
             .iter()
-            .filter(|(rival, ..)| members.contains(rival))
+            .filter(|rival| members.contains(&rival.node))
             .collect();
         if let [first] = rivals[..]
-            && first.0 != node
-            && is_primary(&first.0)
+            && first.node != node
+            && is_primary(first.node)
         {
-            let evidence = split_brain_evidence(first, (node, version, at), &simulation.names());
             let detail = AnomalyDetail::Described {
                 kind: AnomalyKind::SplitBrain,
                 write: Some(version.id),
-                evidence,
+                evidence: split_brain_evidence(first, &write, &simulation.names()),
             };
+            let client = self.open.get(op).map(|open| open.request.client);
             self.anomalies.push(AnomalyNote {
                 at,
                 key: version.key,
@@ -148,9 +154,8 @@ impl Ledger {
                 detail,
             });
         }
-        if self.rival_writes.iter().all(|(rival, ..)| *rival != node) {
-            self.rival_writes
-                .push((node, version.without_dependencies(), at));
+        if self.rival_writes.iter().all(|rival| rival.node != node) {
+            self.rival_writes.push(write);
         }
     }
 
@@ -169,29 +174,32 @@ impl Ledger {
             return self.suspects.wake(None);
         };
         let request = &open.request;
-        self.keys[request.key.index()].open_reads -= usize::from(open.action.is_read());
-        let result = match outcome {
+        if open.action.is_read() {
+            self.keys[request.key.index()].open_reads -= 1;
+        }
+
+        match outcome {
             OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
-                self.on_written(request, (*write, open.version.as_ref()), at);
-                (None, None)
+                self.on_written(request, *write, open.version.as_ref(), at);
+                self.finish(request, None, None, at);
             }
-            OperationOutcome::Found(found) => (
-                None,
-                self.on_read((request, open.known.as_ref()), found, at, simulation),
-            ),
+            OperationOutcome::Found(found) => {
+                let staleness = self.on_read(request, open.known.as_ref(), found, at, simulation);
+                self.finish(request, None, staleness, at);
+            }
             _ => {
                 self.on_failure(&open, outcome, at);
-                (Some(open.action), None)
+                self.finish(request, Some(open.action), None, at);
             }
-        };
-        self.finish(request, result, at);
+        }
     }
 
     #[inline]
     fn on_written(
         &mut self,
         request: &OperationRequest,
-        (write, version): (WriteId, Option<&Arc<Version>>),
+        write: WriteId,
+        version: Option<&Arc<Version>>,
         at: RunPosition,
     ) {
         self.tally.writes += 1;
@@ -209,32 +217,26 @@ impl Ledger {
     #[inline]
     fn finish(
         &mut self,
-        &OperationRequest {
-            op,
-            client,
-            node,
-            key,
-            at: asked,
-            side,
-            ..
-        }: &OperationRequest,
-        (failed_action, staleness): (Option<SharedOperation>, Option<Arc<Staleness>>),
+        request: &OperationRequest,
+        failed_action: Option<SharedOperation>,
+        staleness: Option<Arc<Staleness>>,
         at: RunPosition,
     ) {
-        self.suspects.wake(Some(key));
-        if let Some(side) = side.and_then(|side| self.sides.get_mut(side)) {
+        self.suspects.wake(Some(request.key));
+        if let Some(side) = request.side.and_then(|side| self.sides.get_mut(side)) {
             side.total += 1;
-            side.answered += u64::from(failed_action.is_none());
+            if failed_action.is_none() {
+                side.answered += 1;
+            }
         }
-        let (at, answered) = (asked.at, at.at);
         self.finished.push(FinishedOperation {
-            op,
-            client,
-            node,
-            key,
+            op: request.op,
+            client: request.client,
+            node: request.node,
+            key: request.key,
             failed_action,
-            at,
-            answered,
+            at: request.at.at,
+            answered: at.at,
             staleness,
         });
     }
@@ -252,8 +254,12 @@ impl Ledger {
         outcome: &OperationOutcome,
         at: RunPosition,
     ) {
-        self.tally.refused += u64::from(outcome.is_refusal());
-        self.tally.timed_out += u64::from(outcome.is_uncertain());
+        if outcome.is_refusal() {
+            self.tally.refused += 1;
+        }
+        if outcome.is_uncertain() {
+            self.tally.timed_out += 1;
+        }
         let history = &mut self.keys[request.key.index()];
         if let Some(record) = version
             .as_ref()
@@ -262,19 +268,17 @@ impl Ledger {
             record.reply = WriteReply::Failed;
         }
         let is_unserved = &mut self.clients[request.client.index()].is_unserved;
-        let Some(why) = (!*is_unserved)
-            .then(|| unavailability_reason(outcome))
-            .flatten()
-        else {
+        if *is_unserved {
+            return;
+        }
+        let Some(why) = unavailability_reason(outcome) else {
             return;
         };
         *is_unserved = true;
-        let (action, may_have_happened) =
-            (action.clone(), !outcome.is_refusal() && !action.is_read());
         let detail = AnomalyDetail::Unavailable {
             asked: request.at,
-            action,
-            may_have_happened,
+            action: action.clone(),
+            may_have_happened: !outcome.is_refusal() && !action.is_read(),
             why,
         };
         self.anomalies.push(request.note(at, detail));
@@ -283,7 +287,8 @@ impl Ledger {
     #[inline]
     fn on_read(
         &mut self,
-        (request, known): (&OperationRequest, Option<&KnownVersions>),
+        request: &OperationRequest,
+        known: Option<&KnownVersions>,
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
@@ -301,11 +306,12 @@ impl Ledger {
         let staleness = if is_repeated {
             None
         } else {
-            self.judge_new_read((request, known), found, at, simulation)
+            self.judge_new_read(request, known, found, at, simulation)
         };
         self.tally.reads += 1;
-        self.tally.primary_reads +=
-            u64::from(simulation.settings().leaderless().is_none() && simulation.is_primary(node));
+        if simulation.settings().leaderless().is_none() && simulation.is_primary(node) {
+            self.tally.primary_reads += 1;
+        }
         self.clients[client.index()].on_success(request.recent(
             PastKind::Read,
             found.single_write(),
@@ -329,16 +335,15 @@ impl Ledger {
     #[inline(never)]
     fn judge_new_read(
         &mut self,
-        (request, known): (&OperationRequest, Option<&KnownVersions>),
+        request: &OperationRequest,
+        known: Option<&KnownVersions>,
         found: &KeyState,
         at: RunPosition,
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
-        let (history, acks, asked) = (
-            &mut self.keys[request.key.index()],
-            request.acks.0,
-            request.at.at,
-        );
+        let history = &mut self.keys[request.key.index()];
+        let (acks, _) = request.acks;
+        let asked = request.at.at;
         let staleness = history.staleness_of_read(found, acks, simulation);
         history
             .atomicity
@@ -370,7 +375,7 @@ impl Ledger {
             };
             self.anomalies.push(request.note(at, detail));
         }
-        self.judge_and_remember_read((request, known), found, at, simulation);
+        self.judge_and_remember_read(request, known, found, at, simulation);
         staleness
     }
 }

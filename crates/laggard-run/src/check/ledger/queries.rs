@@ -1,4 +1,4 @@
-//! The answers of the ledger.
+//! The questions that the ledger answers.
 
 use laggard_sim::{
     ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, SimDuration, Simulation, WriteId,
@@ -9,7 +9,7 @@ use laggard_sim::{
 use super::{
     atomicity::Atomicity,
     key_history::KeyHistory,
-    losses::{Loss, is_on_its_way},
+    losses::{Loss, is_in_flight},
     state::{FinishedOperation, Ledger, MAX_FINISHED, MAX_TIMES},
     write_record::WriteRecord,
 };
@@ -65,11 +65,12 @@ impl Ledger {
         }
     }
 
+    /// Returns the log of anomalies.
     pub fn anomalies(&self) -> &Anomalies {
         &self.anomalies
     }
 
-    /// How often a client's guarantee was put to the test, and how often it did not hold.
+    /// Returns how often a client's guarantee was tested, and how often it was violated.
     pub fn observed(&self, client: ClientId, guarantee: SessionGuarantee) -> (u64, u64) {
         let checks = self
             .clients
@@ -78,6 +79,7 @@ impl Ledger {
         checks.map_or((0, 0), |checks| (checks.count, checks.violations))
     }
 
+    /// Returns the lower bound on k that the reads of `key` prove.
     pub fn atomicity(&self, key: KeyId) -> Atomicity {
         self.keys
             .get(key.index())
@@ -95,7 +97,7 @@ impl Ledger {
         self.keys[key.index()].staleness(held, u64::MAX, simulation)
     }
 
-    /// `None` if the write is no longer remembered.
+    /// Returns the record of a write, or `None` if it is forgotten.
     pub fn record(&self, key: KeyId, write: WriteId) -> Option<&WriteRecord> {
         self.keys.get(key.index())?.record(write)
     }
@@ -165,10 +167,12 @@ impl Ledger {
         self.diverged_keys
     }
 
+    /// Returns true if the replicas of `key` differ.
     pub fn differs(&self, key: KeyId) -> bool {
         self.keys[key.index()].replicas_differ()
     }
 
+    /// Returns true if the replica has lost its disk at some time.
     pub fn lost_its_disk(&self, node: NodeId) -> bool {
         self.disks_lost.contains(&node)
     }
@@ -212,7 +216,8 @@ impl Ledger {
         self.keys.iter().map(lost).sum()
     }
 
-    /// The same for each key that has lost any. `losses` are [`Self::losses`].
+    /// Returns the number of lost writes for each key that has any. Pass the result of
+    /// [`Self::losses`].
     pub fn lost_by_key(&self, losses: &[Loss]) -> Vec<(KeyId, u64)> {
         let mut lost: Vec<(KeyId, u64)> = self
             .keys
@@ -231,7 +236,7 @@ impl Ledger {
         self.record(key, write)
             .is_some_and(|WriteRecord { version, .. }| {
                 !self.keys[key.index()].is_held(version, simulation)
-                    && is_on_its_way(version, simulation)
+                    && is_in_flight(version, simulation)
             })
     }
 
@@ -268,7 +273,8 @@ impl Ledger {
         Some(self.keys[key.index()].outcome_of(record, simulation))
     }
 
-    /// Of recent writes, in the order of their completion.
+    /// Returns how long recent writes took to reach every replica, in the order of their
+    /// completion.
     pub fn times_to_consistency(&self) -> impl Iterator<Item = SimDuration> {
         let older = self.times_to_consistency.len().saturating_sub(MAX_TIMES);
         self.times_to_consistency.iter().skip(older).copied()
@@ -285,7 +291,7 @@ impl Ledger {
         self.sides.iter().filter(|side| side.total > 0)
     }
 
-    /// The same in words; `None` if no operation began during a partition.
+    /// Describes [`Self::sides`] in words. Returns `None` if no operation began during a partition.
     pub fn availability_by_side(&self, simulation: &Simulation) -> Option<String> {
         let sides: Vec<String> = self.sides().map(|side| side.describe(simulation)).collect();
         (!sides.is_empty()).then(|| sides.join(", "))

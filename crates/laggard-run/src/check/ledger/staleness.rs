@@ -44,10 +44,10 @@ impl KeyHistory {
 
     /// An empty state stands for the last purged tombstone, if there is one.
     fn or_purged(&self, held: &KeyState) -> Option<KeyState> {
-        self.purged_tombstone
-            .as_ref()
-            .filter(|_| held.is_empty())
-            .map(|it| KeyState::One(Arc::clone(it)))
+        match &self.purged_tombstone {
+            Some(tombstone) if held.is_empty() => Some(KeyState::One(Arc::clone(tombstone))),
+            _ => None,
+        }
     }
 
     /// The writes that `held` lacks and that are newer than all it shows, with or without an acknowledgement.
@@ -152,14 +152,12 @@ impl KeyHistory {
                 .initial
                 .as_ref()
                 .is_some_and(|it| KeyState::digest_of_write(it.id) == held.digest());
-        let forgotten = self
-            .forgotten
-            .survivors
-            .as_ref()
-            .filter(|_| has_no_write && !missing.is_empty());
-        let (since, steps) = forgotten.map_or((first_ack, 0), |(since, steps, _)| {
-            (first_ack.min(*since), *steps)
-        });
+        let (since, steps) = match &self.forgotten.survivors {
+            Some((since, steps, _)) if has_no_write && !missing.is_empty() => {
+                (first_ack.min(*since), *steps)
+            }
+            _ => (first_ack, 0),
+        };
         let missing = versions().map(|version| version.id).collect();
         Some(Staleness {
             versions: steps + count_steps(versions),
@@ -174,7 +172,7 @@ impl KeyHistory {
         let lacks = held
             .as_crdt()
             .map_or(is_empty, |state| !state.includes_initial_value());
-        self.initial.as_ref().filter(|_| lacks)
+        if lacks { self.initial.as_ref() } else { None }
     }
 
     /// True if anything still keeps the initial value, or a write that was made on top of it.
@@ -212,12 +210,14 @@ impl KeyHistory {
                     (index + 1, Some(acked))
                 }
                 // The initial value.
-                None => remembers_all.then_some((0, None))?,
+                None if remembers_all => (0, None),
+                None => return None,
             },
-            KeyState::Empty => {
-                (remembers_all && self.purged_tombstone.is_none()).then_some((0, None))?
-            }
-            KeyState::Siblings(_) | KeyState::VectorSiblings(_) | KeyState::Crdt(_) => return None,
+            KeyState::Empty if remembers_all && self.purged_tombstone.is_none() => (0, None),
+            KeyState::Empty
+            | KeyState::Siblings(_)
+            | KeyState::VectorSiblings(_)
+            | KeyState::Crdt(_) => return None,
         };
         let is_missed = |record: &&WriteRecord| {
             record

@@ -13,8 +13,13 @@ use super::{
     client_history::{ClientHistory, KnownVersions},
     key_history::{ConsistencyTimes, KeyHistory},
 };
-use crate::check::{Anomalies, SideAvailability, Staleness};
+use crate::check::{Anomalies, SideAvailability, Staleness, anomaly_note::RivalWrite};
 
+/// Follows the facts of a run and judges it: stale reads, lost writes, session guarantees and
+/// convergence.
+///
+/// Start with [`Self::verdicts`], [`Self::losses`] and [`Self::anomalies`]. The ledger is copied
+/// into keyframes, so its size is bounded: it forgets old writes and keeps only their counts.
 #[derive(Debug, Clone)]
 pub struct Ledger {
     pub(super) keys: Vec<KeyHistory>,
@@ -31,13 +36,15 @@ pub struct Ledger {
     /// A replica has lost data or got new keys, so it may lack versions that the clients' pasts have dropped.
     pub(super) pasts_are_incomplete: bool,
     /// The first write of each member that took one while another member of its set was primary, too.
-    pub(super) rival_writes: Vec<(NodeId, Arc<Version>, RunPosition)>,
+    pub(super) rival_writes: Vec<RivalWrite>,
     pub(super) disks_lost: BTreeSet<NodeId>,
     pub(super) times_to_consistency: ConsistencyTimes,
     pub(super) sides: Vec<SideAvailability>,
     /// How far the stalest reads were behind: in versions, and in time.
     pub(in crate::check) worst_staleness: (u64, SimDuration),
+    /// The counts of messages and operations.
     pub tally: Tally,
+    /// The read that finished last.
     pub last_read: Option<ReadRecord>,
     /// The last write, or the last end of a fault. Convergence is timed from there.
     pub disturbed: SimTime,
@@ -48,7 +55,9 @@ pub struct Ledger {
 /// Running counts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
+    /// Messages sent.
     pub sent: u64,
+    /// Messages delivered.
     pub delivered: u64,
     /// Lost by a link.
     pub lost: u64,
@@ -56,10 +65,13 @@ pub struct Tally {
     pub partition: u64,
     /// Dropped at a replica that was down, or frozen with a full queue.
     pub down: u64,
+    /// Reads answered without error.
     pub reads: u64,
+    /// Reads that missed an acknowledged write.
     pub stale_reads: u64,
     /// Reads that a client sent straight to a primary.
     pub primary_reads: u64,
+    /// Acknowledged writes.
     pub writes: u64,
     /// Operations that failed and certainly did nothing.
     pub refused: u64,
@@ -70,30 +82,44 @@ pub struct Tally {
 /// A finished read.
 #[derive(Debug, Clone)]
 pub struct ReadRecord {
+    /// The id of the operation.
     pub op: OperationId,
+    /// The replica that the client asked.
     pub node: NodeId,
+    /// The key that was read.
     pub key: KeyId,
+    /// The result.
     pub found: KeyState,
+    /// How far the result was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
+    /// When the client received the result.
     pub at: RunPosition,
     /// The time from the last acknowledgement of a write of the key to the read's beginning.
     pub(in crate::check) age: Option<SimDuration>,
 }
 
+/// An operation whose client has received an answer or an error.
 #[derive(Debug, Clone)]
 pub struct FinishedOperation {
+    /// The id of the operation.
     pub op: OperationId,
+    /// The client that submitted it.
     pub client: ClientId,
+    /// The replica that the client asked last.
     pub node: NodeId,
+    /// The key that it read or wrote.
     pub key: KeyId,
-    /// `None` if it has succeeded.
+    /// What the client had asked for, if the operation failed.
     pub failed_action: Option<SharedOperation>,
+    /// When it was submitted.
     pub at: SimTime,
+    /// When it ended.
     pub answered: SimTime,
+    /// How far the result of a read was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
 }
 
-/// An operation, and the ledger at its beginning.
+/// An operation, with the state of the ledger when it began.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OperationRequest {
     pub(super) op: OperationId,
@@ -144,6 +170,7 @@ pub(super) const MAX_FINISHED: usize = 256;
 pub(super) const MAX_WRITTEN_KEYS: usize = 16_384;
 
 impl Ledger {
+    /// Creates the ledger for a simulation that has not run yet.
     pub fn new(simulation: &Simulation) -> Self {
         let mut ledger = Self {
             keys: Vec::new(),

@@ -7,7 +7,7 @@ use laggard_sim::{EventKind, KeyId, RunPosition, Simulation, WriteId, protocol::
 
 use super::{
     key_history::KeyHistory,
-    losses::is_on_its_way,
+    losses::is_in_flight,
     state::{Ledger, LossSuspect, LossSuspects},
     write_record::{LossStatus, WriteRecord, WriteReply},
 };
@@ -36,7 +36,8 @@ impl LossSuspects {
         self.wake(Some(key));
     }
 
-    /// The copies of this key, or of any key, may have changed. One look too many costs time, one too few delays a loss.
+    /// Schedules a check of the suspects of this key, or of all keys for `None`. A needless check
+    /// only costs time, whereas a missed one reports a loss late.
     #[inline]
     pub(super) fn wake(&mut self, key: Option<KeyId>) {
         self.due_keys |= key.map_or(u64::MAX, key_bit) & self.keys;
@@ -178,7 +179,7 @@ impl KeyHistory {
             || self.is_held(version, simulation)
         {
             LossStatus::Unsuspected
-        } else if record.reply == WriteReply::Awaited || is_on_its_way(version, simulation) {
+        } else if record.reply == WriteReply::Awaited || is_in_flight(version, simulation) {
             LossStatus::Suspected
         } else {
             LossStatus::Reported

@@ -9,13 +9,17 @@ use laggard_sim::{
 
 use crate::check::{LossReason, WriteOutcome, anomaly_note::WriteOrigin};
 
+/// What the ledger knows about one write.
 #[derive(Debug, Clone)]
 pub struct WriteRecord {
     /// The version's id and dot, repeated here for searches.
     pub(super) id: WriteId,
     pub(super) dot: Dot,
+    /// The version that the write created.
     pub version: Arc<Version>,
+    /// The replica that accepted it.
     pub coordinator: NodeId,
+    /// When it was accepted.
     pub accepted: RunPosition,
     /// `None` if its client had given up before a replica accepted it.
     pub(super) request: Option<WriteRequest>,
@@ -64,7 +68,7 @@ pub(super) enum WriteReply {
     Acknowledged,
 }
 
-/// The best place that a write has reached.
+/// The most durable storage that a write has reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum WriteStorage {
     /// Also after its hint has expired.
@@ -183,7 +187,7 @@ impl WriteRecord {
         }
     }
 
-    /// Meaningless for a write that is not lost.
+    /// Returns why the write was lost. The result means nothing for a write that is not lost.
     pub fn loss_reason(&self) -> LossReason {
         self.removal
             .or(self.overwrite_reason)

@@ -22,7 +22,7 @@ use crate::check::{
     summary::skipped_text,
 };
 
-/// The beginning of the reason for an unknown verdict if no client read anything that tells.
+/// The start of the reason for an unknown verdict if no read could be judged.
 pub(super) const NOTHING_READ: &str = "nothing was read";
 
 /// How many operations are judged together.
@@ -90,7 +90,11 @@ impl<'a> CheckableHistory<'a> {
                 key: operation.key.0,
                 action,
                 invoked: operation.invoked.order + 1,
-                returned: operation.returned.filter(|_| known).map(|at| at.order + 1),
+                returned: if known {
+                    operation.returned.map(|at| at.order + 1)
+                } else {
+                    None
+                },
                 slack: operation.invoked.order - first.earliest(operation),
                 writer: writer_at(operation, self.simulation).map_or(0, |node| u32::from(node.0)),
             });
@@ -153,9 +157,11 @@ impl<'a> CheckableHistory<'a> {
                 },
                 _ => None,
             };
-            match source.filter(|_| is_register) {
-                Some(source) => checkable.calls[index].action = RegisterAction::Read(source),
-                None => keep[index] = false,
+            match source {
+                Some(source) if is_register => {
+                    checkable.calls[index].action = RegisterAction::Read(source)
+                }
+                _ => keep[index] = false,
             }
         }
         checkable.unjudged = keep.iter().filter(|keep| !**keep).count() as u64;

@@ -20,12 +20,13 @@ use crate::check::{
 /// The steps of each search.
 const STEPS: u64 = 4_000;
 /// The largest k that is checked.
-pub const MAX_K: usize = 4;
+const MAX_K: usize = 4;
 
-/// Judges the recorded history of one timeline, again and again.
+/// Checks the history of a run for linearizability, sequential and causal consistency, PRAM and
+/// k-atomicity. Keep one checker for a timeline, because it caches its results.
 #[derive(Debug, Clone, Default)]
 pub struct ConsistencyChecker {
-    /// The last verdicts, and the line and revision of the history that they are for.
+    /// The last verdicts, with the generation and the revision of their history.
     cached: Option<((u64, u64), Vec<PropertyVerdict>)>,
     /// By the number of the window's first operation.
     windows: BTreeMap<u64, Cached<[OrderSearchResult; 3]>>,
@@ -58,16 +59,19 @@ fn ruled_out(k: SmallestK) -> usize {
 }
 
 impl ConsistencyChecker {
-    /// Every verdict at the present instant, those of the ledger and those of the models. `line` is the number of the
-    /// timeline's line: a new one clears the known violations.
+    /// Returns the verdicts of the ledger and of the consistency models at the present instant.
+    ///
+    /// Pass [`Timeline::generation`](crate::Timeline::generation) as `generation`: when it changes,
+    /// the known violations are cleared.
     pub fn verdicts(
         &mut self,
-        (history, line): (&RunHistory, u64),
+        history: &RunHistory,
+        generation: u64,
         ledger: &Ledger,
         simulation: &Simulation,
     ) -> Vec<PropertyVerdict> {
         let mut all = ledger.verdicts(simulation);
-        for judged in self.follow((history, line), simulation) {
+        for judged in self.follow(history, generation, simulation) {
             if let Some(known) = all.iter_mut().find(|other| other.subject == judged.subject) {
                 *known = judged;
                 continue;
@@ -121,15 +125,16 @@ impl ConsistencyChecker {
     /// The verdicts of the models alone. Violations stay known when the run has forgotten their operations.
     pub fn follow(
         &mut self,
-        (history, line): (&RunHistory, u64),
+        history: &RunHistory,
+        generation: u64,
         simulation: &Simulation,
     ) -> Vec<PropertyVerdict> {
-        let now = (line, history.revision);
+        let now = (generation, history.revision);
         if let Some((then, judged)) = &self.cached {
             if *then == now {
                 return judged.clone();
             }
-            if then.0 != line {
+            if then.0 != generation {
                 self.violations.clear();
             }
         }
@@ -239,7 +244,13 @@ impl ConsistencyChecker {
         let in_window = |place: u32| checkable.in_window(start, place);
         let narrow =
             !evidence.is_empty() && evidence.iter().all(|place| in_window(*place).is_some());
-        let among = |place: u32| in_window(place).filter(|_| !narrow || evidence.contains(&place));
+        let among = |place: u32| {
+            if narrow && !evidence.contains(&place) {
+                None
+            } else {
+                in_window(place)
+            }
+        };
         *evidence = RegisterHistory::of(&checkable.calls, among).evidence(|calls| {
             decide(&calls.all, model, STEPS_TO_SHRINK) == OrderSearchResult::NoOrder
         });

@@ -34,10 +34,10 @@ impl FirstReturns {
     /// The operation comes after all that returned before this number, also those of other clients.
     pub(in crate::check) fn earliest(&self, operation: &RunOperation) -> u64 {
         let invoked = operation.invoked;
-        let first = self
-            .0
-            .get(&invoked.at.at)
-            .filter(|_| operation.act.writes_value());
+        if !operation.act.writes_value() {
+            return invoked.order;
+        }
+        let first = self.0.get(&invoked.at.at);
         first.map_or(invoked.order, |first| invoked.order.min(*first))
     }
 }
@@ -47,10 +47,9 @@ pub(in crate::check) fn writer_at(
     operation: &RunOperation,
     simulation: &Simulation,
 ) -> Option<NodeId> {
-    let is_write = operation.act.writes_value();
-    operation
-        .contacts
-        .last()
-        .copied()
-        .filter(|_| is_write && simulation.is_keyboard(operation.client))
+    if operation.act.writes_value() && simulation.is_keyboard(operation.client) {
+        operation.contacts.last().copied()
+    } else {
+        None
+    }
 }

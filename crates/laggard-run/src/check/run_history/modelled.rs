@@ -26,10 +26,12 @@ use laggard_sim::{
 
 use super::{FirstReturns, Point, RunHistory, RunOperation, writer_at};
 
-/// Events of operations that one model knows.
+/// A history in Jepsen's form, for one model.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Modelled {
+    /// The model of the keys.
     pub model: ObjectModel,
+    /// The invocations and returns, in order.
     pub events: Vec<Event>,
 }
 
@@ -38,29 +40,46 @@ pub struct Modelled {
 pub struct Event {
     /// Its number among the invocations, returns and faults of the run. `None`: it is about what a key held at first.
     pub order: Option<u64>,
+    /// When it happened.
     pub at: SimTime,
-    /// Does one thing at a time. As Jepsen numbers them: after an unknown outcome a process does nothing
-    /// more; its thread goes on under its number plus the number of threads.
+    /// The process, which does one thing at a time. As in Jepsen, a process ends after an unknown
+    /// outcome, and its thread continues under the old number plus the number of threads.
     pub process: u64,
+    /// Whether this is an invocation or a return.
     pub kind: Phase,
+    /// `read`, `write`, `add` or `remove`.
     pub function: &'static str,
+    /// The argument of an invocation, or the result of a return.
     pub value: HistoryValue,
+    /// The operation. `None` for the write of an initial value.
     pub op: Option<OperationId>,
 }
 
-/// Why no model knows a run.
+/// Why a run cannot be expressed in one model.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unmodelled {
+    /// This key is a counter.
     #[error("`{0}` is a counter, and no model of a register or a set knows one")]
     Counter(Arc<str>),
+    /// The run uses both a register and a set.
     #[error("`{register}` is a register and `{set}` a set, and a history has one model")]
-    Mixed { register: Arc<str>, set: Arc<str> },
+    Mixed {
+        /// The name of the register.
+        register: Arc<str>,
+        /// The name of the set.
+        set: Arc<str>,
+    },
+    /// A read returned siblings.
     #[error("a read of `{key}` ({op}) returned {count} values at once, and a register holds one")]
     Siblings {
+        /// The read.
         op: OperationId,
+        /// The name of its key.
         key: Arc<str>,
+        /// The number of siblings.
         count: usize,
     },
+    /// The run has no operations.
     #[error("nobody asked anything")]
     Nothing,
 }
@@ -73,7 +92,8 @@ struct Draft {
     outcome: HistoryOutcome,
 }
 
-/// One client's; a client that does several things at a time has several.
+/// A sequence of one client's operations that do not overlap. A client with concurrent operations
+/// has several threads.
 struct Thread {
     client: ClientId,
     /// How many of its processes have ended.
@@ -358,7 +378,9 @@ fn processes(operations: &[&RunOperation], invocations: &[u64], more: u64) -> (V
         thread.free = operation.returned.map(|returned| returned.order);
         let unknown =
             operation.outcome() == HistoryOutcome::Unknown && *operation.act != KeyOperation::Read;
-        thread.ended += u64::from(unknown);
+        if unknown {
+            thread.ended += 1;
+        }
     }
     let count = threads.len() as u64 + more;
     (

@@ -1,4 +1,4 @@
-//! Facts → operations and faults.
+//! Turns the facts of a run into its operations and faults.
 
 use std::sync::Arc;
 
@@ -23,12 +23,12 @@ pub struct Recorder {
     waiting: usize,
 }
 
-/// What a run that is watched keeps of its history.
+/// How many operations [`Recorder::of_newest`] keeps.
 const NEWEST_OPERATIONS: usize = 1_000;
 const NEWEST_FAULTS: usize = 250;
 
 impl Recorder {
-    /// One that keeps the newest [`NEWEST_OPERATIONS`] and [`NEWEST_FAULTS`], and a few more.
+    /// Creates a recorder that keeps about the newest 1,000 operations and 250 faults.
     pub fn of_newest() -> Self {
         let history = RunHistory {
             operations: ChunkedList::of_newest(NEWEST_OPERATIONS),
@@ -60,8 +60,10 @@ impl Recorder {
             EventKind::Sent {
                 from, to, kind, op, ..
             } => {
-                if let Some(op) = op.filter(|_| tells_who_coordinates(*kind)) {
-                    self.sent(op, (*from, *to), *kind, simulation);
+                if tells_who_coordinates(*kind)
+                    && let Some(op) = op
+                {
+                    self.sent(*op, *from, *to, *kind, simulation);
                 }
             }
             EventKind::Delivered { from, kind, op, .. } => {
@@ -70,7 +72,7 @@ impl Recorder {
                     && answers(*kind)
                     && let Some(op) = op
                 {
-                    self.heard(*op, *from);
+                    self.on_response(*op, *from);
                 }
             }
             &EventKind::Asked {
@@ -122,7 +124,8 @@ impl Recorder {
                     operation.contacts.push(*to);
                 }
             }
-            // Its own write waits for what must come before it: the coordinator does not count yet.
+            // The coordinator holds its own write back until its dependencies arrive, so it has not
+            // answered yet.
             EventKind::HeldBack { node, write, .. } => {
                 if let Some(operation) = self.last_accepted.and_then(|op| self.find(op))
                     && operation.write() == Some(*write)
@@ -151,7 +154,7 @@ impl Recorder {
                 if let Some(partition) = standing {
                     let name = partition.name.clone();
                     let shape = partition.shape.clone();
-                    self.befell(
+                    self.record_fault(
                         at,
                         FaultKind::Partition {
                             id: *id,
@@ -165,7 +168,7 @@ impl Recorder {
                 id,
                 dropped: killed,
             } => {
-                self.befell(
+                self.record_fault(
                     at,
                     FaultKind::Healed {
                         id: *id,
@@ -174,7 +177,7 @@ impl Recorder {
                 );
             }
             EventKind::NodeFault { node, fault, count } => {
-                self.befell(
+                self.record_fault(
                     at,
                     FaultKind::Node {
                         node: *node,
@@ -189,7 +192,7 @@ impl Recorder {
                     Command::AddKey(_) | Command::Join(_) | Command::Leave(_)
                 ) =>
             {
-                self.befell(at, FaultKind::Turned(Arc::clone(command)));
+                self.record_fault(at, FaultKind::Turned(Arc::clone(command)));
             }
             _ => {}
         }
@@ -213,7 +216,7 @@ impl Recorder {
     }
 
     #[inline(never)]
-    fn heard(&mut self, op: OperationId, from: NodeId) {
+    fn on_response(&mut self, op: OperationId, from: NodeId) {
         let waits = |operation: &RunOperation| operation.returned.is_none();
         if self.history.operation(op).is_some_and(waits)
             && let Some(operation) = self.find(op)
@@ -253,7 +256,8 @@ impl Recorder {
     fn sent(
         &mut self,
         op: OperationId,
-        (from, to): (NodeId, NodeId),
+        from: NodeId,
+        to: NodeId,
         kind: MessageKind,
         simulation: &Simulation,
     ) {
@@ -285,7 +289,7 @@ impl Recorder {
     ) {
         self.waiting = self.waiting.saturating_sub(1);
         let returned = self.point(at);
-        let of_equals = simulation.settings().protocol.has_no_leader();
+        let is_leaderless = simulation.settings().protocol.has_no_leader();
         let Some(operation) = self.find(op) else {
             return;
         };
@@ -294,7 +298,9 @@ impl Recorder {
         operation.staleness = ledger
             .answered(op)
             .and_then(|answered| answered.staleness.clone());
-        if of_equals && matches!(outcome, OperationOutcome::Found(_)) && operation.asked.is_empty()
+        if is_leaderless
+            && matches!(outcome, OperationOutcome::Found(_))
+            && operation.asked.is_empty()
         {
             // Answered from what the coordinator holds.
             let contact = operation.contacts.last().copied();
@@ -306,14 +312,14 @@ impl Recorder {
         }
     }
 
-    fn befell(&mut self, at: RunPosition, kind: FaultKind) {
+    fn record_fault(&mut self, at: RunPosition, kind: FaultKind) {
         let at = self.point(at);
         self.history.faults.push(Fault { at, kind });
         self.history.revision += 1;
     }
 }
 
-/// Whether the sender of such a message coordinates its operation; who hands its answer back has asked nobody more.
+/// Returns true if the sender of such a message is the coordinator of its operation.
 fn tells_who_coordinates(kind: MessageKind) -> bool {
     matches!(
         kind,
@@ -321,7 +327,7 @@ fn tells_who_coordinates(kind: MessageKind) -> bool {
     )
 }
 
-/// Whether its sender does with it what the coordinator asked.
+/// Returns true if such a message is a replica's response to the coordinator.
 fn answers(kind: MessageKind) -> bool {
     matches!(
         kind,

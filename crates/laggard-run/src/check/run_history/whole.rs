@@ -1,6 +1,5 @@
-//! A run as its clients saw it, with the findings on each operation: stale, refused, lost, or
-//! a broken guarantee. Everything here was judged by the ledger and its log of anomalies; this only puts it together by
-//! operation.
+//! The history of a run as its clients saw it, and the anomalies of each operation. This module
+//! only groups what the ledger has judged.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,94 +17,121 @@ use laggard_sim::{
 use super::nodes::Nodes;
 use crate::check::{Anomalies, Anomaly, AnomalyKind, Staleness};
 
-/// A place on the axis of a history. Several things share a step: `order` counts invocations, returns and faults from
-/// 0, in the order of their facts.
+/// A point in a history. Several points can share one step of the simulation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Point {
+    /// The number of this point among all invocations, returns and faults, from 0.
     pub order: u64,
+    /// The step and the time.
     pub at: RunPosition,
 }
 
 /// One operation of a client, from its invocation to its outcome.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RunOperation {
+    /// The id of the operation.
     pub op: OperationId,
+    /// The client that submitted it.
     pub client: ClientId,
+    /// The key that it reads or writes.
     pub key: KeyId,
+    /// What the client asked for.
     pub act: SharedOperation,
+    /// The consistency level.
     pub level: ConsistencyLevel,
     /// How many replicas had to answer.
     pub required: u16,
+    /// When the client submitted it.
     pub invoked: Point,
     /// `None`: its client was still waiting when the run ended.
     pub returned: Option<Point>,
-    /// What its client was told.
+    /// The answer that the client received.
     pub answer: Option<OperationOutcome>,
     /// The replica that its client asked first, and those that it was redirected to, in order.
     pub contacts: Nodes,
     /// The coordinator; `None` if it is unknown, as for a primary's read.
     pub coordinator: Option<NodeId>,
-    /// Replicas that were asked to read or to take the write, the coordinator included where it is one. Under a
-    /// primary only the coordinator is told of.
+    /// The replicas that were asked to read or to store the write, including the coordinator if it
+    /// is one of them. With a primary, only the coordinator is listed.
     pub asked: Nodes,
     /// Those of them that had answered the coordinator when the client had its answer.
     pub answered: Nodes,
-    /// What a write became, even if that was after its client had given up.
+    /// The version that a write created, even if its client had given up by then.
     pub accepted: Option<Accepted>,
-    /// How far behind what a read returned was.
+    /// How far the result of a read was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
 }
 
-/// A write with its version.
+/// A write that a replica has accepted.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Accepted {
+    /// When it was accepted.
     pub at: RunPosition,
+    /// The version that it created.
     pub version: Arc<Version>,
 }
 
-/// Something that befell the cluster.
+/// A fault, a repair or a change of settings.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Fault {
+    /// When it happened.
     pub at: Point,
+    /// What happened.
     pub kind: FaultKind,
 }
 
+/// The kinds of [`Fault`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum FaultKind {
     /// Some replicas can no longer reach others.
     Partition {
+        /// The id of the partition.
         id: PartitionId,
+        /// Its name in the preset, if it has one.
         name: Option<Arc<str>>,
+        /// The links that it cuts.
         shape: PartitionShape,
     },
-    /// They can again; `killed` messages had died of it.
-    Healed { id: PartitionId, killed: u64 },
-    /// A fault of a replica; `count` as in `EventKind::NodeFault`.
+    /// A partition was healed.
+    Healed {
+        /// The id of the partition.
+        id: PartitionId,
+        /// The number of messages that it had dropped.
+        killed: u64,
+    },
+    /// A replica failed or recovered.
     Node {
+        /// The replica.
         node: NodeId,
+        /// What happened to it.
         fault: NodeFault,
+        /// The `count` of the `EventKind::NodeFault` fact.
         count: u32,
     },
-    /// A knob, a clock, a link, a client's rules, the workload.
+    /// A command changed a setting, a clock, a link, a client's rules or the workload.
     Turned(Arc<Command>),
 }
 
+/// The operations and faults of a run.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct RunHistory {
-    /// By invocation; what it has forgotten, [`ChunkedList::forgotten`] counts.
+    /// The operations in the order of invocation. [`ChunkedList::forgotten`] counts the dropped
+    /// ones.
     pub operations: ChunkedList<RunOperation>,
+    /// The faults, oldest first.
     pub faults: ChunkedList<Fault>,
-    /// Grows with every change: a history with the same number of the same run is the same.
+    /// A counter that grows with every change, so that callers can cache their results.
     pub revision: u64,
 }
 
 impl RunHistory {
-    /// The operation of that name, while it is kept.
+    /// Returns the operation with this id, unless it is forgotten.
     pub fn operation(&self, op: OperationId) -> Option<&RunOperation> {
         self.operations.get(self.place_of(op)?)
     }
 
-    /// Operations are numbered one after the other: mostly a name tells the place, counted from the newest.
+    /// Returns the index of an operation. Ids are mostly consecutive, so a guess is tried before
+    /// the binary search.
     pub(super) fn place_of(&self, op: OperationId) -> Option<usize> {
         let younger = self.operations.last()?.op.0.checked_sub(op.0)? as usize;
         let is_there = |place: usize| {
@@ -136,7 +162,7 @@ impl RunOperation {
         }
     }
 
-    /// The writes that it is about: its own, or those that a read returned.
+    /// Returns the version that a write created, or the versions that a read returned.
     pub fn versions(&self) -> &[Arc<Version>] {
         match (&self.answer, &self.accepted) {
             (Some(OperationOutcome::Found(held)), _) => held.versions(),
@@ -145,18 +171,20 @@ impl RunOperation {
         }
     }
 
+    /// Returns the id of the write, once a replica has accepted it.
     pub fn write(&self) -> Option<WriteId> {
         self.accepted.as_ref().map(|accepted| accepted.version.id)
     }
 }
 
-/// How an operation stands at the moment.
+/// The present status of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Standing<'a> {
     /// Its client still waits.
     Waiting,
     /// A read that missed nothing that was acknowledged before it began.
     Fresh,
+    /// A read that missed an acknowledged write.
     Stale(&'a Staleness),
     /// A write that was done.
     Acknowledged,
@@ -167,6 +195,7 @@ pub enum Standing<'a> {
 }
 
 impl RunOperation {
+    /// Returns the present status of the operation.
     pub fn standing(&self) -> Standing<'_> {
         if self.answer.is_none() {
             return Standing::Waiting;
@@ -186,7 +215,8 @@ impl RunOperation {
 pub struct Wrongs(BTreeMap<OperationId, Vec<Arc<Anomaly>>>);
 
 impl Wrongs {
-    /// A lost write belongs to its own operation; other anomalies without an operation belong to none.
+    /// Groups the anomalies of `log` by operation. A lost write belongs to the operation that wrote
+    /// it.
     pub fn of(history: &RunHistory, log: &Anomalies) -> Self {
         let lost = |anomaly: &Anomaly| anomaly.kind == AnomalyKind::LostWrite;
         let mut writes: BTreeMap<WriteId, OperationId> = BTreeMap::new();
@@ -211,18 +241,19 @@ impl Wrongs {
         Self(wrongs)
     }
 
+    /// Returns the anomalies of an operation, oldest first.
     pub fn by(&self, op: OperationId) -> &[Arc<Anomaly>] {
         self.0.get(&op).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether an acknowledged write of its was lost.
+    /// Returns true if the operation is an acknowledged write that was lost.
     pub fn lost(&self, op: OperationId) -> bool {
         self.by(op)
             .iter()
             .any(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
     }
 
-    /// The promises that it broke, in their order.
+    /// Returns the session guarantees that the operation broke, oldest first.
     pub fn broken(&self, op: OperationId) -> impl Iterator<Item = SessionGuarantee> {
         self.by(op).iter().filter_map(|anomaly| {
             if let AnomalyKind::Broken(guarantee) = anomaly.kind {
