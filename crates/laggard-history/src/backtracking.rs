@@ -1,14 +1,20 @@
 //! A depth-first search for one order of operations in which every read returns what it returned.
 
+/// The part of its budget that a search has used up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ExhaustedResource {
+    /// The limit for steps.
     Steps,
+    /// The limit for memory.
     Memory,
 }
 
+/// The result of a search for a valid order of operations.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OrderSearchResult {
+    /// A valid order exists, so the model holds.
     Order,
+    /// No valid order exists, so the model is violated.
     NoOrder,
     /// The search spent its budget first.
     Exhausted(ExhaustedResource),
@@ -19,11 +25,12 @@ pub(crate) type SearchOutcome = (OrderSearchResult, u64);
 
 /// The beginning of an order: it grows at its end, and its last operations can be removed.
 pub(crate) trait OrderPrefix {
-    /// Appends every read that returns the right value now, for reads change nothing. True once the order is complete.
+    /// Appends every read that returns the right value now, because reads change nothing. Returns
+    /// true once the order is complete.
     fn append_reads(&mut self) -> bool;
 
-    /// The changes that may come next, the most promising last; none if the search was in this state before.
-    /// Adds its own cost, if that counts, to `steps`.
+    /// Returns the changes that may come next, with the most promising last, or none if the search
+    /// has been in this state before. May add its own cost to `steps`.
     fn choices(&mut self, steps: &mut u64) -> Result<Vec<usize>, ExhaustedResource>;
 
     /// Appends one of the choices; false if it cannot come next after all.

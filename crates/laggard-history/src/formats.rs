@@ -1,6 +1,8 @@
-//! Floor 5: reads histories that Jepsen, porcupine or another program recorded. Returns the operations, or the first error
-//! with its line, its column and advice. Limits everything: bytes, events, nesting, digits. [`crate::history`]
-//! interprets the operations.
+//! Reads histories that Jepsen, porcupine or another program recorded.
+//!
+//! [`read`] returns the operations, or the first error with its line, its column and advice. The
+//! numbers of bytes, events, nested brackets and digits are limited, so hostile files are safe.
+//! [`build_history`] then interprets the operations by a model.
 
 mod edn;
 mod etcd;

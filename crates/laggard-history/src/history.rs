@@ -1,6 +1,6 @@
-//! A history: what clients asked, when, and what they were told. A simulation, or a reader of files, records
-//! [`RecordedOperation`]s; [`History::new`] sorts them by key and checks that the model knows them. `check::linear` judges
-//! them.
+//! A history: what clients asked, when, and what they received. A simulation or a file reader
+//! produces [`RecordedOperation`]s. [`History::new`] groups them by key and checks that the model
+//! has them, and [`crate::linear`] judges the result.
 //!
 //! An operation takes effect at one moment of its closed interval `[invoked, returned]`: two that share an endpoint
 //! are concurrent. One of unknown outcome may take effect at any moment from its invocation on, or never.

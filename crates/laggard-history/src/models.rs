@@ -1,5 +1,6 @@
-//! Models over all keys together: sequential (Lamport 1979), causal (causal memory: Ahamad et al. 1995) and PRAM (Lipton
-//! and Sandberg 1988). They do not compose key by key. And k-atomicity (Aiyer et al. 2005), which does.
+//! Checks registers for sequential consistency (Lamport 1979), causal memory (Ahamad et al. 1995)
+//! and PRAM (Lipton and Sandberg 1988), which apply to all keys together, and for k-atomicity
+//! (Aiyer et al. 2005), which applies to each key.
 //!
 //! ```text
 //! register_history   operations on registers, the relation between them, and the fewest that show a violation

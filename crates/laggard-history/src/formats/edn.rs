@@ -54,7 +54,8 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     })
 }
 
-/// The name of a client's process: a number or a text. Keywords, as `:nemesis`, are no clients.
+/// Returns the name of a client's process, which is a number or a string. A keyword such as
+/// `:nemesis` is not a client.
 pub(super) fn client_process(process: &HistoryValue) -> Option<String> {
     match process {
         HistoryValue::Integer(number) => Some(number.to_string()),
@@ -63,7 +64,7 @@ pub(super) fn client_process(process: &HistoryValue) -> Option<String> {
     }
 }
 
-/// `None` if the event is no client's.
+/// Parses one event. Returns `None` if it does not belong to a client.
 fn parse_event(form: HistoryValue, position: LineColumn) -> ParseResult<Option<HistoryEvent>> {
     match form {
         HistoryValue::Tagged(_, inner) => parse_event(*inner, position),
@@ -160,7 +161,7 @@ impl EdnFields {
     }
 }
 
-/// A value on the command line: EDN if `text` is exactly one form, or else the text itself.
+/// Parses a value that a user typed: as EDN if `text` is exactly one form, otherwise as a string.
 pub fn parse_value(text: &str) -> HistoryValue {
     let mut reader = EdnReader::new(Cursor::new(text));
     match reader.next_form() {

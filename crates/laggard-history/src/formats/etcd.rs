@@ -1,6 +1,7 @@
-//! The `operations.json` of etcd's robustness tests: porcupine's operations, with etcd's requests as their input. Each
-//! request becomes operations on single keys, all with its interval. They may say less than the request, never more: a
-//! linearizable report stays linearizable.
+//! Reads the `operations.json` of etcd's robustness tests, which holds porcupine's operations with
+//! etcd's requests as their input. Each request becomes operations on single keys, all with its
+//! interval. These are never stricter than the request, so a linearizable report stays
+//! linearizable.
 //!
 //! ```text
 //! range                          a read of each key in it; nil for a key that some put names and the answer lacks
@@ -47,7 +48,9 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     let mut skipped = 0;
     for (position, call) in &calls {
         let accesses = known.accesses(call);
-        skipped += usize::from(accesses.is_empty());
+        if accesses.is_empty() {
+            skipped += 1;
+        }
         operations.extend(
             accesses
                 .into_iter()
@@ -151,9 +154,11 @@ impl<'a> KeyAccess<'a> {
             result: value,
             outcome,
             invoked: call.call,
-            returned: u64::try_from(call.returned)
-                .ok()
-                .filter(|_| outcome == HistoryOutcome::Ok),
+            returned: if outcome == HistoryOutcome::Ok {
+                u64::try_from(call.returned).ok()
+            } else {
+                None
+            },
             lines: SourceLines {
                 invoked: position.line,
                 returned: None,
@@ -203,7 +208,8 @@ impl<'a> KnownKeys<'a> {
         known.take_if(|known| *known != value(entry));
     }
 
-    /// The operations that a request stands for; none if it tells nothing about the present value of a key.
+    /// Returns the operations that a request stands for. There are none if it says nothing about
+    /// the present value of a key.
     fn accesses(&self, call: &'a EtcdCall) -> Vec<KeyAccess<'a>> {
         match (&call.input, &call.output.range) {
             _ if !call.output.client_error.is_empty() => Vec::new(),
@@ -252,12 +258,16 @@ impl<'a> KnownKeys<'a> {
                 .collect()
         };
         let absent = asked.into_iter().filter(|key| !present.contains(key));
-        let seen = found
-            .iter()
-            .filter(|_| !range.keys_only)
-            .map(|entry| KeyAccess::read(&entry.key, value(entry)));
-        seen.chain(absent.map(|key| KeyAccess::read(key, HistoryValue::Nil)))
-            .collect()
+        let mut reads = Vec::new();
+        if !range.keys_only {
+            reads.extend(
+                found
+                    .iter()
+                    .map(|entry| KeyAccess::read(&entry.key, value(entry))),
+            );
+        }
+        reads.extend(absent.map(|key| KeyAccess::read(key, HistoryValue::Nil)));
+        reads
     }
 
     fn transaction(&self, call: &'a EtcdCall, txn: &'a EtcdTransaction) -> Vec<KeyAccess<'a>> {

@@ -42,12 +42,17 @@ pub(super) fn has_operation(line: &str) -> bool {
     find_event(line).is_some()
 }
 
-/// Finds the first process that is followed by a type, and the byte after that; `None` if the process is no client.
+/// Finds the first process number that is followed by an event type. Returns the process, the type
+/// and the offset after it, or `None` if the line has no event of a client.
 fn find_event(line: &str) -> Option<(&str, Phase, usize)> {
     let found = line.match_indices(':').find_map(|(colon, _)| {
         let before = line[..colon].trim_end();
         let word = line[colon + 1..].split(char::is_whitespace).next()?;
-        let kind = parse_phase(word).filter(|_| before.len() < colon)?;
+        if before.len() == colon {
+            // No blank separates the type from what precedes it.
+            return None;
+        }
+        let kind = parse_phase(word)?;
         let process = before.rsplit(char::is_whitespace).next()?;
         let is_number = !process.is_empty() && process.bytes().all(|byte| byte.is_ascii_digit());
         (is_number || process.starts_with(':')).then_some((process, kind, colon + 1 + word.len()))

@@ -265,7 +265,11 @@ impl JsonFields {
             result,
             outcome,
             invoked: start,
-            returned: end.filter(|_| outcome != HistoryOutcome::Unknown),
+            returned: if outcome == HistoryOutcome::Unknown {
+                None
+            } else {
+                end
+            },
             lines: SourceLines {
                 invoked: self.position.line,
                 returned: None,

@@ -1,5 +1,5 @@
-//! Pairs events to operations: each invocation with its return. A process does one thing at a time; the events have the
-//! order of the file.
+//! Pairs each invocation with its return, in the order of the file. A process has one open
+//! operation at a time.
 
 use std::collections::BTreeMap;
 

@@ -27,15 +27,17 @@ pub(super) type ParseResult<T> = Result<T, HistoryParseError>;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}, column {column}: {message}\n{help}")]
 pub struct HistoryParseError {
+    /// The line, counted from 1.
     pub line: usize,
-    /// In characters.
+    /// The column in characters, counted from 1.
     pub column: usize,
+    /// What is wrong.
     pub message: String,
     /// What to try.
     pub help: String,
 }
 
-/// A piece of a file, short and printable.
+/// Formats a piece of a file for a message: shortened, escaped and in backticks.
 pub(super) fn quoted(text: &(impl Display + ?Sized)) -> String {
     const MAX_CHARS: usize = 40;
     let text = text.to_string();

@@ -9,7 +9,11 @@ use crate::history::{History, InitialState, ObjectModel};
 /// The first bytes of every gzip file.
 pub(super) const GZIP: &[u8] = b"\x1f\x8b";
 
-/// Reads the operations of a history. Without a `format` it is detected.
+/// Reads the operations of a history. The format is detected if `format` is `None`.
+///
+/// # Errors
+///
+/// Fails if the file is malformed, exceeds a limit, holds transactions, or has no operations.
 pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<RecordedHistory> {
     let text = decode_text(bytes)?;
     let format = format.map_or_else(|| detect_format(text), Ok)?;
@@ -31,7 +35,12 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
     Ok(recording)
 }
 
-/// Builds a model's history. Without `initial` the objects begin with the model's own value.
+/// Interprets the operations by `model`. Without `initial`, objects begin with
+/// [`ObjectModel::initial`].
+///
+/// # Errors
+///
+/// Fails at the first operation that the model does not have.
 pub fn build_history(
     recording: RecordedHistory,
     model: ObjectModel,
@@ -47,7 +56,7 @@ pub fn build_history(
     })
 }
 
-/// The bytes as text; the error names the first line that is none.
+/// Decodes the bytes as text. The error names the first line that is not text.
 pub(super) fn decode_text(bytes: &[u8]) -> ParseResult<&str> {
     let start_of = |line: usize| LineColumn { line, column: 1 };
     let line_of = |at: usize| start_of(bytes[..at].split(|byte| *byte == b'\n').count());
@@ -68,8 +77,9 @@ pub(super) fn decode_text(bytes: &[u8]) -> ParseResult<&str> {
     Ok(text.strip_prefix('\u{feff}').unwrap_or(text))
 }
 
-/// A file with one line of a log is a log, unless it begins with a bracket or a comment. Otherwise brackets followed by a
-/// quoted name are JSON or a report of etcd, other brackets EDN.
+/// Guesses the format. A file with a line of a Jepsen log is a log, unless it begins like EDN.
+/// Otherwise, brackets followed by a quoted name mean JSON or an etcd report, and other brackets
+/// mean EDN.
 fn detect_format(text: &str) -> ParseResult<HistoryFormat> {
     let start = text.trim_start();
     if !start.starts_with(['(', '{', '#', ';']) && text.lines().any(super::jepsen::has_operation) {

@@ -16,13 +16,15 @@ pub const MAX_DIGITS: usize = 400;
 /// The content of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecordedHistory {
-    /// By invocation.
+    /// The operations in the order of their invocations.
     pub operations: Vec<RecordedOperation>,
+    /// The format that the file was read as.
     pub format: HistoryFormat,
     /// How many events of the nemesis, other lines of a log, or requests to etcd were skipped.
     pub skipped: usize,
 }
 
+/// The formats of recorded histories.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum HistoryFormat {
@@ -30,6 +32,7 @@ pub enum HistoryFormat {
     Edn,
     /// Operations as Jepsen prints them, one on each line: its log, `history.txt`, the console.
     JepsenLog,
+    /// Events or whole operations as JSON objects, in an array or one after another.
     Json,
     /// Porcupine's operations, as the robustness tests of etcd write them.
     Etcd,
@@ -41,7 +44,7 @@ impl HistoryFormat {
         self.into()
     }
 
-    /// What a reader must know to understand a verdict on this format.
+    /// Returns the limits of a verdict on this format, as a sentence for the user.
     pub fn caveat(self) -> Option<&'static str> {
         (self == Self::Etcd).then_some(
             "Only the values of single keys are judged, not revisions or atomicity. The file must have every client's operations.",

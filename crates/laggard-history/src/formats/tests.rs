@@ -14,8 +14,8 @@ fn recorded(text: &str) -> Vec<RecordedOperation> {
         .operations
 }
 
-/// One line an operation: who did what and how it ended.
-fn told(text: &str) -> Vec<String> {
+/// Returns one line for each operation: who did what, and how it ended.
+fn summary(text: &str) -> Vec<String> {
     recorded(text)
         .iter()
         .map(|operation| {
@@ -60,11 +60,11 @@ fn every_format_tells_the_same_history() {
                  {:index 2, :time 12, :process 0, :type :ok, :f :write, :value 3}\n\
                  {:index 3, :time 13, :process :nemesis, :type :info, :f :start, :value [:n1 #{:n2}]}\n\
                  {:index 4, :time 14, :process 1, :type :ok, :f :read, :value 3}\n";
-    assert_eq!(told(lines), READ);
-    assert_eq!(told(&format!("; a comment\n[{lines}]")), READ);
-    assert_eq!(told(&format!("({lines}\n)")), READ);
+    assert_eq!(summary(lines), READ);
+    assert_eq!(summary(&format!("; a comment\n[{lines}]")), READ);
+    assert_eq!(summary(&format!("({lines}\n)")), READ);
     assert_eq!(
-        told(&lines.replace(
+        summary(&lines.replace(
             "{:index",
             "#jepsen.history.Op{:error [:a \"}\" \\c], :index"
         )),
@@ -72,20 +72,20 @@ fn every_format_tells_the_same_history() {
     );
     let short = "[0 :invoke :write 3]\n[1 :invoke :read nil]\n[0 :ok :write 3]\n[:nemesis :info :start nil]\n\
                  [1 :ok :read 3 :x]\n";
-    assert_eq!(told(short), READ);
-    assert_eq!(told(&format!("[{short}]")), READ);
+    assert_eq!(summary(short), READ);
+    assert_eq!(summary(&format!("[{short}]")), READ);
     let log = "12:00 INFO jepsen.core - starting\nINFO  jepsen.util - 0\t:invoke\t:write\t3\n\
                INFO jepsen.util - 1 :invoke :read nil\nINFO jepsen.util - 0 \t:ok :write \t3 \t:hint 2\n\
                INFO jepsen.util - :nemesis :info :start nil\n\
                2026-01-01 INFO [worker 1] jepsen.util: 1\t:ok\t:read\t3\n";
-    assert_eq!(told(log), READ);
+    assert_eq!(summary(log), READ);
     let json = r#"{"process": 0, "type": "invoke", "f": "write", "value": 3}
 {"process": 1, "type": "invoke", "f": "read", "value": null}
 {"process": 0, "type": "ok", "f": "write", "value": 3}
 {"process": "nemesis", "type": "info", "f": "start"}
 {"process": 1, "type": "ok", "f": "read", "value": 3}"#;
-    assert_eq!(told(json), READ);
-    assert_eq!(told(&format!("[{}]", json.replace('\n', ",\n"))), READ);
+    assert_eq!(summary(json), READ);
+    assert_eq!(summary(&format!("[{}]", json.replace('\n', ",\n"))), READ);
     let lines_of = |text: &str| recorded(text)[1].lines;
     assert_eq!(
         lines_of(log),
@@ -103,7 +103,7 @@ fn every_format_tells_the_same_history() {
     );
 }
 
-/// What stands before an operation has changed from version to version, and is another in each place it is printed to.
+/// The prefix of a log line differs between Jepsen's versions and outputs.
 #[test]
 fn an_operation_is_found_in_a_line_whatever_stands_before_it() {
     for before in [
@@ -137,7 +137,7 @@ fn an_operation_is_found_in_a_line_whatever_stands_before_it() {
                 (HistoryFormat::JepsenLog, 3),
                 "{text}"
             );
-            assert_eq!(told(&text), READ, "{text}");
+            assert_eq!(summary(&text), READ, "{text}");
         }
     }
 }
@@ -180,7 +180,7 @@ fn porcupines_lines_have_keys_and_texts() {
                  {:process 0, :type :info, :f :append, :key \"0\", :value \"y\"}\n\
                  {:process 1, :type :invoke, :f :get, :key \"0\", :value nil}\n";
     assert_eq!(
-        told(lines),
+        summary(lines),
         [
             r#"0 put "0" "x\n" -> "x\n" Ok"#,
             r#"0 append "0" "y" -> "y" Unknown"#,
@@ -240,14 +240,14 @@ fn not_understood(text: &str, model: ObjectModel) -> String {
 #[test]
 fn what_no_model_knows_is_named_with_what_to_try() {
     let keys = "0 :invoke :read [1 nil]\n0 :ok :read [\"1\" 5]\n";
-    let told = not_understood(keys, ObjectModel::Register);
+    let message = not_understood(keys, ObjectModel::Register);
     assert!(
-        told.contains("invoked with the key 1 and returned"),
-        "{told}"
+        message.contains("invoked with the key 1 and returned"),
+        "{message}"
     );
     assert!(
-        told.contains("1 and \"1\" are two keys, even if they mean one number"),
-        "{told}"
+        message.contains("1 and \"1\" are two keys, even if they mean one number"),
+        "{message}"
     );
 }
 
@@ -387,7 +387,7 @@ fn hostile_files_are_refused_at_once() {
     assert!(refused("\u{feff}").contains("empty"));
 }
 
-/// Two million of them take half a minute to read where nothing is optimised.
+/// Runs only in thorough mode, because two million events take half a minute in a debug build.
 #[test]
 fn more_events_than_a_history_may_have_are_refused() {
     if runs(0, 1) > 0 {

@@ -1,5 +1,5 @@
-//! Recognises transactions, whatever their operation is called. No model judges them: a register would take the steps of a
-//! transaction for a value, and accuse a correct history.
+//! Recognises transactions in order to refuse them. A register would mistake the steps of a
+//! transaction for a value, and report a violation in a correct history.
 
 use super::place::{LineColumn, ParseResult};
 use crate::history::HistoryValue;

@@ -32,6 +32,7 @@ impl ObjectModel {
 /// The value of every object at the beginning of a history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum InitialState {
+    /// Every object begins with this value.
     Known(HistoryValue),
     /// Each object begins with a value of its own, which nobody recorded.
     Any,
@@ -40,6 +41,7 @@ pub enum InitialState {
 /// How an operation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum HistoryOutcome {
+    /// It succeeded.
     Ok,
     /// It did not happen.
     Fail,
@@ -50,51 +52,66 @@ pub enum HistoryOutcome {
 /// The lines of an operation in its file, counted from 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SourceLines {
+    /// The line of the invocation.
     pub invoked: usize,
+    /// The line of the return, if that is a separate event.
     pub returned: Option<usize>,
 }
 
-/// An operation as it was recorded, before any model is asked.
+/// An operation as it was recorded, before a model interprets it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecordedOperation {
+    /// The client process that performed it.
     pub process: String,
+    /// Its name, such as `read`, `write` or `cas`.
     pub function: String,
+    /// Its key. `None` if the history has one object, or keys inside its values.
     pub key: Option<HistoryValue>,
+    /// The value of its invocation.
     pub argument: HistoryValue,
-    /// `Nil` without one.
+    /// The value that it returned, or `Nil`.
     pub result: HistoryValue,
+    /// How it ended.
     pub outcome: HistoryOutcome,
-    /// Any unit: only the order counts.
+    /// The time of its invocation, in any unit, because only the order matters.
     pub invoked: u64,
     /// `None`: the operation never returned.
     pub returned: Option<u64>,
+    /// Where it stands in its file.
     pub lines: SourceLines,
 }
 
-/// An operation on one object, with its arguments or its result. A search has numbers in place of the values.
+/// An operation on one object, with its argument or its result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ObjectAction<V = HistoryValue> {
+    /// A read that returned this value.
     Read(V),
+    /// A write of this value.
     Write(V),
     /// Replaces the first value by the second.
     Cas(V, V),
-    /// A text put behind the one that is there.
+    /// Appends this string to the value.
     Append(V),
-    /// A member of a set, or an amount of a counter.
+    /// Adds a member to a set, or an amount to a counter.
     Add(V),
+    /// Removes a member from a set.
     Remove(V),
 }
 
 /// One operation that may have taken effect.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Operation {
+    /// The client process that performed it.
     pub process: String,
-    /// The history's name for it.
+    /// Its name in the recorded history.
     pub function: String,
+    /// What it did.
     pub action: ObjectAction,
+    /// The time of its invocation.
     pub invoked: u64,
     /// `None`: the outcome is unknown.
     pub returned: Option<u64>,
+    /// Where it stands in its file.
     pub lines: SourceLines,
 }
 
@@ -103,26 +120,33 @@ pub struct Operation {
 pub struct ObjectHistory {
     /// `None` where the history has one object without a name.
     pub key: Option<HistoryValue>,
+    /// The operations that may have taken effect.
     pub operations: Vec<Operation>,
 }
 
 /// Operations sorted by object.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct History {
+    /// The type of the objects.
     pub model: ObjectModel,
+    /// The value that the objects begin with.
     pub initial: InitialState,
-    /// In the order in which the history first names them.
+    /// The objects, in the order in which the history first names them.
     pub objects: Vec<ObjectHistory>,
-    /// Operations that tell nothing, each with its key: those that failed, and reads that never returned.
+    /// The operations that constrain no order: those that failed, and reads that never returned.
     pub uninformative: Vec<RecordedOperation>,
+    /// How many operations had each outcome.
     pub counts: OutcomeCounts,
 }
 
 /// How many operations were recorded, by outcome.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct OutcomeCounts {
+    /// Operations that succeeded.
     pub ok: usize,
+    /// Operations that certainly did not happen.
     pub failed: usize,
+    /// Operations that may or may not have happened.
     pub unknown: usize,
 }
 
@@ -162,6 +186,7 @@ impl fmt::Display for SourceLines {
 }
 
 impl InitialState {
+    /// Returns the initial value, unless it is unknown.
     pub const fn known(&self) -> Option<&HistoryValue> {
         match self {
             Self::Known(value) => Some(value),
@@ -193,6 +218,7 @@ impl<V> ObjectAction<V> {
         self.map(|value| value)
     }
 
+    /// Returns true for [`Self::Read`].
     pub fn is_read(&self) -> bool {
         matches!(self, Self::Read(_))
     }
@@ -234,8 +260,8 @@ impl Operation {
         self.text_with_verb(&self.function)
     }
 
-    /// The same in the past: `written 3`, `got "tea"`.
-    pub fn to_past_text(&self) -> String {
+    /// Describes the operation with a past participle: `written 3`, `got "tea"`.
+    pub(crate) fn to_past_text(&self) -> String {
         self.text_with_verb(match &*self.function {
             "write" => "written",
             "get" => "got",
@@ -260,6 +286,8 @@ impl Operation {
 /// Whether an event of a history begins an operation or ends it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
+    /// The operation begins.
     Invoke,
+    /// The operation ends with this outcome.
     Return(HistoryOutcome),
 }

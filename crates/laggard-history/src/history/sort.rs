@@ -10,10 +10,14 @@ use std::mem::take;
 use strum::VariantArray;
 
 /// An operation that the model does not know.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{lines}: {message}\n{help}")]
 pub struct UnsupportedOperation {
+    /// Where the operation stands in its file.
     pub lines: SourceLines,
+    /// What is wrong.
     pub message: String,
+    /// What to try.
     pub help: String,
 }
 
@@ -23,7 +27,12 @@ type ModelResult<T> = Result<T, UnsupportedOperation>;
 const MAX_AMOUNT: i64 = 1_000_000_000_000;
 
 impl History {
-    /// Sorts `recorded` by object. Failed operations and reads that never returned are put aside, for they tell nothing.
+    /// Groups `recorded` by object. Failed operations and reads that never returned go to
+    /// [`Self::uninformative`].
+    ///
+    /// # Errors
+    ///
+    /// Fails at the first operation that `model` does not have.
     pub fn new(
         model: ObjectModel,
         initial: impl Into<InitialState>,
@@ -55,15 +64,15 @@ impl History {
                 });
             }
             let operations = &mut objects[index].operations;
-            let returned = operation
-                .returned
-                .filter(|_| operation.outcome == HistoryOutcome::Ok);
-            match action(model, &operation)?.filter(|_| operation.outcome != HistoryOutcome::Fail) {
-                Some(it) => operations.push(Operation {
-                    returned,
-                    ..completed(&operation, it)
+            match (action(model, &operation)?, operation.outcome) {
+                (Some(action), HistoryOutcome::Ok) => {
+                    operations.push(completed(&operation, action))
+                }
+                (Some(action), HistoryOutcome::Unknown) => operations.push(Operation {
+                    returned: None,
+                    ..completed(&operation, action)
                 }),
-                None => uninformative.push(operation),
+                (None, _) | (_, HistoryOutcome::Fail) => uninformative.push(operation),
             }
         }
         for object in &mut objects {

@@ -5,35 +5,44 @@ use std::fmt::{self, Write as _};
 /// A value in a history. Its reader limits the nesting.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum HistoryValue {
+    /// No value.
     #[default]
     Nil,
+    /// A boolean.
     Bool(bool),
+    /// An integer that fits 64 bits.
     Integer(i64),
     /// A number beyond 64 bits, a fraction or a decimal: as text, so that nothing is rounded.
     Number(String),
+    /// A string.
     Text(String),
-    /// A keyword, symbol or character, with its mark.
+    /// A keyword, symbol or character, including a leading `:` or `\`.
     Symbol(String),
+    /// A vector or a list.
     List(Vec<Self>),
     /// Sorted, each member once: build it with [`HistoryValue::set`].
     Set(Vec<Self>),
     /// Sorted by key: build it with [`HistoryValue::map`].
     Map(Vec<(Self, Self)>),
+    /// A value with an EDN tag.
     Tagged(String, Box<Self>),
 }
 
 impl HistoryValue {
+    /// Creates a set, sorted and without duplicates.
     pub fn set(mut members: Vec<Self>) -> Self {
         members.sort();
         members.dedup();
         Self::Set(members)
     }
 
+    /// Creates a map, sorted by key.
     pub fn map(mut pairs: Vec<(Self, Self)>) -> Self {
         pairs.sort();
         Self::Map(pairs)
     }
 
+    /// Creates a string.
     pub fn text(text: &str) -> Self {
         Self::Text(text.to_owned())
     }
@@ -52,7 +61,7 @@ impl HistoryValue {
     }
 
     /// True for two unequal values that look like one number: `1` and `"1"`, `1` and `1.0`.
-    pub fn is_same_number(&self, other: &Self) -> bool {
+    pub(crate) fn is_same_number(&self, other: &Self) -> bool {
         let digits = |term: &Self| match term {
             Self::Integer(number) => Some(number.to_string()),
             Self::Number(text) | Self::Text(text) => {
@@ -79,7 +88,8 @@ pub fn shortened(text: &str) -> String {
     shortened_to(text, 65)
 }
 
-/// Shortens a text of more than `max` letters in its middle: values mostly differ at an end.
+/// Shortens a text of more than `max` characters. It cuts out the middle, because values mostly
+/// differ at an end.
 pub fn shortened_to(text: &str, max: usize) -> String {
     let side = max / 2 - 2;
     let letters: Vec<char> = text.chars().collect();
@@ -132,7 +142,7 @@ fn write_text(f: &mut fmt::Formatter, text: &str) -> fmt::Result {
     f.write_char('"')
 }
 
-/// Such characters could make a message read as another one.
+/// Returns true for invisible characters, which could disguise the text of a message.
 fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }

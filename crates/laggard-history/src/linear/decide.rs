@@ -1,5 +1,5 @@
-//! The verdict on one object: by the quick method where it applies, by search elsewhere. If the search spends its budget,
-//! a second, small one looks only at operations near the one where the first got stuck.
+//! Decides one object: by [`zones`] where they apply, otherwise by search. If the search spends its
+//! budget, a small second search looks at the operations near the point where the first got stuck.
 
 use super::{
     ExhaustedResource,
@@ -22,7 +22,10 @@ pub(super) enum CheckMethod {
     /// Always a search.
     #[cfg_attr(
         not(test),
-        expect(dead_code, reason = "tests hold the methods against each other")
+        expect(
+            dead_code,
+            reason = "only tests force a search, to compare the methods"
+        )
     )]
     Search,
 }
@@ -35,10 +38,12 @@ pub(super) struct CheckReport {
     pub(super) bytes: usize,
 }
 
-/// The kind of an object, and the operations on it.
-type Problem<'a> = (&'a ObjectEncoding, &'a [EncodedOperation]);
-
-pub(super) fn decide((kind, ops): Problem, budget: Budget, method: CheckMethod) -> CheckReport {
+pub(super) fn decide(
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
+    budget: Budget,
+    method: CheckMethod,
+) -> CheckReport {
     let stays = relevant(kind, ops);
     let indices: Vec<u32> = (0..)
         .zip(stays)
@@ -46,17 +51,22 @@ pub(super) fn decide((kind, ops): Problem, budget: Budget, method: CheckMethod) 
         .map(|(index, _)| index)
         .collect();
     if indices.len() == ops.len() {
-        return decide_relevant((kind, ops), budget, method);
+        return decide_relevant(kind, ops, budget, method);
     }
     let staying: Vec<EncodedOperation> = indices.iter().map(|index| ops[*index as usize]).collect();
-    let mut report = decide_relevant((kind, &staying), budget, method);
+    let mut report = decide_relevant(kind, &staying, budget, method);
     if let LinearizationResult::NoOrder { due } = &mut report.result {
         *due = indices[*due as usize];
     }
     report
 }
 
-fn decide_relevant((kind, ops): Problem, budget: Budget, method: CheckMethod) -> CheckReport {
+fn decide_relevant(
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
+    budget: Budget,
+    method: CheckMethod,
+) -> CheckReport {
     match kind {
         ObjectEncoding::Register { initial }
             if method == CheckMethod::Best && zones::applies(*initial, ops) =>
@@ -75,30 +85,35 @@ fn decide_relevant((kind, ops): Problem, budget: Budget, method: CheckMethod) ->
             }
         }
         ObjectEncoding::Register { initial } => {
-            search((kind, ops), budget, || RegisterState::new(*initial))
+            search(kind, ops, budget, || RegisterState::new(*initial))
         }
         ObjectEncoding::Text { texts, initial } => {
-            search((kind, ops), budget, || TextState::new(texts, *initial, ops))
+            search(kind, ops, budget, || TextState::new(texts, *initial, ops))
         }
         ObjectEncoding::Set { reads, initial } => {
-            search((kind, ops), budget, || SetState::new(reads, initial, ops))
+            search(kind, ops, budget, || SetState::new(reads, initial, ops))
         }
-        ObjectEncoding::Counter { numbers, initial } => search((kind, ops), budget, || {
+        ObjectEncoding::Counter { numbers, initial } => search(kind, ops, budget, || {
             CounterState::new(numbers, *initial, ops)
         }),
-        ObjectEncoding::AnyInitial(_) => decide_any_initial((kind, ops), budget, method),
+        ObjectEncoding::AnyInitial(_) => decide_any_initial(kind, ops, budget, method),
     }
 }
 
 /// Tries each initial value. A violation is complete at the return where the last of them fails.
-fn decide_any_initial((kind, ops): Problem, budget: Budget, method: CheckMethod) -> CheckReport {
+fn decide_any_initial(
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
+    budget: Budget,
+    method: CheckMethod,
+) -> CheckReport {
     let exhausted = LinearizationResult::Exhausted;
     let mut report = CheckReport {
         result: LinearizationResult::Order,
         steps: 0,
         bytes: 0,
     };
-    let candidates = match initial_candidates((kind, ops), |_| None, budget) {
+    let candidates = match initial_candidates(kind, ops, |_| None, budget) {
         Ok(candidates) => candidates,
         Err(spent) => {
             return CheckReport {
@@ -117,7 +132,8 @@ fn decide_any_initial((kind, ops): Problem, budget: Budget, method: CheckMethod)
             };
         };
         let tried = decide(
-            (&candidate.applied_to(kind), ops),
+            &candidate.applied_to(kind),
+            ops,
             Budget { steps, ..budget },
             method,
         );
@@ -140,7 +156,8 @@ fn decide_any_initial((kind, ops): Problem, budget: Budget, method: CheckMethod)
 }
 
 fn search<M: StateMachine>(
-    (kind, ops): Problem,
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
     budget: Budget,
     machine: impl Fn() -> M,
 ) -> CheckReport {
@@ -156,14 +173,12 @@ fn search<M: StateMachine>(
     match result {
         LinearizationResult::Order => return report,
         LinearizationResult::NoOrder { .. } => {}
-        // After many vain attempts a few operations may still show that there is no order.
+        // The budget is spent, but a few operations near the stuck one may still prove a violation.
         LinearizationResult::Exhausted(_) => {
-            let Some(stuck) = plan
-                .due
-                .get(high)
-                .copied()
-                .filter(|_| budget.steps > NEAR_SEARCH_STEPS)
-            else {
+            if budget.steps <= NEAR_SEARCH_STEPS {
+                return report;
+            }
+            let Some(&stuck) = plan.due.get(high) else {
                 return report;
             };
             let is_shown = if let ObjectEncoding::Counter { numbers, initial } = kind {
@@ -175,18 +190,19 @@ fn search<M: StateMachine>(
                         steps: NEAR_SEARCH_STEPS,
                         ..budget
                     };
-                    let near = decide((kind, &keep_only(ops, kept)), budget, CheckMethod::Best);
+                    let near = decide(kind, &keep_only(ops, kept), budget, CheckMethod::Best);
                     report.steps += near.steps;
                     matches!(near.result, LinearizationResult::NoOrder { .. })
                 };
-                search_near((kind, ops), stuck, is_violated).is_some()
+                search_near(kind, ops, stuck, is_violated).is_some()
             };
             if !is_shown {
                 return report;
             }
         }
     }
-    // The search leaves a branch before it fails, so the return at which the last one fails is found by bisection.
+    // The search prunes a branch before it actually fails, so bisection finds the first return that
+    // has no order.
     while low < high {
         let middle = usize::midpoint(low, high);
         let by = ops[plan.due[middle] as usize].returned;
@@ -214,7 +230,8 @@ const MAX_SUSPECTS: usize = 8;
 /// Looks for the violation near `culprit`: among the operations that bear on what it returned, and a growing window of
 /// those before it. Returns the first set for which `is_violated` is true.
 pub(super) fn search_near(
-    (kind, ops): Problem,
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
     culprit: u32,
     mut is_violated: impl FnMut(&[u32]) -> bool,
 ) -> Option<Vec<u32>> {
@@ -255,7 +272,8 @@ pub(super) fn known_at_return(ops: &[EncodedOperation], culprit: u32) -> Vec<u32
     kept
 }
 
-/// Operations that bear on what `culprit` returned: they brought it, or it lacks their effect.
+/// Returns the operations that may explain the result of `culprit`: it saw their value, or it lacks
+/// their effect.
 fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
     let EncodedOperation {
         action: due,

@@ -19,7 +19,8 @@ use super::{
 pub(super) enum InitialCandidate {
     /// The model's own, for orders in which no answer depends on the beginning.
     Default,
-    /// An answer without the changes before it: so many bytes of a text, or this amount of a counter.
+    /// The result of a read, minus the changes before it. `undone` is a number of bytes for a text,
+    /// and an amount for a counter.
     Answer { value: u32, undone: i64 },
 }
 
@@ -49,11 +50,12 @@ impl InitialCandidate {
 /// Every initial value with which the operations can have an order. Real time orders two operations only if they have the
 /// same `group`.
 pub(super) fn initial_candidates(
-    (kind, ops): (&ObjectEncoding, &[EncodedOperation]),
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
     group: impl Fn(usize) -> Option<usize>,
     budget: Budget,
 ) -> Result<BTreeSet<InitialCandidate>, ExhaustedResource> {
-    // No answer is the first if it began after another answer or a write had ended.
+    // A read cannot be the first if it began after another read or a write had ended.
     let mut deadlines = BTreeMap::new();
     for (index, op) in ops.iter().enumerate() {
         if let (Some(at), Some(_)) = (
@@ -73,11 +75,10 @@ pub(super) fn initial_candidates(
             .get(&group(index))
             .is_some_and(|deadline| first.invoked > *deadline);
         let is_silent = first.action.is_read() && first.returned.is_none();
-        let Some(value) = first
-            .action
-            .observed_value()
-            .filter(|_| !is_late && !is_silent)
-        else {
+        if is_late || is_silent {
+            continue;
+        }
+        let Some(value) = first.action.observed_value() else {
             continue;
         };
         let mut spend = |count: usize| {

@@ -1,4 +1,4 @@
-//! Tells when a violation may only mean that the store was not empty. It tries other initial values before it says so.
+//! Detects violations that disappear if the store was not empty at the start.
 
 use super::{
     Budget,
@@ -12,11 +12,14 @@ use crate::history::{History, HistoryValue, InitialState, ObjectHistory, Operati
 const TRY_STEPS: u64 = 300_000;
 const STEPS_PER_OPERATION: u64 = 8;
 
-/// Sentences for the user, if another initial value explains everything up to the return of `culprit`, which saw `saw`.
-/// Only a witness of one operation is a reason to try other values than `saw`.
+/// Returns a hint for the user if another initial value explains everything up to the return of
+/// `culprit`, which observed `saw`. Values other than `saw` are tried only for a witness of one
+/// operation.
 pub(super) fn initial_hint(
-    (history, object): (&History, &ObjectHistory),
-    (culprit, saw): (&Operation, &HistoryValue),
+    history: &History,
+    object: &ObjectHistory,
+    culprit: &Operation,
+    saw: &HistoryValue,
     witness: &[usize],
     memory: usize,
 ) -> Option<String> {
@@ -28,7 +31,7 @@ pub(super) fn initial_hint(
             steps: TRY_STEPS + STEPS_PER_OPERATION * ops.len() as u64,
             memory,
         };
-        decide((&kind, &ops), budget, CheckMethod::Best).result == LinearizationResult::Order
+        decide(&kind, &ops, budget, CheckMethod::Best).result == LinearizationResult::Order
     };
     let value = if has_order(saw.clone().into()) {
         saw.short()

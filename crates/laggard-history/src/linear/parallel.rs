@@ -33,11 +33,12 @@ const MAX_WITNESSES: usize = 8;
 /// How many objects are searched at the same time. Affects only the duration.
 pub type ThreadCount = NonZeroUsize;
 
+/// The verdict on one object.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ObjectVerdict {
     /// There is an order.
     Holds,
-    /// There is none. The first [`MAX_WITNESSES`] violated objects have the operations that show it.
+    /// No valid order exists. The first eight violated objects have a witness.
     Violated(Option<Box<Witness>>),
     /// The search spent its budget first.
     Exhausted(ExhaustedResource),
@@ -51,9 +52,9 @@ pub enum ObjectVerdict {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ConsistencyCheck {
-    /// Real time, key by key
+    /// The order respects real time. Each key is checked separately.
     Linearizable,
-    /// For each process what it did one after another, all keys together
+    /// The order respects that of each process. All keys are checked together.
     Sequential,
 }
 
@@ -67,7 +68,9 @@ impl ConsistencyCheck {
 /// A verdict for each object, in their order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HistoryVerdict {
+    /// The property that was checked.
     pub consistency: ConsistencyCheck,
+    /// The verdicts, in the order of [`History::objects`].
     pub verdicts: Vec<ObjectVerdict>,
     /// States visited and operations tried, for all objects and rounds.
     pub steps: u64,
@@ -127,7 +130,7 @@ pub fn judge_with_progress(
                 steps: allowed(ops.len()),
                 ..budget
             };
-            let decided = decide((kind, ops), round, CheckMethod::Best);
+            let decided = decide(kind, ops, round, CheckMethod::Best);
             if !matches!(decided.result, LinearizationResult::Exhausted(_)) {
                 progress.fetch_add(1, Ordering::Relaxed);
             }
@@ -178,7 +181,7 @@ fn build_witness(
 ) -> Witness {
     let (kept, minimality) = shrink(problem, culprit, budget.memory);
     let operations: Vec<usize> = kept.into_iter().map(|op| op as usize).collect();
-    // Of several operations that return at the same moment, one of the witness.
+    // If several operations return at the same moment, blame one that is in the witness.
     let by = problem.ops[culprit as usize].returned;
     let last = |index: &usize| {
         (
@@ -198,7 +201,7 @@ fn build_witness(
         .filter(is_known)
         .max_by_key(last)
         .unwrap_or(culprit as usize);
-    let explanation = witness::explain_violation((history, object), &operations, culprit, budget);
+    let explanation = witness::explain_violation(history, object, &operations, culprit, budget);
     Witness {
         operations,
         culprit,
@@ -240,6 +243,7 @@ impl OverallVerdict {
 }
 
 impl ObjectVerdict {
+    /// Reduces the verdict to holds, violated or unknown.
     pub fn overall(&self) -> OverallVerdict {
         match self {
             Self::Holds => OverallVerdict::Holds,
@@ -270,7 +274,8 @@ impl ObjectVerdict {
 }
 
 impl HistoryVerdict {
-    /// One violation is enough. An object that was never read does not change the verdict on the others.
+    /// Returns the verdict on the whole history. One violated object is enough, and objects that
+    /// were never read are ignored.
     pub fn overall(&self) -> OverallVerdict {
         let is_open = |it: &ObjectVerdict| {
             matches!(it, ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned)

@@ -53,8 +53,9 @@ impl<'a> SearchPlan<'a> {
     pub(super) fn new(ops: &'a [EncodedOperation], can_erase: fn(EncodedAction) -> bool) -> Self {
         let returned = |op: u32| ops[op as usize].returned.unwrap_or(u64::MAX);
         let invoked = |op: u32| ops[op as usize].invoked;
+        let all = 0..to_u32(ops.len());
         let (mut due, mut open): (Vec<u32>, Vec<u32>) =
-            (0..to_u32(ops.len())).partition(|op| ops[*op as usize].returned.is_some());
+            all.partition(|op| ops[*op as usize].returned.is_some());
         let mut by_invocation = due.clone();
         due.sort_by_key(|op| (returned(*op), invoked(*op)));
         by_invocation.sort_by_key(|op| invoked(*op));

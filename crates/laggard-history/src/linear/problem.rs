@@ -205,15 +205,10 @@ fn encode_all(
     object: &ObjectHistory,
     mut encoded: impl FnMut(&ObjectAction) -> EncodedAction,
 ) -> Vec<EncodedOperation> {
-    let operation = |Operation {
-                         action,
-                         invoked,
-                         returned,
-                         ..
-                     }: &Operation| EncodedOperation {
-        action: encoded(action),
-        invoked: *invoked,
-        returned: *returned,
+    let operation = |operation: &Operation| EncodedOperation {
+        action: encoded(&operation.action),
+        invoked: operation.invoked,
+        returned: operation.returned,
     };
     object.operations.iter().map(operation).collect()
 }

@@ -24,8 +24,8 @@ pub(super) fn relevant(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> Vec<b
     stays
 }
 
-/// A write of a value that was never read is followed by another write, or by the end: without it nothing else changes.
-/// If the result of a `cas` was read, the value that it expects counts as read, too.
+/// Marks the writes whose value was read; any other write of unknown outcome can be left out. If
+/// the result of a `cas` was read, its expected value counts as read too.
 fn mark_register(ops: &[EncodedOperation], stays: &mut [bool]) {
     let values = ops
         .iter()
@@ -60,7 +60,8 @@ fn mark_register(ops: &[EncodedOperation], stays: &mut [bool]) {
     }
 }
 
-/// If a text is no part of any text that was read, every read came before it or after its end.
+/// Marks the writes and appends whose string is part of a string that was read. No read can depend
+/// on any other.
 fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
     let returned = ops.iter().filter(|op| op.returned.is_some());
     let seen: BTreeSet<&str> = returned

@@ -8,7 +8,7 @@
 //!   outcome last;
 //! - a branch ends when the operation that is due has become impossible.
 //!
-//! Nothing recurses: choices and changes lie on stacks.
+//! The search does not recurse. It keeps its choices and changes on explicit stacks.
 
 use super::{
     machine::StateMachine,
@@ -78,7 +78,7 @@ pub(super) struct LinearizationSearch<'a, M> {
     /// Buffers that are reused.
     key: Vec<u64>,
     candidates: Vec<u32>,
-    acts: Vec<EncodedAction>,
+    actions: Vec<EncodedAction>,
     observers: Vec<EncodedAction>,
     /// True if a change of unknown outcome comes only when an open answer needs it.
     defers: bool,
@@ -123,7 +123,7 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             seen: VisitedStates::new(words),
             key: Vec::new(),
             candidates: Vec::new(),
-            acts: Vec::new(),
+            actions: Vec::new(),
             observers: Vec::new(),
             max_passed: 0,
             failing_return: 0,
@@ -309,9 +309,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         let due = self.plan.due[self.next];
         let act = self.plan.action(due);
         let mut open = std::mem::take(&mut self.candidates);
-        let mut acts = std::mem::take(&mut self.acts);
+        let mut actions = std::mem::take(&mut self.actions);
         open.clear();
-        acts.clear();
+        actions.clear();
         open.extend(
             self.open
                 .iter()
@@ -321,20 +321,20 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         open.sort_unstable_by_key(|op| self.plan.deadline[*op as usize]);
         open.retain(|op| {
             let act = self.plan.action(*op);
-            let first = !acts.contains(&act);
+            let first = !actions.contains(&act);
             if first {
-                acts.push(act);
+                actions.push(act);
             }
             first
         });
-        let known = acts.len();
+        let known = actions.len();
         self.list_observers();
         let alone = self.machine.commutes() && act.is_read() && self.observers.len() == 1;
         let mut scanned = 0;
         for (class, (available, taken)) in (0_u32..).zip(self.available.iter().zip(&self.taken)) {
             scanned += 1;
             let act = self.plan.classes[class as usize];
-            if available <= taken || acts[..known].contains(&act) {
+            if available <= taken || actions[..known].contains(&act) {
                 continue;
             }
             let is_wanted = |observer: &EncodedAction| self.machine.helps(act, *observer);
@@ -342,14 +342,14 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
                 continue;
             }
             self.choices.push(SearchChoice::Class(class));
-            acts.push(act);
+            actions.push(act);
             if alone {
                 break;
             }
         }
         self.steps += scanned / 64;
-        self.steps += 1 + acts.len() as u64 / 16;
-        if self.machine.may_reach(act, &acts) {
+        self.steps += 1 + actions.len() as u64 / 16;
+        if self.machine.may_reach(act, &actions) {
             self.choices.extend(
                 open.iter()
                     .rev()
@@ -373,7 +373,7 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             self.choices.truncate(start);
         }
         self.candidates = open;
-        self.acts = acts;
+        self.actions = actions;
     }
 
     /// Lists the open operations with an answer that depends on the state: reads that are not ordered yet and `cas`.
@@ -430,7 +430,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             self.machine.undo();
             return false;
         }
-        self.erasers_done += u32::from(M::can_erase(act));
+        if M::can_erase(act) {
+            self.erasers_done += 1;
+        }
         match choice {
             SearchChoice::Slot(slot) => {
                 flip(&mut self.done, slot);
@@ -454,8 +456,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             match self.trail.pop() {
                 Some(UndoEntry::Slot(slot)) => {
                     flip(&mut self.done, slot);
-                    self.erasers_done -=
-                        u32::from(M::can_erase(self.plan.action(self.open[slot as usize])));
+                    if M::can_erase(self.plan.action(self.open[slot as usize])) {
+                        self.erasers_done -= 1;
+                    }
                     self.machine.undo();
                 }
                 Some(UndoEntry::Read(slot)) => {
@@ -465,7 +468,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
                 Some(UndoEntry::Class { class, used }) => {
                     self.taken[class as usize] -= 1;
                     self.used = used;
-                    self.erasers_done -= u32::from(M::can_erase(self.plan.classes[class as usize]));
+                    if M::can_erase(self.plan.classes[class as usize]) {
+                        self.erasers_done -= 1;
+                    }
                     self.machine.undo();
                 }
                 Some(UndoEntry::Passed) => self.undo_return(),

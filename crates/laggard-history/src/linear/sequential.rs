@@ -1,16 +1,16 @@
 //! Sequential consistency (Lamport, 1979): is there one order of all operations that keeps each process's own and
 //! explains every answer? Real time between processes does not count. This does not compose, so all objects are judged
-//! together. A search for one order of everything may take long, so the short ways come first:
+//! together. A search for one order of everything may take long, so quick checks come first:
 //!
 //! ```text
 //! linearizable                                        ⟹  holds
 //! the witness against one key has no order here       ⟹  violated
-//! what the reads force is a cycle                     ⟹  violated      (check::models)
+//! the order that the reads force has a cycle          ⟹  violated      (crate::models)
 //! else a search for one order of everything
 //! ```
 //!
-//! A violation by a part of a history is a violation by the whole: as in a [`Witness`], nothing is assumed about the
-//! operations that are left out.
+//! A violation in a part of a history is a violation of the whole. As in a
+//! [`Witness`](super::Witness), nothing is assumed about the operations that are left out.
 
 mod quick_checks;
 mod search;

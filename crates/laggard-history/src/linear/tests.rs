@@ -1,4 +1,5 @@
-//! The fast methods against the definition itself, spelled out: every subset of the unknown outcomes, every order.
+//! Compares the fast methods with a brute-force check of every subset of unknown outcomes and every
+//! order.
 
 mod hand_made;
 mod laws;
@@ -18,7 +19,7 @@ const PLENTY: Budget = Budget {
     memory: 1 << 28,
 };
 
-/// What an object holds, in the plainest way.
+/// The value of an object, without any optimisation.
 #[derive(Clone, PartialEq)]
 enum Held {
     Value(u32),
@@ -72,7 +73,7 @@ fn with_every_initial(kind: &ObjectEncoding) -> Vec<ObjectEncoding> {
     }
 }
 
-/// What is held after an act, if it returns what it returned.
+/// Returns the value after an action, or `None` if the action's result is impossible.
 fn after(kind: &ObjectEncoding, held: &Held, act: EncodedAction) -> Option<Held> {
     let text = |number: u32| match kind {
         ObjectEncoding::Text { texts, .. } => texts[number as usize].clone(),
@@ -180,5 +181,5 @@ fn found(
     ops: &[EncodedOperation],
     method: CheckMethod,
 ) -> LinearizationResult {
-    decide((kind, ops), PLENTY, method).result
+    decide(kind, ops, PLENTY, method).result
 }

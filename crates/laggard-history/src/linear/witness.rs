@@ -28,6 +28,7 @@ const MAX_COUNTER_OPERATIONS: usize = 200;
 /// Tells if every operation of a witness is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Minimality {
+    /// Without any one of them, a valid order exists.
     Proved,
     /// The proof would have cost too much.
     Unproved,
@@ -40,6 +41,7 @@ pub struct Witness {
     pub operations: Vec<usize>,
     /// The operation that completes the violation by its return: everything that returned earlier still has an order.
     pub culprit: usize,
+    /// Whether every one of the operations is proved to be needed.
     pub minimality: Minimality,
     /// A sentence that names the contradiction, and one for the reason.
     pub explanation: [String; 2],
@@ -63,7 +65,8 @@ pub(super) fn shrink(
         }
         let ops = keep_only(ops, kept);
         let decided = decide(
-            (kind, &ops),
+            kind,
+            &ops,
             Budget {
                 steps: TRY_STEPS,
                 memory,
@@ -77,7 +80,7 @@ pub(super) fn shrink(
             LinearizationResult::Exhausted(_) => None,
         }
     };
-    let shown = search_near((kind, ops), culprit, |kept| is_violated(kept) == Some(true));
+    let shown = search_near(kind, ops, culprit, |kept| is_violated(kept) == Some(true));
     minimize(
         shown.unwrap_or_else(|| known_at_return(ops, culprit)),
         is_violated,
@@ -92,20 +95,25 @@ pub(super) fn minimize(
 ) -> (Vec<u32>, Minimality) {
     let mut chunk = kept.len().div_ceil(2);
     loop {
-        // A pass over single operations proves that each is needed: an operation that a larger set needs, a smaller one needs, too.
+        // The last pass tries single operations. It proves minimality, because an operation that a
+        // larger set needs is also needed by each subset.
         let mut smallest = Minimality::Proved;
         let mut start = 0;
         while start < kept.len() {
             let end = kept.len().min(start + chunk);
             let rest = [&kept[..start], &kept[end..]].concat();
-            match if rest.is_empty() {
+            let is_still_violated = if rest.is_empty() {
                 Some(false)
             } else {
                 is_violated(&rest)
-            } {
+            };
+            match is_still_violated {
                 Some(true) => kept = rest,
                 Some(false) => start = end,
-                None => (start, smallest) = (end, Minimality::Unproved),
+                None => {
+                    start = end;
+                    smallest = Minimality::Unproved;
+                }
             }
         }
         if chunk <= 1 {
@@ -123,7 +131,8 @@ const MAX_CHANGES: usize = 20_000;
 
 /// Explains a witness, and names the failed operation that would make it possible, if there is one.
 pub(super) fn explain_violation(
-    (history, object): (&History, &ObjectHistory),
+    history: &History,
+    object: &ObjectHistory,
     witness: &[usize],
     culprit_index: usize,
     budget: Budget,
@@ -141,7 +150,11 @@ pub(super) fn explain_violation(
         saw,
         others: others.collect(),
     });
-    let bounds = bounds_text((history, object), culprit_index).filter(|_| witness.len() > 1);
+    let bounds = if witness.len() > 1 {
+        bounds_text(history, object, culprit_index)
+    } else {
+        None
+    };
     let reason = bounds.or_else(|| violation.as_ref()?.reason()).unwrap_or_else(|| {
         format!(
             "Each of these {} operations takes effect between its two lines, and they have no order even if all \
@@ -152,13 +165,13 @@ pub(super) fn explain_violation(
     let failed = violation
         .and_then(|violation| violation.explain_by_failed(history, witness, budget.memory));
     let cause =
-        failed.or_else(|| initial_hint((history, object), (culprit, saw?), witness, budget.memory));
+        failed.or_else(|| initial_hint(history, object, culprit, saw?, witness, budget.memory));
     let reason = cause.map_or(reason.clone(), |cause| format!("{reason} {cause}"));
     [contradiction_text(culprit), reason]
 }
 
 /// The reason why a read of a counter is too low or too high for the additions around it.
-fn bounds_text((history, object): (&History, &ObjectHistory), read: usize) -> Option<String> {
+fn bounds_text(history: &History, object: &ObjectHistory, read: usize) -> Option<String> {
     if history.model != ObjectModel::Counter {
         return None;
     }
@@ -267,16 +280,11 @@ impl Violation<'_> {
             let EncodedHistory { kind, ops } =
                 EncodedHistory::new(&known, history.model, &history.initial);
             known.operations.pop();
-            decide(
-                (&kind, &ops),
-                Budget {
-                    steps: STEPS,
-                    memory,
-                },
-                CheckMethod::Best,
-            )
-            .result
-                == LinearizationResult::Order
+            let budget = Budget {
+                steps: STEPS,
+                memory,
+            };
+            decide(&kind, &ops, budget, CheckMethod::Best).result == LinearizationResult::Order
         })?;
         let process = &failed.process;
         let action = action_text(&failed);
@@ -337,18 +345,13 @@ impl Violation<'_> {
                     | ObjectAction::Add(value) => Some(value),
                     _ => None,
                 });
-        let (seen, brought) =
-            elements(self.initial?)
+        let mut known = elements(self.initial?).iter().chain(brought);
+        let (seen, brought) = known.find_map(|brought| {
+            let seen = elements(self.saw)
                 .iter()
-                .chain(brought)
-                .find_map(|brought| {
-                    Some((
-                        elements(self.saw)
-                            .iter()
-                            .find(|seen| seen.is_same_number(brought))?,
-                        brought,
-                    ))
-                })?;
+                .find(|seen| seen.is_same_number(brought))?;
+            Some((seen, brought))
+        })?;
         let brought = kind(brought);
         let seen = kind(seen);
         Some(format!(
@@ -386,7 +389,8 @@ impl Violation<'_> {
         })
     }
 
-    /// `first` left what the culprit saw, `second` something newer.
+    /// Explains a stale read: `first` left the value that the culprit saw, and `second` a newer
+    /// one.
     fn with_two(&self, first: &Operation, second: &Operation) -> Option<String> {
         let Self { culprit, saw, .. } = *self;
         let is_stale = value_after(first) == Some(saw)

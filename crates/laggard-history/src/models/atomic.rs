@@ -62,13 +62,17 @@ pub fn smallest_k(calls: &[RegisterOperation], max_k: usize, steps: u64) -> Smal
     Err(UnknownAtomicity::Larger)
 }
 
+/// The smallest k with which a key is k-atomic, or why it is unknown.
 pub type SmallestK = Result<usize, UnknownAtomicity>;
 
+/// Why the smallest k is unknown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnknownAtomicity {
+    /// It is larger than the largest k that was tried.
     Larger,
     /// The search spent its budget on this k; every smaller one is impossible.
     Exhausted {
+        /// The k at which the search gave up.
         on: usize,
     },
 }

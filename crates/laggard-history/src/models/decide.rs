@@ -10,7 +10,8 @@ use super::register_history::{
 };
 use crate::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
-/// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
+/// A consistency model of all keys together. They are ordered from the weakest, so a violation of
+/// one is a violation of all later ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ConsistencyModel {

@@ -16,13 +16,17 @@
 //! [`RegisterHistory::evidence`] finds the fewest operations that show a violation: first the shortest beginning of the history that does,
 //! then smaller and smaller parts of it, until each operation is needed.
 
+/// A read or a write of a register, with numbers for sessions and keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RegisterOperation {
-    /// A session does one thing after the other, or several at a time.
+    /// The session that performed it. Operations of one session may overlap.
     pub session: u32,
+    /// The register.
     pub key: u32,
+    /// What it did.
     pub action: RegisterAction,
-    /// The closed interval in which it took effect: two that share an endpoint are concurrent.
+    /// The start of the closed interval in which it took effect. Operations that share an endpoint
+    /// are concurrent.
     pub invoked: u64,
     /// `None`: the outcome is unknown. A write may then take effect at any later time, or never; a read tells nothing.
     pub returned: Option<u64>,
@@ -32,10 +36,12 @@ pub struct RegisterOperation {
     pub writer: u32,
 }
 
+/// What a [`RegisterOperation`] did.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RegisterAction {
+    /// A write. It needs no value, because reads refer to it by its index.
     Write,
-    /// The write that was read, an operation on the same key; `None` for the key's value at the beginning.
+    /// A read of the write with this index, or of the key's initial value for `None`.
     Read(Option<u32>),
 }
 
@@ -43,23 +49,26 @@ pub enum RegisterAction {
 /// was read.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RegisterHistory {
+    /// The operations. Reads refer to indices in this list.
     pub all: Vec<RegisterOperation>,
     /// For each operation: its index in the list that [`Self::of`] was given.
     pub original_indices: Vec<u32>,
 }
 
 impl RegisterOperation {
+    /// Returns true for a write.
     pub fn is_write(&self) -> bool {
         self.action == RegisterAction::Write
     }
 
-    /// It follows every operation that returned before this moment.
+    /// Returns the invocation time minus the slack. The operation follows all that returned before
+    /// then.
     pub fn earliest(&self) -> u64 {
         self.invoked - self.slack
     }
 
     /// True if both belong to one session, and this one comes first in it.
-    pub fn precedes_in_session(&self, other: &Self) -> bool {
+    pub(crate) fn precedes_in_session(&self, other: &Self) -> bool {
         let is_apart = self.is_write() && self.writer != other.writer;
         let begin = if is_apart {
             other.earliest()
@@ -126,7 +135,7 @@ impl RegisterHistory {
     }
 
     #[cfg(test)]
-    pub fn full(all: &[RegisterOperation]) -> Self {
+    pub(crate) fn full(all: &[RegisterOperation]) -> Self {
         Self::of(all, |place| Some(all[place as usize]))
     }
 }
@@ -236,7 +245,9 @@ impl PartialOrder {
                 };
                 for write in (0..calls.len()).filter(is_other) {
                     // The value at the beginning was there before every write.
-                    if let Some(source) = source.filter(|_| self.is_ordered(write, *read)) {
+                    if let Some(source) = source
+                        && self.is_ordered(write, *read)
+                    {
                         grew |= self.add(write, source)?;
                     }
                     if source.is_none_or(|source| self.is_ordered(source, write)) {
@@ -271,7 +282,7 @@ pub(super) fn session_order(calls: &[RegisterOperation]) -> Result<PartialOrder,
     let mut by_invocation: Vec<usize> = (0..calls.len()).collect();
     by_invocation.sort_by_key(|call| calls[*call].invoked);
     for (index, b) in by_invocation.iter().enumerate() {
-        // The latest first: what comes before those is known by then.
+        // Going from the latest backwards makes most pairs follow by transitivity.
         for a in by_invocation[..index].iter().rev() {
             if calls[*a].precedes_in_session(&calls[*b]) {
                 relation.add(*a, *b)?;
@@ -305,10 +316,14 @@ fn shrink(
             let end = (at + chunk).min(kept.len());
             let rest: Vec<u32> = kept[..at].iter().chain(&kept[end..]).copied().collect();
             let calls = RegisterHistory::of(all, |place| {
-                known[place as usize].filter(|_| rest.binary_search(&place).is_ok())
+                if rest.binary_search(&place).is_ok() {
+                    known[place as usize]
+                } else {
+                    None
+                }
             });
             if is_violated(&calls) {
-                // Without these, some of the rest tell nothing and went, too.
+                // `of` has also dropped the reads of the removed writes.
                 kept = calls.original_indices;
             } else {
                 at = end;

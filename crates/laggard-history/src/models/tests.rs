@@ -1,4 +1,5 @@
-//! The quick methods against the definitions, spelled out: every choice of unknown outcomes, every order.
+//! Compares the fast methods with a brute-force check of every subset of unknown outcomes and every
+//! order.
 
 mod atomic;
 mod hand_made;

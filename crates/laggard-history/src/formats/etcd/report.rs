@@ -145,10 +145,11 @@ impl ReportedValue {
 impl EtcdCall {
     /// The result of a transaction whose outcome the client knows.
     pub(super) fn transaction_result(&self) -> Option<&TransactionResult> {
-        self.output
-            .txn
-            .as_ref()
-            .filter(|_| self.output.error.is_empty())
+        if self.output.error.is_empty() {
+            self.output.txn.as_ref()
+        } else {
+            None
+        }
     }
 }
 

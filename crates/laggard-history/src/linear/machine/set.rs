@@ -10,7 +10,7 @@ use super::{
 #[derive(Debug)]
 pub(in super::super) struct SetState<'a> {
     reads: &'a [Vec<u32>],
-    /// For each read, a hash that is the sum over its members: it tells most unequal sets apart at once.
+    /// For each read, the sum of its members' hashes. It quickly tells most unequal sets apart.
     sums: Vec<u64>,
     present: Vec<bool>,
     count: usize,

@@ -1,4 +1,4 @@
-//! What a search asks of the object that it runs forward and back.
+//! The interface between a search and the object whose operations it applies and undoes.
 
 use super::super::problem::EncodedAction;
 
@@ -35,22 +35,24 @@ pub(in crate::linear) trait StateMachine {
     /// True if `action` brings the object closer to what the operation `due` needs.
     fn helps(&self, action: EncodedAction, due: EncodedAction) -> bool;
 
-    /// False if `due` is impossible when exactly the actions in `before` may precede it. True may be wrong.
+    /// Returns false if `due` is certainly impossible when only the actions in `before` may precede
+    /// it.
     fn may_reach(&self, due: EncodedAction, before: &[EncodedAction]) -> bool {
         !due.is_read() || before.iter().any(|action| self.helps(*action, due))
     }
 
-    /// False if no later read can return `value`, unless something is erased before it. True may be wrong.
+    /// Returns false if no later read can return `value` unless something is erased first. When in
+    /// doubt, returns true.
     fn may_still_read(&mut self, _value: u32) -> bool {
         true
     }
 
-    /// False if a change of unknown outcome that leads to this state is useless. True may be wrong.
+    /// Returns false if a change of unknown outcome that leads to this state is certainly useless.
     fn is_useful(&self) -> bool {
         true
     }
 
-    /// True if the action removes what others brought.
+    /// Returns true if the action can remove the effect of earlier ones.
     fn can_erase(action: EncodedAction) -> bool
     where
         Self: Sized;

@@ -1,6 +1,8 @@
-//! A text: `get`, `put`, `append`. All texts that were read are kept in order, so that those with a common beginning are
-//! neighbours: a state is a range of neighbours and a length. A text with which no read began is junk. All junk is one
-//! state: no read can tell it apart before the next `put`.
+//! A string with `get`, `put` and `append`.
+//!
+//! The strings that were read are sorted, so those with a common prefix are adjacent, and a state
+//! is a range of them and a length. A string that is a prefix of no read is *junk*. All junk is one
+//! state, because no read can return it before the next `put`.
 
 use super::{
     super::problem::{EncodedAction, EncodedOperation},

@@ -1,7 +1,7 @@
-//! Judges all objects at once, by the short ways first.
+//! Judges all objects at once, trying the quick checks first.
 //!
-//! One of them looks at reads of values that only one write can have left. If the order that these reads force has a cycle,
-//! `check::models` finds it without a search. It ignores all other reads.
+//! One check uses the reads of values that only one write can have produced. If the order that they
+//! force has a cycle, [`crate::models`] finds it without a search.
 
 use super::{CombinedHistory, ObjectOperation};
 use crate::{
@@ -24,8 +24,8 @@ const TOTAL_TRY_STEPS: u64 = 2_000_000;
 const WINDOW: u32 = 512;
 const CYCLE_STEPS: u64 = 2_000;
 
-/// Judges all objects of `history` at once. Returns them as one object, with the keys in the names of its operations, and
-/// the verdict on it.
+/// Checks `history` for sequential consistency. Returns the history merged into one object, with
+/// the keys in the names of its operations, and the verdict on that object.
 pub fn judge_together(
     history: &History,
     budget: Budget,
@@ -59,14 +59,14 @@ pub fn judge_together(
         .find_in_witnesses(&quick, budget)
         .or_else(|| combined.find_cycle())
     {
-        combined.violated(kept, (history, &together), budget)
+        combined.violated(kept, history, &together, budget)
     } else {
         let all: Vec<u32> = (0..).take(combined.entries.len()).collect();
         let (found, spent) = combined.has_order(&all, budget);
         steps += spent;
         match found {
             OrderSearchResult::Order => ObjectVerdict::Holds,
-            OrderSearchResult::NoOrder => combined.violated(all, (history, &together), budget),
+            OrderSearchResult::NoOrder => combined.violated(all, history, &together, budget),
             OrderSearchResult::Exhausted(spent) => ObjectVerdict::Exhausted(spent),
         }
     };
@@ -206,7 +206,8 @@ impl CombinedHistory {
     fn violated(
         &self,
         kept: Vec<u32>,
-        (history, together): (&History, &History),
+        history: &History,
+        together: &History,
         budget: Budget,
     ) -> ObjectVerdict {
         let mut left = TOTAL_TRY_STEPS;
@@ -222,8 +223,11 @@ impl CombinedHistory {
                 },
             );
             left = left.saturating_sub(steps + kept.len() as u64);
-            (!matches!(found, OrderSearchResult::Exhausted(_)))
-                .then_some(found == OrderSearchResult::NoOrder)
+            match found {
+                OrderSearchResult::NoOrder => Some(true),
+                OrderSearchResult::Order => Some(false),
+                OrderSearchResult::Exhausted(_) => None,
+            }
         });
         let operations: Vec<usize> = kept.into_iter().map(|place| place as usize).collect();
         let object = &together.objects[0];
@@ -233,13 +237,13 @@ impl CombinedHistory {
         };
         let culprit = operations.iter().copied().max_by_key(last).unwrap_or(0);
         let explanation = match &*operations {
-            // Time plays no part where there is only one.
+            // A single operation is explained as for linearizability, because time plays no part.
             [one] => {
                 let single = &history.objects[self.entries[*one].object];
                 let is_it =
                     |operation: &Operation| operation.lines == object.operations[*one].lines;
                 let index = single.operations.iter().position(is_it).unwrap_or(0);
-                witness::explain_violation((history, single), &[index], index, budget)
+                witness::explain_violation(history, single, &[index], index, budget)
             }
             _ => [
                 contradiction_text(&object.operations[culprit]),
@@ -259,7 +263,8 @@ impl CombinedHistory {
     }
 }
 
-/// Every entry as an operation on a register; false if it tells nothing about the order.
+/// Returns every entry as an operation on a register, with a flag that is false if it says nothing
+/// about the order.
 fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bool)> {
     // By object and value: the write that left it; `None` if there are several.
     let mut writers = std::collections::BTreeMap::new();
@@ -271,11 +276,12 @@ fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bo
                 .or_insert(Some(place));
         }
     }
-    let call = |ObjectOperation {
-                    object,
-                    process,
-                    op,
-                }: &ObjectOperation| {
+    let call = |entry: &ObjectOperation| {
+        let ObjectOperation {
+            object,
+            process,
+            op,
+        } = entry;
         let action = match (&combined.kinds[*object], op.action) {
             (ObjectEncoding::Register { .. }, EncodedAction::Write(_) | EncodedAction::Cas(..)) => {
                 Some(RegisterAction::Write)

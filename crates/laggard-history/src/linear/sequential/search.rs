@@ -89,7 +89,7 @@ impl ProcessLanes {
                 .iter()
                 .copied()
                 .find(|lane| over(*lane) == returns[*lane].len());
-            let lane = free.filter(|_| op.returned.is_some());
+            let lane = if op.returned.is_some() { free } else { None };
             let prerequisites = own.iter().map(|other| (*other, over(*other)));
             let prerequisites = prerequisites
                 .filter(|(other, count)| Some(*other) != lane && *count > 0)
@@ -168,7 +168,7 @@ pub(super) fn has_order(
     }
     let mut candidates: Vec<Vec<InitialCandidate>> = Vec::new();
     for (kind, (ops, processes)) in kinds.iter().zip(&of_object) {
-        match initial_candidates((kind, ops), |index| processes[index], budget) {
+        match initial_candidates(kind, ops, |index| processes[index], budget) {
             Ok(found) => candidates.push(found.into_iter().collect()),
             Err(spent) => return (OrderSearchResult::Exhausted(spent), budget.steps),
         }
@@ -276,19 +276,17 @@ impl SequentialPrefix<'_> {
     fn count_uses(&mut self, lane: usize, step: &LaneStep, change: i32) {
         let RemainingUses { reads, writes } = &mut self.left[step.object];
         // A step that may be left out needs no value.
-        let observed = step
-            .action
-            .observed_value()
-            .filter(|_| lane < self.lanes.required);
-        let observed = observed.and_then(|value| reads.get_mut(value as usize));
-        let written = step
-            .action
-            .written_value()
-            .and_then(|value| writes.get_mut(value as usize));
-        observed
-            .into_iter()
-            .chain(written)
-            .for_each(|count| *count += change);
+        if lane < self.lanes.required
+            && let Some(value) = step.action.observed_value()
+            && let Some(count) = reads.get_mut(value as usize)
+        {
+            *count += change;
+        }
+        if let Some(value) = step.action.written_value()
+            && let Some(count) = writes.get_mut(value as usize)
+        {
+            *count += change;
+        }
     }
 
     /// True if a step needs a value that is not there and that no step can write.
@@ -315,7 +313,8 @@ impl SequentialPrefix<'_> {
             .all(|(lane, count)| self.taken[*lane] >= *count)
     }
 
-    /// The lanes that may go on with a change, the one that was invoked first last.
+    /// Returns the lanes whose next step is a change that may come now. The earliest invocation
+    /// comes last.
     fn ready_changes(&self) -> Vec<usize> {
         let next = |lane: usize| self.next_step(lane).filter(|step| self.is_ready(step));
         let open: Vec<(usize, &LaneStep)> = (0..self.lanes.all.len())
@@ -342,7 +341,8 @@ impl SequentialPrefix<'_> {
 impl OrderPrefix for SequentialPrefix<'_> {
     fn append_reads(&mut self) -> bool {
         let mut lane = 0;
-        // Lanes in a row without such a read: each read that is appended may let other lanes go on.
+        // The number of consecutive lanes without such a read. An appended read may unblock other
+        // lanes, so it resets the count.
         let mut idle = 0;
         while idle < self.lanes.required {
             match self.next_step(lane) {
@@ -371,7 +371,7 @@ impl OrderPrefix for SequentialPrefix<'_> {
             .extend(self.taken.iter().map(|taken| *taken as u64));
         self.key
             .extend(self.objects.iter_mut().map(|object| object.state()));
-        // A key has two words beside its window.
+        // `VisitedStates` expects two more words in each key.
         self.key.extend([0, 0]);
         let (_, is_new) = self.seen.insert(&self.key, 0, &self.nothing_used);
         *steps += 1 + self.lanes.all.len() as u64 / 16;

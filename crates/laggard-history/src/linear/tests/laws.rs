@@ -1,4 +1,5 @@
-//! Thousands of small histories, each judged by the definition and by every method; witnesses that are minimal.
+//! Checks thousands of small histories by the definition and by every method, and checks that
+//! witnesses are minimal.
 
 use super::*;
 use crate::linear::{
@@ -128,12 +129,13 @@ fn the_first_contradiction_is_complete_at_the_return_that_is_named() {
             };
             let by = ops[due as usize].returned.expect("a return");
             let known_by = |last: bool| -> Vec<EncodedOperation> {
-                let told = |n: usize, at: u64| at < by || at == by && (last || n != due as usize);
+                let has_returned =
+                    |n: usize, at: u64| at < by || at == by && (last || n != due as usize);
                 ops.iter()
                     .enumerate()
                     .filter(|(_, op)| op.invoked <= by)
                     .map(|(n, op)| EncodedOperation {
-                        returned: op.returned.filter(|at| told(n, *at)),
+                        returned: op.returned.filter(|at| has_returned(n, *at)),
                         ..*op
                     })
                     .collect()
@@ -191,14 +193,15 @@ fn a_spent_budget_is_no_verdict() {
             "none"
         };
         let decided = decide(
-            (kind, ops),
+            kind,
+            ops,
             Budget {
                 steps: 3,
                 memory: 1 << 20,
             },
             CheckMethod::Search,
         );
-        let told = match decided.result {
+        let result = match decided.result {
             LinearizationResult::Order => "an order",
             LinearizationResult::NoOrder { .. } => "none",
             LinearizationResult::Exhausted(spent) => {
@@ -206,6 +209,6 @@ fn a_spent_budget_is_no_verdict() {
                 expected
             }
         };
-        assert_eq!(told, expected, "history {seed}: {ops:?}");
+        assert_eq!(result, expected, "history {seed}: {ops:?}");
     });
 }

@@ -89,9 +89,9 @@ fn all_objects_together_are_judged_as_the_definition_says() {
             result,
             "history {seed}: {whole:?}"
         );
-        let circle = whole.find_cycle();
-        counts[usize::from(expected)][usize::from(circle.is_some())] += 1;
-        if let Some(kept) = circle {
+        let cycle = whole.find_cycle();
+        counts[usize::from(expected)][usize::from(cycle.is_some())] += 1;
+        if let Some(kept) = cycle {
             assert!(!expected, "history {seed}: {kept:?} of {whole:?}");
             assert_eq!(
                 whole.has_order(&kept, Budget::default()).0,

@@ -107,7 +107,7 @@ fn writes_of_one_session_that_are_seen_out_of_order_break_pram() {
 fn concurrent_writes_seen_in_different_orders_are_causal() {
     let differ = "a:w x1 0-9, b:w x2 0-9, c:r x1 10-11, c:r x2 12-13, d:r x2 10-11, d:r x1 12-13";
     assert_eq!(strongest(differ), "causal");
-    // Once one was written by somebody who knew the other, that is an order.
+    // If one writer had read the other write, the two are ordered.
     let known =
         "a:w x1 0-1, b:r x1 2-3, b:w x2 4-5, c:r x1 6-7, c:r x2 8-9, d:r x2 6-7, d:r x1 8-9";
     assert_eq!(strongest(known), "PRAM");

@@ -93,10 +93,13 @@ fn what_holds_of_a_stronger_model_holds_of_every_weaker_one() {
                 pair[0] || !pair[1],
                 "history {seed}: {verdicts:?} of {calls:#?}"
             );
-            told_apart[place] += usize::from(pair[0] && !pair[1]);
+            if pair[0] && !pair[1] {
+                told_apart[place] += 1;
+            }
         }
     });
-    // What tells causal from PRAM needs more calls than chance strings together: it is made by hand.
+    // Random histories are too short to separate causal consistency from PRAM. A handwritten test
+    // does that.
     assert!(
         told_apart[1..].iter().all(|count| *count > 10),
         "{told_apart:?}"
@@ -147,7 +150,7 @@ fn a_spent_budget_is_no_verdict() {
         for &model in ConsistencyModel::VARIANTS {
             match decide(&calls, model, 1) {
                 OrderSearchResult::Exhausted(_) => spent += 1,
-                told => assert_eq!(told, decide(&calls, model, PLENTY), "history {seed}"),
+                result => assert_eq!(told, decide(&calls, model, PLENTY), "history {seed}"),
             }
         }
     });
