@@ -9,7 +9,8 @@ use super::{
     run_state::LiveState,
 };
 
-/// A long seek leaves a keyframe this many steps before its target: one step back is mostly followed by more.
+/// A long seek leaves a keyframe this many steps before its target, because one step back is
+/// usually followed by more.
 const NEAR_STEPS: u64 = 256;
 
 impl Timeline {
@@ -23,7 +24,8 @@ impl Timeline {
         Err(CannotTravel::Quiescent)
     }
 
-    /// Performs the next step, and tells whether it was visible. `None` if there is no step.
+    /// Performs the next step, and returns whether it was visible. Returns `None` if there is no
+    /// step.
     fn step_and_look(&mut self) -> Option<bool> {
         let before = self.position().step;
         self.step_within(SimTime(u64::MAX)).then(|| {
@@ -87,14 +89,20 @@ impl Timeline {
         last
     }
 
-    /// The error if the timeline has forgotten the position `to`.
+    /// Checks that the timeline can still go back to `to`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if that part of the run is forgotten.
     pub fn check_reachable(&self, to: RunPosition) -> Result<(), CannotTravel> {
-        self.pruned()
-            .filter(|_| to < self.beginning())
-            .map_or(Ok(()), Err)
+        match self.pruned() {
+            Some(error) if to < self.beginning() => Err(error),
+            _ => Ok(()),
+        }
     }
 
-    /// Moves the playhead; log and end of the line stay. A position after the end is reached by running on.
+    /// Moves the playhead without changing the log. A position after the end is reached by running
+    /// on.
     pub fn seek(&mut self, to: RunPosition) {
         let mut all = usize::MAX;
         self.seek_within(to, &mut all);
@@ -130,7 +138,8 @@ impl Timeline {
         self.seek_time_within(time, &mut all);
     }
 
-    /// Like [`Self::seek_within`].
+    /// Moves towards `time` and subtracts the steps that this takes from `steps`. Returns true once
+    /// it is there.
     pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_time(time);
         if time < self.position().at || self.is_far(frame) {
@@ -145,8 +154,9 @@ impl Timeline {
         *steps > 0
     }
 
-    /// Replays the line between two times, at most `steps` steps and not beyond its end: the journal of the result has all
-    /// facts of that period, before and after the playhead. `None` if this timeline's own journal has them.
+    /// Returns a copy whose journal has the facts between two times, also those after the playhead.
+    /// It replays at most `steps` steps of that period, and stops at the end of the timeline.
+    /// Returns `None` if this timeline's own journal has the facts.
     pub fn replay(&self, from: SimTime, to: SimTime, steps: u64) -> Option<Self> {
         let since = self.journal.complete_since();
         let has_past = since.step == 0 || since.at < from;
@@ -169,7 +179,7 @@ impl Timeline {
         Some(replay)
     }
 
-    /// Performs the steps of the line that are due by `time`. False if that reaches the step `limit`.
+    /// Performs the steps that are due by `time`. Returns false if that reaches the step `limit`.
     fn repeat_until(&mut self, time: SimTime, limit: u64) -> bool {
         self.keyframes.add_no_more();
         while self.position().step < limit.min(self.end.step) && self.step_within(time) {}
@@ -181,8 +191,8 @@ impl Timeline {
         self.keyframes.get(frame).step() > self.position().step + INTERVAL
     }
 
-    /// Moves the playhead to a keyframe. The journal is complete up to the step `journal_end`. It stays if it reaches
-    /// further back than the keyframe's own, without a gap.
+    /// Moves the playhead to a keyframe. The present journal, which is complete up to the step
+    /// `journal_end`, is kept if it covers more than the keyframe's own.
     pub(super) fn load(&mut self, index: usize, journal_end: u64) {
         if self.position().step == self.end.step {
             self.anomalies_at_end = Some(self.live.ledger.anomalies().clone());

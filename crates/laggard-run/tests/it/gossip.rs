@@ -1,11 +1,11 @@
-//! The figures of `docs/rules.md#gossip`, from the real replicas: how many synchronous rounds of gossip it takes until
-//! all know (Demers et al. 1987; Pittel 1987; Karp et al. 2000).
+//! Checks the figures of `docs/rules.md#gossip`: how many synchronous rounds of gossip it takes
+//! until every replica has a value (Demers et al. 1987; Pittel 1987; Karp et al. 2000).
 //!
-//! The setting stated there: zero delay, everyone acts on the state at the start of the round, each picks one
-//! other uniformly. So no simulation with its clock: the replicas are driven directly, every message of a
-//! round is made from, and answered by, what its sender or receiver held when the round began.
+//! The theory assumes no delay, and that each replica picks one peer uniformly and acts on its
+//! state at the start of the round. So these tests drive the replicas directly, without the
+//! simulation's clock.
 //!
-//! And how many hashes two Merkle trees cost, counted in the messages of one exchange.
+//! They also count the hashes that one exchange of Merkle trees sends.
 
 use std::{collections::VecDeque, ops::Range, sync::Arc};
 
@@ -132,7 +132,7 @@ impl Cluster {
             );
             opened.extend(sent.into_iter().map(|(to, body)| (from, to, body)));
         }
-        // Who answers does so as it was when the round began; a push is not answered.
+        // A replica answers from its state at the start of the round. A push is not answered.
         let start = if style == AntiEntropyMode::Push {
             Vec::new()
         } else {
@@ -193,12 +193,13 @@ fn mean(size: usize, style: AntiEntropyMode, seeds: Range<u32>) -> (f64, f64) {
     (mean, (spread / count).sqrt())
 }
 
-/// How many seeds of a large cluster: none every time, since a small one tells most.
+/// Returns the seeds for a large cluster. Quick test runs get none, because the small cluster
+/// covers the same code.
 fn large(seeds: u32) -> Range<u32> {
     0..runs(0, seeds)
 }
 
-fn check(style: AntiEntropyMode, (size, seeds): (usize, Range<u32>), expected: f64) {
+fn check(style: AntiEntropyMode, size: usize, seeds: Range<u32>, expected: f64) {
     if seeds.is_empty() {
         return;
     }
@@ -215,25 +216,26 @@ fn check(style: AntiEntropyMode, (size, seeds): (usize, Range<u32>), expected: f
 
 #[test]
 fn push_takes_as_many_rounds_as_theory_says() {
-    check(AntiEntropyMode::Push, (64, 0..1_000), 11.16);
-    // The first thousand seeds lie 2.4 errors above the mean of 40 000, which is 18.10 ± 0.01: more are needed here.
-    check(AntiEntropyMode::Push, (1_024, large(3_000)), 18.07);
+    check(AntiEntropyMode::Push, 64, 0..1_000, 11.16);
+    // The first thousand seeds lie 2.4 standard errors above the mean of 40,000 seeds (18.10 ±
+    // 0.01), so this case needs more.
+    check(AntiEntropyMode::Push, 1_024, large(3_000), 18.07);
 }
 
 #[test]
 fn pull_takes_as_many_rounds_as_theory_says() {
-    check(AntiEntropyMode::Pull, (64, 0..1_000), 9.04);
-    check(AntiEntropyMode::Pull, (1_024, large(300)), 13.80);
+    check(AntiEntropyMode::Pull, 64, 0..1_000, 9.04);
+    check(AntiEntropyMode::Pull, 1_024, large(300), 13.80);
 }
 
 #[test]
 fn push_pull_takes_as_many_rounds_as_theory_says() {
-    check(AntiEntropyMode::PushPull, (64, 0..1_000), 5.97);
-    check(AntiEntropyMode::PushPull, (1_024, large(300)), 9.17);
+    check(AntiEntropyMode::PushPull, 64, 0..1_000, 5.97);
+    check(AntiEntropyMode::PushPull, 1_024, large(300), 9.17);
 }
 
-/// One exchange between two replicas that hold these values of eight keys or so: how many hashes travel.
-fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> usize {
+/// Returns how many hashes one exchange sends between two replicas with these writes, by key.
+fn hashes_compared(mine: &[u32], theirs: &[u32], style: AntiEntropyMode) -> usize {
     let mut cluster = Cluster::new(2, 0);
     cluster.replicas = [mine, theirs]
         .into_iter()
@@ -252,19 +254,19 @@ fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> 
         ReplicaEvent::Admin(AdminCommand::Exchange(settings)),
     );
     cluster.replicas[0] = first;
-    let mut under_way: VecDeque<_> = opened
+    let mut in_flight: VecDeque<_> = opened
         .into_iter()
         .map(|(to, body)| (NodeId(0), to, body))
         .collect();
     let mut hashes = 0;
-    while let Some((from, to, body)) = under_way.pop_front() {
+    while let Some((from, to, body)) = in_flight.pop_front() {
         if let ProtocolMessage::Leaderless(LeaderlessMessage::Compare(comparison)) = &body {
             hashes += comparison.len();
         }
         let mut receiver = cluster.replicas[to.index()].clone();
         let sent = cluster.act(&mut receiver, message(from, &body));
         cluster.replicas[to.index()] = receiver;
-        under_way.extend(sent.into_iter().map(|(back, body)| (to, back, body)));
+        in_flight.extend(sent.into_iter().map(|(back, body)| (to, back, body)));
     }
     let [a, b] = &cluster.replicas[..] else {
         panic!("two replicas")
@@ -288,7 +290,7 @@ fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> 
     hashes
 }
 
-/// A replica that holds of each key the write of this number; 0: nothing.
+/// Creates a replica that holds the write with the given number for each key. 0 means no value.
 fn replica(node: u16, held: &[u32]) -> Replica {
     let mut replica = Replica::new(
         NodeId(node),
@@ -323,11 +325,11 @@ fn trees_are_compared_only_where_they_differ() {
             let keys = 1 << depth;
             let equal = vec![1; keys];
             assert_eq!(
-                hashes_compared((&equal, &equal), style),
+                hashes_compared(&equal, &equal, style),
                 1,
                 "{style:?}, depth {depth}: equal"
             );
-            // Who holds nothing at all has nothing to push.
+            // An empty replica has nothing to push, so a single key is not tested empty.
             let others: &[u32] = if keys == 1 { &[2] } else { &[0, 2] };
             for leaf in [0, keys / 2, keys - 1] {
                 for &number in others {
@@ -335,12 +337,12 @@ fn trees_are_compared_only_where_they_differ() {
                     one[leaf] = number;
                     let expected = 2 * depth + 1;
                     assert_eq!(
-                        hashes_compared((&one, &equal), style),
+                        hashes_compared(&one, &equal, style),
                         expected,
                         "{style:?}, depth {depth}"
                     );
                     assert_eq!(
-                        hashes_compared((&equal, &one), style),
+                        hashes_compared(&equal, &one, style),
                         expected,
                         "{style:?}, depth {depth}"
                     );
@@ -348,7 +350,7 @@ fn trees_are_compared_only_where_they_differ() {
             }
             let all = (1 << (depth + 1)) - 1;
             assert_eq!(
-                hashes_compared((&vec![2; keys], &equal), style),
+                hashes_compared(&vec![2; keys], &equal, style),
                 all,
                 "{style:?}, depth {depth}"
             );
@@ -361,7 +363,8 @@ fn keys_that_fill_no_tree_get_one_with_room() {
     // Five keys: depth 3, of which three leaves are empty.
     assert_eq!(
         hashes_compared(
-            (&[1, 1, 1, 1, 2], &[1, 1, 1, 1, 1]),
+            &[1, 1, 1, 1, 2],
+            &[1, 1, 1, 1, 1],
             AntiEntropyMode::PushPull
         ),
         7

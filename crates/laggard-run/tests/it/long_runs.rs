@@ -18,17 +18,20 @@ fn a_run_that_is_too_long_says_what_was_cut_off() {
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
     let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
     let report = run_with(&scenario, Seed(1), limited_to(10_000), |_, _| ());
-    let told: Vec<String> = report
+    let findings: Vec<String> = report
         .findings
         .iter()
         .map(|it| format!("{}: {:?}", it.what, it.verdict))
         .collect();
-    assert_eq!(told.len(), 2, "{told:?}");
+    assert_eq!(findings.len(), 2, "{findings:?}");
     assert!(
-        told[0].starts_with("step 2 and all after it: Unknown(\"the run was cut off at "),
-        "{told:?}"
+        findings[0].starts_with("step 2 and all after it: Unknown(\"the run was cut off at "),
+        "{findings:?}"
     );
-    assert!(told[1].starts_with("expectation 1: Unknown("), "{told:?}");
+    assert!(
+        findings[1].starts_with("expectation 1: Unknown("),
+        "{findings:?}"
+    );
     assert_eq!(report.exit_code(), 3);
 }
 

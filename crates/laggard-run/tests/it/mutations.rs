@@ -1,5 +1,6 @@
-//! Mutation tests of every verdict: the same schedule runs on the engine as it is and on one with an injected bug. For the
-//! first the checkers may report only what the faults in the schedule explain; for the second exactly the effects of the bug.
+//! Mutation tests of every verdict. Each schedule runs on the correct engine and on one with an
+//! injected bug. The checkers must report only the effects of the schedule's faults on the first,
+//! and also those of the bug on the second.
 
 use std::{collections::BTreeSet, num::NonZeroUsize, sync::Arc};
 
@@ -77,7 +78,7 @@ fn heal() -> Command {
     Command::Heal(HealTarget::All)
 }
 
-/// Three replicas of x and y, two clients, nothing that repairs.
+/// Three replicas of x and y, two clients, and no repair mechanism.
 fn three() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.keys = ["x", "y"].map(Into::into).to_vec();
@@ -98,7 +99,7 @@ fn with_guarantees(guarantees: &[SessionGuarantee]) -> Scenario {
     scenario
 }
 
-/// With a changed policy.
+/// The cluster of [`three`] with a changed leaderless policy.
 fn with_policy(change: impl FnOnce(&mut LeaderlessPolicy)) -> Scenario {
     let mut scenario = three();
     if let Protocol::Leaderless(policy) = &mut scenario.settings.protocol {
@@ -194,7 +195,7 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
             VerdictSubject::Model(model) => model.name(),
             // The search of the whole history below must agree.
             VerdictSubject::Linearizable => "linearizable",
-            // `lost` stands for it.
+            // `lost` already covers this verdict.
             VerdictSubject::WriteOutcomes => continue,
         };
         match judged.verdict {

@@ -1,4 +1,4 @@
-//! What is kept of a very long run, and lines that are played again in slices.
+//! Tests of pruning in very long runs, and of replays in slices.
 
 mod busy_runs;
 
@@ -40,10 +40,10 @@ fn write(timeline: &mut Timeline, value: usize) {
     give(timeline, Command::Submit(ask));
 }
 
-/// One write a second; at the beginning, and once more, somebody parts the cluster for a moment.
-fn played(writes: usize, most: usize) -> Timeline {
+/// Plays one write a second, with a brief partition near the beginning and one near the end.
+fn played(writes: usize, max_commands: usize) -> Timeline {
     let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-    timeline.limit_commands(most);
+    timeline.limit_commands(max_commands);
     for second in 0..writes {
         timeline.advance_to(at(second));
         write(&mut timeline, second);
@@ -57,7 +57,7 @@ fn played(writes: usize, most: usize) -> Timeline {
     timeline
 }
 
-fn picture(timeline: &Timeline) -> String {
+fn state_text(timeline: &Timeline) -> String {
     let view = timeline.simulation().view();
     let history = timeline.history();
     format!(
@@ -72,7 +72,7 @@ fn a_very_long_log_forgets_its_beginning_and_nothing_else() {
     const WRITES: usize = 700;
     let mut long = played(WRITES, 300);
     let mut whole = played(WRITES, usize::MAX);
-    assert_eq!(picture(&long), picture(&whole));
+    assert_eq!(state_text(&long), state_text(&whole));
     assert!(
         long.log().len() <= 300 + 1 && long.log().len() >= 100,
         "{} are kept",
@@ -106,14 +106,14 @@ fn a_very_long_log_forgets_its_beginning_and_nothing_else() {
     for timeline in [&mut long, &mut whole] {
         timeline.seek(beginning);
     }
-    assert_eq!(picture(&long), picture(&whole));
+    assert_eq!(state_text(&long), state_text(&whole));
     assert_eq!(long.step_back(), Err(CannotTravel::Pruned(beginning.at)));
     assert_eq!(long.undo(), Err(CannotTravel::Pruned(beginning.at)));
     for timeline in [&mut long, &mut whole] {
         timeline.seek(timeline.end());
         timeline.undo().expect("a command");
     }
-    assert_eq!(picture(&long), picture(&whole));
+    assert_eq!(state_text(&long), state_text(&whole));
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn branches_stay_where_they_part_from_what_is_kept() {
         timeline.seek_time(SimTime(at(second).0 - 1));
         write(&mut timeline, 7_000 + second);
         timeline.advance_to(at(second + 2));
-        there = picture(&timeline);
+        there = state_text(&timeline);
         timeline
             .switch(timeline.branches().len() - 1)
             .expect("the old future");
@@ -144,13 +144,13 @@ fn branches_stay_where_they_part_from_what_is_kept() {
             && timeline.branches()[0].end == branch.end
     );
     timeline.switch(0).expect("a branch");
-    assert_eq!(picture(&timeline), there);
+    assert_eq!(state_text(&timeline), there);
 }
 
 #[test]
 fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
     let mut timeline = played(2_000, usize::MAX);
-    let there = picture(&timeline);
+    let there = state_text(&timeline);
     let head = timeline.end();
     timeline.seek(timeline.beginning());
     let mut steps = usize::try_from(head.step / 2).expect("few");
@@ -159,33 +159,33 @@ fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
         "more than half of {} steps",
         head.step
     );
-    assert_eq!(picture(&timeline), there);
+    assert_eq!(state_text(&timeline), there);
 }
 
 #[test]
-fn a_revision_in_slices_is_the_same_as_one_at_once() {
+fn a_rewrite_in_slices_is_the_same_as_one_at_once() {
     let mut slices = played(40, usize::MAX);
     let mut once = played(40, usize::MAX);
-    let before = picture(&slices);
-    for revision in [
+    let before = state_text(&slices);
+    for rewrite in [
         Timeline::prepare_undo,
         Timeline::prepare_undo,
         Timeline::prepare_redo,
     ] {
-        let mut revision = revision(&slices).expect("a command");
+        let mut rewrite = rewrite(&slices).expect("a command");
         let mut rounds = 0;
-        while revision.advance(3) {
+        while rewrite.advance(3) {
             rounds += 1;
         }
-        assert!(rounds > 1 && revision.progress() == 100);
-        slices.replace_with(revision);
+        assert!(rounds > 1 && rewrite.progress() == 100);
+        slices.replace_with(rewrite);
     }
-    assert_ne!(picture(&slices), before);
+    assert_ne!(state_text(&slices), before);
     once.undo()
         .and_then(|()| once.undo())
         .and_then(|()| once.redo())
         .expect("commands");
-    assert_eq!(picture(&slices), picture(&once));
+    assert_eq!(state_text(&slices), state_text(&once));
     assert_eq!((slices.log(), slices.can_redo()), (once.log(), true));
 }
 
@@ -241,7 +241,8 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
     COMPARISONS.get() - before
 }
 
-/// Each write meets each sibling, so four times the writes take sixteen times the comparisons. A cube takes 64 times.
+/// Each write is compared with each sibling, so four times the writes take 16 times the
+/// comparisons. Cubic growth would take 64 times.
 #[test]
 fn siblings_cost_no_more_than_their_square() {
     for versions in ["dotted", "vector"] {

@@ -7,6 +7,7 @@ use laggard_sim::RunPosition;
 /// which n others began and were over before the read began, needs k > n. All reads together may need a larger k.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Atomicity {
+    /// The number of reads that were judged.
     pub judged: u64,
     /// The number of reads that cannot be judged: of forgotten writes, siblings, counters and sets.
     pub unjudged: u64,

@@ -1,4 +1,4 @@
-//! Busy runs: the journal, sparse keyframes, and the replay for the fog.
+//! Tests of busy runs: the journal, sparse keyframes, and the replay of what replicas know.
 
 use std::sync::Arc;
 
@@ -62,7 +62,7 @@ fn step_with_faults(timeline: &mut Timeline) {
 }
 
 #[test]
-fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
+fn reading_the_journal_does_not_change_it() {
     let [mut watched, mut unwatched] = [(); 2].map(|()| Timeline::new(busy_cluster(), Seed(4)));
     let mut visited = Vec::new();
     for step in 0..900 {
@@ -90,7 +90,7 @@ fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
     {}
     let end = timeline.end().at.0;
     for round in 1..60 {
-        // Far apart, so that the journal begins anew.
+        // The targets are far apart, so that each seek starts a new journal.
         timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
         let since = timeline.journal().complete_since().step;
         let here = timeline.position().step;
@@ -108,13 +108,13 @@ fn a_seek_leaves_keyframes_for_the_next_one() {
     while timeline.position().step < MAX_KEYFRAME_INTERVAL {
         step_with_faults(&mut timeline);
         if timeline.position().step.is_multiple_of(7_001) {
-            seen.push((timeline.position(), picture(&timeline)));
+            seen.push((timeline.position(), state_text(&timeline)));
         }
     }
     let mut steps_to = |to: RunPosition| {
         let mut left = usize::MAX;
         timeline.seek_within(to, &mut left);
-        (usize::MAX - left, picture(&timeline))
+        (usize::MAX - left, state_text(&timeline))
     };
     let mut first = 0;
     let mut second = 0;
@@ -134,7 +134,7 @@ fn a_seek_leaves_keyframes_for_the_next_one() {
     );
 }
 
-fn picture(timeline: &Timeline) -> String {
+fn state_text(timeline: &Timeline) -> String {
     format!(
         "{:?} {:?} {:?}",
         timeline.simulation().view(),
@@ -156,7 +156,7 @@ fn knowledge(simulation: &Simulation) -> String {
 }
 
 #[test]
-fn the_fog_knows_what_a_run_would_have_kept() {
+fn the_knowledge_replay_equals_a_run_that_tracks_knowledge() {
     let mut timeline = Timeline::new(busy_cluster(), Seed(3));
     let mut tracking = timeline.simulation().clone();
     tracking.track_knowledge();
@@ -184,7 +184,7 @@ fn the_fog_knows_what_a_run_would_have_kept() {
             seen[index].0
         );
     }
-    // Another future, at a later step.
+    // Start another branch, and run it to a later step.
     timeline.seek(seen[1].0);
     timeline
         .apply(Command::Heal(HealTarget::All), CommandSource::Program)
