@@ -8,4 +8,4 @@
 mod checkable_history;
 mod incremental;
 
-pub use incremental::{ConsistencyChecker, MAX_K};
+pub use incremental::ConsistencyChecker;
