@@ -377,12 +377,9 @@ impl ScriptRunner {
         let Some(step) = self.scenario.script.get(self.position.next) else {
             return false;
         };
-        let mut awaited = [self.awaited_before(step), self.awaited_of_client(step)]
-            .into_iter()
-            .flatten();
         self.position.acted_at.is_none()
             && step_command(step).is_some()
-            && awaited.all(|target| target.state(timeline) == Some(true))
+            && self.obstacle_before(step, timeline).is_none()
     }
 
     /// Advances the script as far as the timeline allows.
@@ -391,30 +388,45 @@ impl ScriptRunner {
             return RunnerPoll::Finished;
         };
         self.began.get_or_insert(timeline.position());
-        let unless_reached = |target: RunTarget, timeline: &Timeline| {
-            let state = target.state(timeline);
-            (state != Some(true)).then_some((target, state))
+
+        let acted_at = if let Some(acted_at) = self.position.acted_at {
+            acted_at
+        } else {
+            if let Some(obstacle) = self.obstacle_before(step, timeline) {
+                return self.wait_or_fail(obstacle, timeline);
+            }
+            if let Err(why) = perform(step, timeline) {
+                return RunnerPoll::StepDone(self.finish(timeline, Some(why)));
+            }
+            let now = timeline.position().at;
+            self.position.acted_at = Some(now);
+            now
         };
-        let mut obstacle = None;
-        if self.position.acted_at.is_none() {
-            obstacle = self
-                .awaited_before(step)
-                .and_then(|target| unless_reached(target, timeline));
-            obstacle = obstacle.or_else(|| unless_reached(self.awaited_of_client(step)?, timeline));
-            if obstacle.is_none() {
-                if let Err(why) = perform(step, timeline) {
-                    return RunnerPoll::StepDone(self.finish(timeline, Some(why)));
-                }
-                self.position.acted_at = Some(timeline.position().at);
+
+        match awaited_after(step, acted_at).and_then(|target| Obstacle::of(target, timeline)) {
+            Some(obstacle) => self.wait_or_fail(obstacle, timeline),
+            None => RunnerPoll::StepDone(self.finish(timeline, None)),
+        }
+    }
+
+    fn wait_or_fail(&mut self, obstacle: Obstacle, timeline: &Timeline) -> RunnerPoll {
+        match obstacle {
+            Obstacle::Pending(target) => RunnerPoll::Pending(target),
+            Obstacle::Missed(target) => {
+                let failure = failure_reason(&target, timeline);
+                RunnerPoll::StepDone(self.finish(timeline, Some(failure)))
             }
         }
-        let awaited = || unless_reached(awaited_after(step, self.position.acted_at?)?, timeline);
-        let failed = match obstacle.or_else(awaited) {
-            Some((target, None)) => return RunnerPoll::Pending(target),
-            Some((target, Some(_))) => Some(failure_reason(&target, timeline)),
-            None => None,
-        };
-        RunnerPoll::StepDone(self.finish(timeline, failed))
+    }
+
+    /// Returns what keeps a step from performing its action: its timing, or else its busy client.
+    fn obstacle_before(&self, step: &ScriptStep, timeline: &Timeline) -> Option<Obstacle> {
+        if let Some(target) = self.awaited_before(step)
+            && let Some(obstacle) = Obstacle::of(target, timeline)
+        {
+            return Some(obstacle);
+        }
+        Obstacle::of(self.awaited_of_client(step)?, timeline)
     }
 
     /// A client does one thing at a time, so the step waits for the answer to the client's previous request.
@@ -464,6 +476,25 @@ impl ScriptRunner {
             judged,
             verdicts,
             failed,
+        }
+    }
+}
+
+/// A target that a step needs and that the run has not reached.
+enum Obstacle {
+    /// The run may still reach it.
+    Pending(RunTarget),
+    /// The run can no longer reach it.
+    Missed(RunTarget),
+}
+
+impl Obstacle {
+    /// Returns `None` if `target` is reached.
+    fn of(target: RunTarget, timeline: &Timeline) -> Option<Self> {
+        match target.state(timeline) {
+            Some(true) => None,
+            Some(false) => Some(Self::Missed(target)),
+            None => Some(Self::Pending(target)),
         }
     }
 }

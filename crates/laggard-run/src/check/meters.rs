@@ -14,17 +14,26 @@ pub struct Meters {
     width: u64,
     /// When the last bucket ends.
     until: u64,
-    /// The finished ones with a fact. Neighbours are joined when the list is full, or when somebody looks.
+    /// The finished buckets that had a fact. Neighbours are merged when the list is full.
     buckets: Vec<ActiveBucket>,
     last: ActiveBucket,
-    /// The present numbers of messages in flight and of keys on which replicas differ.
-    level: (u64, u64),
+    /// The level after the last step.
+    level: Level,
     /// Messages sent, each kind in its own place.
     sent: Vec<(MessageKind, u64)>,
     ages: [Reads; AGES],
 }
 
-/// A stretch of time.
+/// The state of a run at one instant.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+struct Level {
+    /// Messages in flight.
+    in_flight: u64,
+    /// Keys on which replicas differ.
+    diverged: u64,
+}
+
+/// The figures of one interval of time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Bucket {
     /// The peak number of messages in flight, including idle gossip.
@@ -44,7 +53,7 @@ struct ActiveBucket {
     /// The time of its first fact.
     since: u64,
     /// [`Meters::level`] in the quiet time before.
-    level_before: (u64, u64),
+    level_before: Level,
     bucket: Bucket,
 }
 
@@ -57,16 +66,19 @@ pub struct Reads {
     pub stale: u64,
 }
 
-/// The buckets of time, when they are all in use.
+/// The maximum number of buckets.
 const BUCKETS: usize = 128;
-/// What a bucket stands for at first.
+/// The initial width of a bucket, in nanoseconds.
 const FIRST_WIDTH: u64 = 10_000_000;
 /// Classes of age: below a millisecond, then each twice as far as the one before.
 const AGES: usize = 24;
 
 impl Bucket {
-    fn at_level(level: (u64, u64)) -> Self {
-        let (in_flight, diverged) = level;
+    fn at_level(level: Level) -> Self {
+        let Level {
+            in_flight,
+            diverged,
+        } = level;
         Self {
             in_flight,
             diverged,
@@ -106,13 +118,16 @@ impl Meters {
         }
     }
 
-    /// All facts of a step at `at` are known, also to `ledger`.
+    /// Ends the step at time `at`. `ledger` must have followed all its facts.
     #[inline]
     pub fn end_step(&mut self, at: SimTime, ledger: &Ledger) {
-        let level = (in_flight(&ledger.tally), ledger.diverged() as u64);
+        let level = Level {
+            in_flight: in_flight(&ledger.tally),
+            diverged: ledger.diverged() as u64,
+        };
         let here = self.bucket(at);
-        here.in_flight = here.in_flight.max(level.0);
-        here.diverged = here.diverged.max(level.1);
+        here.in_flight = here.in_flight.max(level.in_flight);
+        here.diverged = here.diverged.max(level.diverged);
         self.level = level;
     }
 
@@ -217,8 +232,8 @@ impl Meters {
         })
     }
 
-    /// Reads by how long before them a write of the key had been acknowledged last: from which age, up to which (not
-    /// included), and how many. Only ages that were seen. Reads of keys never written do not count.
+    /// Returns the reads by age class, as (start, exclusive end, reads). The age of a read is the time
+    /// since the last acknowledged write of its key. Empty classes are left out.
     pub fn staleness_by_age(&self) -> Vec<(SimDuration, SimDuration, Reads)> {
         let classes = Self::ages()
             .zip(&self.ages)

@@ -145,18 +145,20 @@ fn trace_write(
     let waits_for = waits_for
         .or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
 
-    let dropped = record
-        .into_iter()
-        .filter_map(|record| record.dropped_copies.as_deref())
-        .flatten();
-    let dropped = dropped.filter(|(to, _, _)| *to == node && !is_received);
+    let mut dropped = Vec::new();
+    if !is_received && let Some(copies) = record.and_then(|record| record.dropped_copies.as_deref())
+    {
+        let to_node = copies.iter().filter(|copy| copy.to == node);
+        dropped.extend(to_node.map(|copy| (copy.reason, copy.at)));
+    }
+
     Some(MissingWriteTrace {
         write,
         name: version.name(),
         value: version.value.to_string(),
         coordinator: record.map(|record| record.coordinator),
         in_flight,
-        dropped: dropped.map(|(_, reason, at)| (*reason, *at)).collect(),
+        dropped,
         waits_for,
         is_overridden: record.is_some_and(|record| record.reflected(node).is_some()),
     })

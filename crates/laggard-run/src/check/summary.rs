@@ -189,9 +189,10 @@ impl Ledger {
         let stale = self.tally.stale_reads;
         let reads = self.tally.reads;
         let first = self.first_anomaly(AnomalyKind::StaleRead);
-        let (versions, time) = self.worst_staleness;
+
         let says = if stale > 0 {
-            let versions = pluralize(versions, "version");
+            let versions = pluralize(self.most_versions_behind, "version");
+            let time = self.longest_time_behind;
             sentence!("{stale} of {reads} reads; at worst {versions} and {time} behind")
         } else {
             sentence!("none of {}", pluralize(reads, "read"))

@@ -125,7 +125,7 @@ pub struct Timeline {
     /// The anomalies up to `end`, while the playhead is before it.
     pub(super) anomalies_at_end: Option<Anomalies>,
     /// The limit for the log.
-    pub max_commands: usize,
+    pub(super) max_commands: usize,
     /// The number of forgotten commands before the log.
     pub(super) pruned_commands: usize,
     /// See [`Self::take_first_change`].

@@ -150,7 +150,7 @@ fn a_spent_budget_is_no_verdict() {
         for &model in ConsistencyModel::VARIANTS {
             match decide(&calls, model, 1) {
                 OrderSearchResult::Exhausted(_) => spent += 1,
-                result => assert_eq!(told, decide(&calls, model, PLENTY), "history {seed}"),
+                result => assert_eq!(result, decide(&calls, model, PLENTY), "history {seed}"),
             }
         }
     });

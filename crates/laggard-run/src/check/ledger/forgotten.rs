@@ -18,10 +18,19 @@ pub(super) struct ForgottenWrites {
     /// Also those without an acknowledgement.
     pub(super) count: u64,
     pub(super) outcomes: WriteOutcomeCounts,
-    /// The acknowledged ones that are not lost: the first acknowledgement, the steps of versions since then, and the last one.
-    pub(super) survivors: Option<(SimTime, u64, Arc<Version>)>,
+    pub(super) survivors: Option<Survivors>,
     /// The dots of the survivors, if a later loss can still take them.
     dots: Vec<DotRange>,
+}
+
+/// The forgotten writes that were acknowledged and are not lost.
+#[derive(Debug, Clone)]
+pub(super) struct Survivors {
+    /// When the first was acknowledged.
+    pub(super) since: SimTime,
+    /// Their number, with concurrent writes counted as one.
+    pub(super) versions: u64,
+    pub(super) last: Arc<Version>,
 }
 
 /// Consecutive dots of one actor, from `first` to `last` inclusive.
@@ -38,13 +47,18 @@ const MAX_RANGES: usize = 64;
 impl ForgottenWrites {
     /// Adds an acknowledged write that is not lost.
     pub(super) fn add_survivor(&mut self, version: Arc<Version>, acked: SimTime) {
-        let (since, steps) = self
-            .survivors
-            .take()
-            .map_or((acked, 1), |(since, steps, last)| {
-                (since, steps + u64::from(version.context.covers(last.dot)))
+        let Some(survivors) = &mut self.survivors else {
+            self.survivors = Some(Survivors {
+                since: acked,
+                versions: 1,
+                last: version,
             });
-        self.survivors = Some((since, steps, version));
+            return;
+        };
+        if version.context.covers(survivors.last.dot) {
+            survivors.versions += 1;
+        }
+        survivors.last = version;
     }
 
     /// Adds the dot of a survivor that lives on in later writes.

@@ -34,8 +34,7 @@ pub(super) struct KeyHistory {
     /// The number of writes that some replica has yet to reflect.
     pub(super) spreading: usize,
     pub(super) forgotten: ForgottenWrites,
-    /// The number of acknowledged writes, and the time of the last.
-    pub(super) acks: (u64, Option<SimTime>),
+    pub(super) acks: Acknowledgements,
     pub(super) open_reads: usize,
     pub(super) owners: Arc<[NodeId]>,
     owner_set: NodeSet,
@@ -56,10 +55,18 @@ pub(super) struct KeyHistory {
     pub(super) sessions: Vec<KeySession>,
 }
 
+/// The acknowledged writes of one key up to some instant.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Acknowledgements {
+    pub(super) count: u64,
+    /// When the last one was acknowledged.
+    pub(super) last: Option<SimTime>,
+}
+
 /// The times that recent writes took to reach every replica.
 pub(super) type ConsistencyTimes = ChunkedList<SimDuration, 256>;
 
-/// A read mostly lacks none but these last writes of its key.
+/// A read usually lacks at most this many of the last writes of its key.
 pub(super) const NEWEST_WRITES: usize = 3;
 
 impl KeyHistory {
@@ -79,7 +86,7 @@ impl KeyHistory {
             first_active: 0,
             spreading: 0,
             forgotten: ForgottenWrites::default(),
-            acks: (0, None),
+            acks: Acknowledgements::default(),
             open_reads: 0,
             owner_set: owners.iter().copied().collect(),
             digests: vec![held.digest(); simulation.scenario().replicas.len()],
@@ -259,19 +266,19 @@ impl KeyHistory {
     }
 
     pub(super) fn acknowledge(&mut self, write: WriteId, at: SimTime) {
-        let place = self.acks.0 + 1;
-        self.acks.1 = Some(at);
+        let place = self.acks.count + 1;
+        self.acks.last = Some(at);
         if let Some(record) = self
             .record_mut(write)
             .filter(|record| record.acked.is_none())
         {
             record.acked = Some((place, at));
             record.reply = WriteReply::Acknowledged;
-            self.acks.0 = place;
+            self.acks.count = place;
         }
     }
 
-    /// A replica or a hint has dropped `loser` for `winner`, which has this relation to it. Only the first time tells why.
+    /// A replica or a hint has dropped `loser` for `winner`, which has this relation to it. Only the first drop sets the reason.
     /// Returns true if that may be a loss.
     #[inline]
     pub(super) fn drop_for(

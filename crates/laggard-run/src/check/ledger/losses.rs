@@ -168,8 +168,9 @@ impl KeyHistory {
         if !self.forgotten.exceeds(&kept) {
             return false;
         }
-        let last = self.forgotten.survivors.as_ref();
-        if last.is_some_and(|(.., version)| is_in_flight(version, simulation)) {
+        if let Some(survivors) = &self.forgotten.survivors
+            && is_in_flight(&survivors.last, simulation)
+        {
             return true;
         }
         let is_rollback = self

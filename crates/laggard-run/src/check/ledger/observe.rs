@@ -12,7 +12,7 @@ use laggard_sim::{
 use super::{
     operations::AskedOperation,
     state::Ledger,
-    write_record::{WriteRecord, WriteStorage},
+    write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
 use crate::check::LossReason;
 
@@ -145,7 +145,14 @@ impl Ledger {
                 reason,
                 ..
             } => {
-                self.on_message_drop((to, reason, at.at), carries);
+                self.on_message_drop(
+                    DroppedCopy {
+                        to,
+                        reason,
+                        at: at.at,
+                    },
+                    carries,
+                );
             }
             EventKind::Rejected {
                 node,
@@ -277,8 +284,8 @@ impl Ledger {
         self.judge_order(node, key, held, None, at, simulation);
     }
 
-    fn on_message_drop(&mut self, copy: (NodeId, DropReason, SimTime), write: Option<WriteId>) {
-        match copy.1 {
+    fn on_message_drop(&mut self, copy: DroppedCopy, write: Option<WriteId>) {
+        match copy.reason {
             DropReason::Lost => self.tally.lost += 1,
             DropReason::Partition(_) => self.tally.partition += 1,
             DropReason::Down | DropReason::InboxFull | DropReason::Expired => self.tally.down += 1,

@@ -85,8 +85,8 @@ impl Ledger {
         self.disturbed = at.at;
         self.suspects.wake(Some(version.key));
         self.suspects.has_seen_dependencies |= version.dependencies.is_some();
-        self.written_keys.0.push(version.name());
-        self.written_keys.1 = version.id;
+        self.recent_names.push(version.name());
+        self.last_write = version.id;
         if let Some(WriteRequest { client, pasts, .. }) = request {
             for kind in PASTS {
                 if pasts[kind as usize] > 0 {
@@ -171,7 +171,8 @@ impl Ledger {
             self.copy_known_versions();
         }
         let Some(open) = self.open.remove(op) else {
-            return self.suspects.wake(None);
+            self.suspects.wake(None);
+            return;
         };
         let request = &open.request;
         if open.action.is_read() {
@@ -298,7 +299,7 @@ impl Ledger {
             client,
             node,
             key,
-            acks: (_, last_ack),
+            acks,
             at: asked,
             ..
         } = *request;
@@ -319,7 +320,7 @@ impl Ledger {
         ));
         self.judge_order_of_read(request, found, at, simulation);
         let found = found.clone();
-        let age = last_ack.map(|acked| asked.at.since(acked));
+        let age = acks.last.map(|acked| asked.at.since(acked));
         self.last_read = Some(ReadRecord {
             op,
             node,
@@ -342,7 +343,7 @@ impl Ledger {
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
         let history = &mut self.keys[request.key.index()];
-        let (acks, _) = request.acks;
+        let acks = request.acks.count;
         let asked = request.at.at;
         let staleness = history.staleness_of_read(found, acks, simulation);
         history
@@ -350,23 +351,27 @@ impl Ledger {
             .add_read(history.certainly_missed(found, acks, asked), at);
         if let Some(staleness) = staleness.clone() {
             self.tally.stale_reads += 1;
-            let (versions, time) = self.worst_staleness;
-            self.worst_staleness = (
-                versions.max(staleness.versions),
-                time.max(asked.since(staleness.since)),
-            );
-            let initial = || {
-                history.initial.clone().map(|version| WriteOrigin {
-                    version,
-                    accepted: None,
-                })
-            };
-            let missed = staleness
+            self.most_versions_behind = self.most_versions_behind.max(staleness.versions);
+            self.longest_time_behind = self.longest_time_behind.max(asked.since(staleness.since));
+
+            let first_missing = staleness
                 .missing
                 .first()
                 .and_then(|write| history.record(*write));
-            let missed = missed.map(|record| (record.origin(), record.acked.map(|(_, at)| at)));
-            let missed = missed.or_else(|| Some((initial()?, None)));
+            let missed = if let Some(record) = first_missing {
+                Some((record.origin(), record.acked.map(|(_, at)| at)))
+            } else {
+                let initial = history.initial.clone();
+                initial.map(|version| {
+                    (
+                        WriteOrigin {
+                            version,
+                            accepted: None,
+                        },
+                        None,
+                    )
+                })
+            };
             let detail = AnomalyDetail::StaleRead {
                 asked,
                 found: found.clone(),
@@ -387,7 +392,7 @@ impl OperationRequest {
             client,
             node,
             at,
-            acks: (acks, _),
+            acks,
             pasts,
             ..
         } = *self;
@@ -395,7 +400,7 @@ impl OperationRequest {
             client,
             only_at: simulation.is_keyboard(client).then_some(node),
             at: at.at,
-            acks,
+            acks: acks.count,
             pasts,
         }
     }

@@ -27,14 +27,19 @@ impl Ledger {
             .or_else(|| Some(self.answered(op)?.client))
     }
 
-    /// `None` if the operation has not ended, or is no longer remembered.
+    /// Returns a finished operation, or `None` if it has not ended or is forgotten.
     #[inline]
     pub fn answered(&self, op: OperationId) -> Option<&FinishedOperation> {
-        let is_it = |finished: &&FinishedOperation| finished.op == op;
-        self.finished
-            .last()
-            .filter(is_it)
-            .or_else(|| self.finished.iter().rev().take(MAX_FINISHED).find(is_it))
+        match self.finished.last() {
+            // The usual case, which needs no search.
+            Some(last) if last.op == op => Some(last),
+            _ => self
+                .finished
+                .iter()
+                .rev()
+                .take(MAX_FINISHED)
+                .find(|finished| finished.op == op),
+        }
     }
 
     /// Whether a guarantee has held for one client, or for all.
@@ -199,13 +204,15 @@ impl Ledger {
                 && simulation.hiding(version).all(|node| node != primary)
                 && history.is_kept(version, simulation)
         };
-        let records = self
-            .keys
-            .iter()
-            .flat_map(|history| history.writes.iter().map(move |it| (history, it)));
-        let stranded =
-            records.filter(|(history, it)| it.acked.is_some() && is_stranded(history, &it.version));
-        stranded.map(|(_, record)| &*record.version).collect()
+        let mut stranded = Vec::new();
+        for history in &self.keys {
+            for record in &history.writes {
+                if record.acked.is_some() && is_stranded(history, &record.version) {
+                    stranded.push(&*record.version);
+                }
+            }
+        }
+        stranded
     }
 
     /// The number of lost writes, forgotten ones included.
@@ -253,7 +260,7 @@ impl Ledger {
             let acked = key.writes.iter().filter(|record| record.acked.is_some());
             acked.for_each(|record| counts.count(key.outcome_of(record, simulation)));
         }
-        let unfollowed = self.keys.iter().map(|key| key.acks.0).sum::<u64>() - counts.total();
+        let unfollowed = self.keys.iter().map(|key| key.acks.count).sum::<u64>() - counts.total();
         WriteOutcomeCounts {
             unfollowed,
             ..counts

@@ -153,8 +153,8 @@ impl KeyHistory {
                 .as_ref()
                 .is_some_and(|it| KeyState::digest_of_write(it.id) == held.digest());
         let (since, steps) = match &self.forgotten.survivors {
-            Some((since, steps, _)) if has_no_write && !missing.is_empty() => {
-                (first_ack.min(*since), *steps)
+            Some(forgotten) if has_no_write && !missing.is_empty() => {
+                (first_ack.min(forgotten.since), forgotten.versions)
             }
             _ => (first_ack, 0),
         };

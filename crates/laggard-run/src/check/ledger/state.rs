@@ -11,7 +11,7 @@ use laggard_sim::{
 
 use super::{
     client_history::{ClientHistory, KnownVersions},
-    key_history::{ConsistencyTimes, KeyHistory},
+    key_history::{Acknowledgements, ConsistencyTimes, KeyHistory},
 };
 use crate::check::{Anomalies, SideAvailability, Staleness, anomaly_note::RivalWrite};
 
@@ -29,8 +29,10 @@ pub struct Ledger {
     /// The newest read, while it needs no copy of its client's known versions: they have not changed since it began.
     pub(super) newest_read: Option<OperationId>,
     pub(super) finished: ChunkedList<FinishedOperation, 64>,
-    /// The keys and numbers of recent writes, in the order of their ids, and the last id.
-    pub(super) written_keys: (ChunkedList<VersionName, 256>, WriteId),
+    /// The keys and numbers of recent writes, in the order of their ids.
+    pub(super) recent_names: ChunkedList<VersionName, 256>,
+    /// The id of the last of `recent_names`.
+    pub(super) last_write: WriteId,
     pub(super) anomalies: Anomalies,
     pub(super) suspects: LossSuspects,
     /// A replica has lost data or got new keys, so it may lack versions that the clients' pasts have dropped.
@@ -40,8 +42,10 @@ pub struct Ledger {
     pub(super) disks_lost: BTreeSet<NodeId>,
     pub(super) times_to_consistency: ConsistencyTimes,
     pub(super) sides: Vec<SideAvailability>,
-    /// How far the stalest reads were behind: in versions, and in time.
-    pub(in crate::check) worst_staleness: (u64, SimDuration),
+    /// The most versions by which a read was behind.
+    pub(in crate::check) most_versions_behind: u64,
+    /// The longest time by which a read was behind.
+    pub(in crate::check) longest_time_behind: SimDuration,
     /// The counts of messages and operations.
     pub tally: Tally,
     /// The read that finished last.
@@ -129,8 +133,8 @@ pub(super) struct OperationRequest {
     pub(super) at: RunPosition,
     /// The index of its side of a partition.
     pub(super) side: Option<usize>,
-    /// See [`KeyHistory::acks`].
-    pub(super) acks: (u64, Option<SimTime>),
+    /// The acknowledged writes of its key.
+    pub(super) acks: Acknowledgements,
     /// The lengths of its client's pasts.
     pub(super) pasts: [u32; 2],
 }
@@ -167,7 +171,7 @@ pub(super) struct LossSuspect {
 
 pub(super) const MAX_TIMES: usize = 4_096;
 pub(super) const MAX_FINISHED: usize = 256;
-pub(super) const MAX_WRITTEN_KEYS: usize = 16_384;
+pub(super) const MAX_RECENT_NAMES: usize = 16_384;
 
 impl Ledger {
     /// Creates the ledger for a simulation that has not run yet.
@@ -179,7 +183,8 @@ impl Ledger {
             open: OperationTable::default(),
             newest_read: None,
             finished: ChunkedList::of_newest(MAX_FINISHED),
-            written_keys: (ChunkedList::of_newest(MAX_WRITTEN_KEYS), WriteId(0)),
+            recent_names: ChunkedList::of_newest(MAX_RECENT_NAMES),
+            last_write: WriteId(0),
             anomalies: Anomalies::new(simulation.names()),
             suspects: LossSuspects::default(),
             pasts_are_incomplete: false,
@@ -187,7 +192,8 @@ impl Ledger {
             disks_lost: BTreeSet::new(),
             times_to_consistency: ChunkedList::of_newest(MAX_TIMES),
             sides: Vec::new(),
-            worst_staleness: (0, SimDuration::ZERO),
+            most_versions_behind: 0,
+            longest_time_behind: SimDuration::ZERO,
             tally: Tally::default(),
             last_read: None,
             disturbed: SimTime::ZERO,
@@ -208,12 +214,8 @@ impl Ledger {
     /// The size of a clone, in units of about fifty bytes.
     pub fn weight(&self) -> u64 {
         let keys: usize = self.keys.iter().map(KeyHistory::weight).sum();
-        (keys
-            + self
-                .clients
-                .iter()
-                .map(ClientHistory::weight)
-                .sum::<usize>()) as u64
+        let clients: usize = self.clients.iter().map(ClientHistory::weight).sum();
+        (keys + clients) as u64
     }
 
     /// The key of a recent write.
@@ -221,11 +223,11 @@ impl Ledger {
         Some(self.recent_name(write)?.key)
     }
 
-    /// Returns the name of one of the last [`MAX_WRITTEN_KEYS`] writes.
+    /// Returns the name of one of the last [`MAX_RECENT_NAMES`] writes.
     pub(super) fn recent_name(&self, write: WriteId) -> Option<VersionName> {
-        let (names, last) = &self.written_keys;
-        let younger = last.0.checked_sub(write.0)? as usize;
-        if younger >= MAX_WRITTEN_KEYS {
+        let names = &self.recent_names;
+        let younger = self.last_write.0.checked_sub(write.0)? as usize;
+        if younger >= MAX_RECENT_NAMES {
             return None;
         }
         names.get(names.len().checked_sub(younger + 1)?).copied()

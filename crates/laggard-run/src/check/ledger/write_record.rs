@@ -46,8 +46,13 @@ pub struct WriteRecord {
     pub(in crate::check) dropped_copies: Option<Arc<Vec<DroppedCopy>>>,
 }
 
-/// A copy of a write that never arrived: receiver, reason and time.
-type DroppedCopy = (NodeId, DropReason, SimTime);
+/// A copy of a write that never arrived.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::check) struct DroppedCopy {
+    pub(in crate::check) to: NodeId,
+    pub(in crate::check) reason: DropReason,
+    pub(in crate::check) at: SimTime,
+}
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct WriteRequest {

@@ -159,7 +159,7 @@ impl<'a> CheckableHistory<'a> {
             };
             match source {
                 Some(source) if is_register => {
-                    checkable.calls[index].action = RegisterAction::Read(source)
+                    checkable.calls[index].action = RegisterAction::Read(source);
                 }
                 _ => keep[index] = false,
             }

@@ -90,8 +90,8 @@ impl ConsistencyChecker {
         all
     }
 
-    /// PRAM is monotonic reads, monotonic writes and read your writes as clients see them. At the replicas a guarantee can
-    /// break without any client being able to tell.
+    /// Makes the verdicts on session guarantees agree with that on PRAM. PRAM combines three of
+    /// them as clients observe them, whereas the ledger also judges them at the replicas.
     fn reconcile(&self, all: &mut [PropertyVerdict], now: RunPosition) {
         let is_part = |judged: &PropertyVerdict| matches!(judged.subject, VerdictSubject::Guarantee(it) if it != SessionGuarantee::WritesFollowReads);
         let pram = all
@@ -300,10 +300,9 @@ impl ConsistencyChecker {
         let linearizable = self.check_linearizable(&judged, checkable);
         let verdict = |checked: &CheckedKey| Self::atomicity_verdict(checked, checkable);
         judged.sort_by_key(|(key, k, _)| (std::cmp::Reverse(k.unwrap_or(MAX_K + 1)), *key));
-        [linearizable]
-            .into_iter()
-            .chain(judged.iter().take(MAX_KEYS).map(verdict))
-            .collect()
+        let mut verdicts = vec![linearizable];
+        verdicts.extend(judged.iter().take(MAX_KEYS).map(verdict));
+        verdicts
     }
 
     fn check_linearizable(

@@ -17,8 +17,15 @@ enum Kept {
         count: u8,
         nodes: [NodeId; FEW],
     },
-    /// Behind a pointer: every operation has three lists, and a thousand are kept.
-    Many(Box<(Vec<NodeId>, NodeSet)>),
+    /// Boxed to keep the type small, because every recorded operation has three of these lists.
+    Many(Box<ManyNodes>),
+}
+
+#[derive(Clone)]
+struct ManyNodes {
+    list: Vec<NodeId>,
+    /// The same replicas, for fast lookups.
+    set: NodeSet,
 }
 
 impl Default for Nodes {
@@ -36,7 +43,7 @@ impl Deref for Nodes {
     fn deref(&self) -> &[NodeId] {
         match &self.0 {
             Kept::Few { count, nodes } => &nodes[..usize::from(*count)],
-            Kept::Many(many) => &many.0,
+            Kept::Many(many) => &many.list,
         }
     }
 }
@@ -62,19 +69,19 @@ impl Nodes {
         })
     }
 
-    /// Adds one that is not among them yet.
+    /// Adds a replica unless it is already listed.
     #[inline]
     pub(super) fn note(&mut self, node: NodeId) {
         let is_known = match &self.0 {
             Kept::Few { .. } => self.contains(&node),
-            Kept::Many(many) => many.1.contains(node),
+            Kept::Many(many) => many.set.contains(node),
         };
         if !is_known {
             self.push(node);
         }
     }
 
-    /// Adds one that may be among them already.
+    /// Adds a replica, even if it is already listed.
     #[inline]
     pub(super) fn push(&mut self, node: NodeId) {
         match &mut self.0 {
@@ -89,11 +96,14 @@ impl Nodes {
     #[inline(never)]
     fn push_on_heap(&mut self, node: NodeId) {
         if let Kept::Few { .. } = self.0 {
-            self.0 = Kept::Many(Box::new((self.to_vec(), self.iter().copied().collect())));
+            self.0 = Kept::Many(Box::new(ManyNodes {
+                list: self.to_vec(),
+                set: self.iter().copied().collect(),
+            }));
         }
         if let Kept::Many(many) = &mut self.0 {
-            many.0.push(node);
-            many.1.insert(node);
+            many.list.push(node);
+            many.set.insert(node);
         }
     }
 
