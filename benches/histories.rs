@@ -296,8 +296,13 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
         }
         let time = |judge: &mut ConsistencyChecker, timeline: &Timeline| {
             let start = Instant::now();
-            let history = (timeline.history(), timeline.generation());
-            std::hint::black_box(judge.verdicts(history, timeline.ledger(), timeline.simulation()));
+            let history = timeline.history();
+            std::hint::black_box(judge.verdicts(
+                history,
+                timeline.generation(),
+                timeline.ledger(),
+                timeline.simulation(),
+            ));
             start.elapsed().as_secs_f64() * 1e3
         };
         let first = time(&mut ConsistencyChecker::default(), &timeline);

@@ -37,8 +37,13 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     }
     let timeline = &report.timeline;
     let simulation = timeline.simulation();
-    let history = (timeline.history(), timeline.generation());
-    for verdict in ConsistencyChecker::default().verdicts(history, timeline.ledger(), simulation) {
+    let history = timeline.history();
+    for verdict in ConsistencyChecker::default().verdicts(
+        history,
+        timeline.generation(),
+        timeline.ledger(),
+        simulation,
+    ) {
         print(&json_line(&VerdictLine::new(&verdict, simulation)));
     }
     print(&json_line(&TotalsLine::new(&report)));

@@ -8,7 +8,8 @@ use laggard_preset::{
     problem::quoted,
 };
 use laggard_run::check::{
-    CoordinatorModel, DelayTable, QuorumHistograms, QuorumSizes, ReadProbe, WarsModel,
+    CoordinatorModel, DelayTable, ForecastError, QuorumHistograms, QuorumSizes, ReadProbe,
+    WarsModel,
 };
 use laggard_sim::{
     Probability, Seed, SimDuration, Simulation,
@@ -249,7 +250,7 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<[f64; 2]>, Vec<String>) {
 }
 
 fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<StalenessReport> {
-    let refuse = |why: &str| {
+    let refuse = |why: ForecastError| {
         format!(
             "error: the model of staleness does not fit this preset: {why}\n\
              help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
@@ -285,7 +286,7 @@ fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<Stal
     let rows = listed_quorums(model.copies())
         .into_iter()
         .map(row)
-        .collect::<Result<_, &str>>()
+        .collect::<Result<_, ForecastError>>()
         .map_err(refuse)?;
     let settings = &scenario.settings;
     let levels = format!(

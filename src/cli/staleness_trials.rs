@@ -5,8 +5,8 @@ use std::num::NonZeroUsize;
 
 use laggard_history::threads;
 use laggard_run::check::{
-    CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH,
-    WarsModel, WarsSampler,
+    CoordinatorModel, ForecastError, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe,
+    WARS_BATCH, WarsModel, WarsSampler,
 };
 use laggard_sim::{Seed, SimDuration};
 
@@ -58,7 +58,7 @@ impl TrialPlan {
     pub(super) fn run_coordinators(
         self,
         model: &CoordinatorModel,
-    ) -> Result<QuorumHistograms, &'static str> {
+    ) -> Result<QuorumHistograms, ForecastError> {
         let empty = || Ok(QuorumHistograms::default());
         let parts = threads::fold(
             self.count.into(),
@@ -120,7 +120,8 @@ impl TrialPlan {
         let zeros = || vec![[0_u32; 4]; waits.len()];
         let parts = threads::fold(self.count.into(), self.threads, zeros, |counts, run| {
             let seed = Seed(self.seed.0.wrapping_add(run));
-            let outcomes = probe.run(seed, model.coordinators(self.seed, run), waits);
+            let (writer, reader) = model.coordinators(self.seed, run);
+            let outcomes = probe.run(seed, writer, reader, waits);
             counts
                 .iter_mut()
                 .zip(outcomes)

@@ -330,7 +330,8 @@ fn every_game_is_an_ordinary_run_of_its_commands() {
             let played = &position.run.timeline;
             let again = laggard_run::replay(
                 played.restarted(),
-                (played.log(), played.position()),
+                played.log(),
+                played.position(),
                 |_, _| (),
             );
             assert_eq!(answers(&again), answers(played), "{name}, seed {seed}");

@@ -412,7 +412,7 @@ fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
         .filter(|node| !simulation.is_owner(*node, KeyId(0)))
         .collect();
     let is_fresh = |seed| {
-        probe.run(Seed(seed), (others[0], others[1]), &[SimDuration::ZERO]) == [ProbeOutcome::Fresh]
+        probe.run(Seed(seed), others[0], others[1], &[SimDuration::ZERO]) == [ProbeOutcome::Fresh]
     };
     let fresh: u32 = (0..10_000).map(|seed| u32::from(is_fresh(seed))).sum();
     assert_near(f64::from(fresh) / 10_000.0, 0.75, 0.015);

@@ -193,7 +193,7 @@ impl Laboratory {
             return;
         }
         self.judge
-            .follow((run.history(), run.generation()), run.simulation());
+            .follow(run.history(), run.generation(), run.simulation());
         self.judged_operations = count;
     }
 

@@ -548,7 +548,8 @@ pub(crate) fn verdicts_on_demand(
 ) -> LazyValue<Vec<PropertyVerdict>> {
     on_demand(run, move |run| {
         checker.clone().verdicts(
-            (run.history(), run.generation()),
+            run.history(),
+            run.generation(),
             run.ledger(),
             run.simulation(),
         )

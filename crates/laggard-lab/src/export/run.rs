@@ -85,7 +85,7 @@ impl ExportedRun {
         let timeline = Timeline::new(Arc::clone(scenario), seed);
         let end = snapshot.view.position;
         Ok(Self::record(scenario, format, |each| {
-            laggard_run::replay(timeline, (&log, end), each)
+            laggard_run::replay(timeline, &log, end, each)
         }))
     }
 

@@ -92,7 +92,8 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
             }
 
             let judged = ConsistencyChecker::default().verdicts(
-                (run.history(), run.generation()),
+                run.history(),
+                run.generation(),
                 run.ledger(),
                 run.simulation(),
             );

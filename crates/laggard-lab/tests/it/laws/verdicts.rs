@@ -25,8 +25,13 @@ use strum::VariantArray;
 use crate::laws::generate::{Move, for_plans, min_coverage, play_move};
 
 fn verdicts(judge: &mut ConsistencyChecker, timeline: &Timeline) -> Vec<PropertyVerdict> {
-    let history = (timeline.history(), timeline.generation());
-    judge.verdicts(history, timeline.ledger(), timeline.simulation())
+    let history = timeline.history();
+    judge.verdicts(
+        history,
+        timeline.generation(),
+        timeline.ledger(),
+        timeline.simulation(),
+    )
 }
 
 /// Returns the verdict on `subject`. A missing verdict counts as unknown.

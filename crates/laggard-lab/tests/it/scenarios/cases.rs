@@ -128,9 +128,13 @@ fn a_clients_own_later_write_supersedes_its_earlier_one() {
 fn a_client_whose_second_write_is_dropped_on_arrival_has_neither_promise_kept() {
     let report = play(case!("one-client-out-of-order"));
     let timeline = &report.timeline;
-    let history = (timeline.history(), timeline.generation());
-    let judged =
-        ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation());
+    let history = timeline.history();
+    let judged = ConsistencyChecker::default().verdicts(
+        history,
+        timeline.generation(),
+        timeline.ledger(),
+        timeline.simulation(),
+    );
     let pram = judged
         .iter()
         .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram))

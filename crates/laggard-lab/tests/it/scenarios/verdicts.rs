@@ -56,7 +56,8 @@ fn breaches(run: &Timeline, guarantee: SessionGuarantee) -> u64 {
 
 fn verdict(run: &Timeline, subject: VerdictSubject) -> Verdict {
     let all = ConsistencyChecker::default().verdicts(
-        (run.history(), run.generation()),
+        run.history(),
+        run.generation(),
         run.ledger(),
         run.simulation(),
     );
