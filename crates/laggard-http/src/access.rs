@@ -67,19 +67,31 @@ const MAX_CODE_LENGTH: usize = 32;
 
 /// New codes for this run of the program. The speaker may have chosen the code of the class.
 pub(crate) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
-    let join = chosen.map_or_else(|| random_code(4), |chosen| Ok(chosen.to_owned()))?;
+    let join = match chosen {
+        Some(chosen) => chosen.to_owned(),
+        None => random_code(4)?,
+    };
     Ok(AccessCodes {
         join,
         admin: random_code(12)?,
     })
 }
 
-/// Checks a code that the speaker chooses for the class, and puts it into capitals.
-pub fn parse_join_code(text: &str) -> Result<String, String> {
+/// The error for a text that cannot serve as the join code of a class.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("a code is 3 to 10 letters and digits, without accents: GREEN7")]
+pub struct InvalidJoinCode;
+
+/// Validates a join code that the teacher has chosen, and returns it in uppercase.
+///
+/// # Errors
+///
+/// Fails unless `text` consists of 3 to 10 ASCII letters and digits.
+pub fn parse_join_code(text: &str) -> Result<String, InvalidJoinCode> {
     if (3..=10).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
         Ok(text.to_ascii_uppercase())
     } else {
-        Err("a code is 3 to 10 letters and digits, without accents: GREEN7".to_owned())
+        Err(InvalidJoinCode)
     }
 }
 
@@ -135,11 +147,8 @@ pub(crate) async fn authorize(
             response.headers_mut().remove(name);
         }
     }
-    if let Some(codes) = control
-        .server
-        .codes
-        .as_ref()
-        .filter(|_| role > AccessRole::Anonymous)
+    if role > AccessRole::Anonymous
+        && let Some(codes) = &control.server.codes
     {
         // A browser that has opened the URL of the QR code sends the code as a cookie from now on.
         if let Some(code) = query_code.filter(|code| role_of_code(codes, code) == role) {
@@ -166,7 +175,8 @@ impl AccessControl {
         let class = self.class.state();
         let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| class.by_token(token));
         // After `:resume` the phones of the restored class still have the code of the earlier program.
-        let has_joined = participant.is_some_and(|it| it.status == ParticipantStatus::Here);
+        let has_joined =
+            participant.is_some_and(|participant| participant.status == ParticipantStatus::Here);
         let role = if has_joined {
             role.max(AccessRole::Student)
         } else {
@@ -178,7 +188,7 @@ impl AccessControl {
         } else {
             SenderKind::Stranger
         };
-        let participant = || participant.map(|it| it.number);
+        let participant = || participant.map(|participant| participant.number);
         if peer.exceeds_rate_limit(sender, participant) {
             let detail = format!(
                 "More than {MAX_REQUESTS} requests came from your address within a second."
@@ -186,7 +196,7 @@ impl AccessControl {
             return Err(HttpError::too_many_requests(1, &detail));
         }
         check_origin(request, &self.server)?;
-        if let Some(codes) = codes.filter(|_| !is_admitted) {
+        if !is_admitted && let Some(codes) = codes {
             let checked = peer.wait_for_code_check(&sent_codes, &codes.join).await;
             let detail = "Too many wrong codes came from your address.";
             checked.map_err(|TooManyGuesses| {
@@ -343,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_for_the_class_is_the_teachers() {
+    fn unlisted_paths_require_the_teacher() {
         for (method, path, takes) in [
             (Method::GET, "/", AccessRole::Anonymous),
             (Method::POST, "/", AccessRole::Teacher),
@@ -378,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn codes_can_be_told_and_are_new_each_time() {
+    fn codes_are_validated_and_new_each_time() {
         let [one, other] =
             [None, Some("GREEN7")].map(|chosen| generate_codes(chosen).expect("randomness"));
         assert_eq!((one.join.len(), one.admin.len()), (4, 12));

@@ -13,88 +13,119 @@ use crate::access::generate_codes;
 /// The first choice for a server in a network without a given port: easy to type, and the same every day.
 const DEFAULT_PORT: u16 = 8080;
 
-/// Parses an address, a port or both. The default is this machine alone, and any free port. `lan` means every address of this
-/// machine.
-pub fn parse_address(text: &str) -> Result<SocketAddr, String> {
+/// The error for a text that is neither an IP address nor a port.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "that is no address to listen at\nhelp: a port, or an address and a port: 8080, \
+     127.0.0.1:8080; lan lets other machines in"
+)]
+pub struct InvalidAddress;
+
+/// The reason why [`listen`] failed. Most messages have a second line that begins with `help:`.
+#[derive(Debug, thiserror::Error)]
+pub enum ListenError {
+    /// A join code was given for a loopback address, where no codes are used.
+    #[error(
+        "only this machine reaches that address, and it needs no code\nhelp: lan lets others in: \
+         --serve=lan, or laggard serve PRESET lan"
+    )]
+    NeedlessJoinCode,
+    /// This machine has no address that other machines can reach.
+    #[error(
+        "no other machine reaches this one: it is in no network\nhelp: join one, or name the \
+         address that others know: --host NAME"
+    )]
+    NoNetwork,
+    /// The operating system refused to open the port.
+    #[error("the server cannot listen at {address}: {error}\nhelp: {}", bind_advice(.error))]
+    Bind {
+        /// The address that was asked for.
+        address: SocketAddr,
+        /// The error of the operating system.
+        error: io::Error,
+    },
+    /// The operating system provided no random numbers for the access codes.
+    #[error("no code: {0}")]
+    NoRandomness(getrandom::Error),
+}
+
+/// Parses an IP address, a port, or both.
+///
+/// The address defaults to `127.0.0.1`, and the port to 0, which means any free port. The word
+/// `lan` stands for all addresses of this machine.
+///
+/// # Errors
+///
+/// Fails for any other text, including host names other than `localhost`.
+pub fn parse_address(text: &str) -> Result<SocketAddr, InvalidAddress> {
     let localhost = IpAddr::V4(Ipv4Addr::LOCALHOST);
     let text = text
         .trim()
         .replace("localhost", "127.0.0.1")
         .replace("lan", "0.0.0.0");
+
     if text.is_empty() {
-        return Ok(SocketAddr::new(localhost, 0));
+        Ok(SocketAddr::new(localhost, 0))
+    } else if let Ok(port) = text.strip_prefix(':').unwrap_or(&text).parse::<u16>() {
+        Ok(SocketAddr::new(localhost, port))
+    } else if let Ok(ip) = text.parse::<IpAddr>() {
+        Ok(SocketAddr::new(ip, 0))
+    } else {
+        text.parse().map_err(|_| InvalidAddress)
     }
-    let port = text
-        .strip_prefix(':')
-        .unwrap_or(&text)
-        .parse::<u16>()
-        .map(|port| SocketAddr::new(localhost, port));
-    let ip = || text.parse::<IpAddr>().map(|ip| SocketAddr::new(ip, 0));
-    port.or_else(|_| ip()).or_else(|_| text.parse::<SocketAddr>()).map_err(|_| {
-        "that is no address to listen at\nhelp: a port, or an address and a port: 8080, 127.0.0.1:8080; lan lets other \
-         machines in"
-            .to_owned()
-    })
 }
 
-/// Opens the port. A server that other machines reach gets access codes, one of them `join_code` if it is given.
-/// `hosts` are further names of the server, which come before its IP addresses.
+/// Opens a port for [`run`](crate::run), and returns it with the server's addresses and codes.
+///
+/// A server that other machines can reach gets access codes. Its join code is `join_code`, or a
+/// random one. `hosts` are further names of the server, which are listed before its IP addresses.
+///
+/// # Errors
+///
+/// See [`ListenError`].
 pub fn listen(
     address: SocketAddr,
     join_code: Option<&str>,
     hosts: &[String],
-) -> Result<(TcpListener, ServerInfo), String> {
+) -> Result<(TcpListener, ServerInfo), ListenError> {
     let ip = address.ip();
     let is_open = !ip.is_loopback();
     if join_code.is_some() && !is_open {
-        let help = "lan lets others in: --serve=lan, or laggard serve PRESET lan";
-        return Err(format!(
-            "error: only this machine reaches that address, and it needs no code\nhelp: {help}"
-        ));
+        return Err(ListenError::NeedlessJoinCode);
     }
-    let addresses = if ip.is_unspecified() {
+    let ips = if ip.is_unspecified() {
         reachable_addresses(ip)
     } else {
         vec![ip]
     };
-    if addresses.is_empty() && hosts.is_empty() {
-        let help = "join one, or name the address that others know: --host NAME";
-        return Err(format!(
-            "error: no other machine reaches this one: it is in no network\nhelp: {help}"
-        ));
+    if ips.is_empty() && hosts.is_empty() {
+        return Err(ListenError::NoNetwork);
     }
-    let default = SocketAddr::new(ip, DEFAULT_PORT);
+
     let candidates = if is_open && address.port() == 0 {
-        vec![default, address]
+        vec![SocketAddr::new(ip, DEFAULT_PORT), address]
     } else {
         vec![address]
     };
-    let bound =
-        TcpListener::bind(&*candidates).and_then(|listener| Ok((listener.local_addr()?, listener)));
-    let (bound_to, listener) = bound.map_err(|error| {
-        format!(
-            "error: the server cannot listen at {address}: {error}\nhelp: {}",
-            help(&error)
-        )
-    })?;
-    let addresses = addresses
+    let bind_error = |error| ListenError::Bind { address, error };
+    let listener = TcpListener::bind(&*candidates).map_err(bind_error)?;
+    let port = listener.local_addr().map_err(bind_error)?.port();
+
+    let named = hosts.iter().map(|host| with_port(host, port));
+    let numeric = ips
         .into_iter()
-        .map(|ip| SocketAddr::new(ip, bound_to.port()).to_string());
-    let addresses = hosts
-        .iter()
-        .map(|host| with_port(host, bound_to.port()))
-        .chain(addresses)
-        .collect();
-    let codes = is_open.then(|| generate_codes(join_code)).transpose();
-    let codes = codes.map_err(|error| format!("error: no code: {error}"))?;
-    Ok((
-        listener,
-        ServerInfo {
-            addresses,
-            codes,
-            clock: ClockMode::WallClock,
-        },
-    ))
+        .map(|ip| SocketAddr::new(ip, port).to_string());
+    let codes = if is_open {
+        Some(generate_codes(join_code).map_err(ListenError::NoRandomness)?)
+    } else {
+        None
+    };
+    let server = ServerInfo {
+        addresses: named.chain(numeric).collect(),
+        codes,
+        clock: ClockMode::WallClock,
+    };
+    Ok((listener, server))
 }
 
 /// A host keeps a port of its own: a container's port may have another number outside.
@@ -109,7 +140,7 @@ fn with_port(host: &str, port: u16) -> String {
     }
 }
 
-fn help(error: &io::Error) -> String {
+fn bind_advice(error: &io::Error) -> String {
     match error.kind() {
         io::ErrorKind::AddrNotAvailable => {
             let own = reachable_addresses(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
@@ -129,14 +160,17 @@ fn help(error: &io::Error) -> String {
 /// This machine's addresses of the same IP version as `like`, in the networks that it shares with others. The likeliest is
 /// first.
 fn reachable_addresses(like: IpAddr) -> Vec<IpAddr> {
-    let interfaces = if_addrs::get_if_addrs().unwrap_or_default().into_iter();
-    let interfaces =
-        interfaces.filter(|it| it.is_oper_up() && !it.is_loopback() && !it.is_link_local());
-    let interfaces = interfaces.filter(|it| !is_virtual_interface(&it.name));
-    let mut found: Vec<_> = interfaces.map(|it| (it.is_p2p(), it.ip())).collect();
-    found.retain(|(_, ip)| ip.is_ipv4() == like.is_ipv4());
-    found.shared_sort_by_key(|(is_tunnel, ip)| (*is_tunnel, !is_private(*ip)));
-    found.into_iter().map(|(_, ip)| ip).collect()
+    let mut interfaces = if_addrs::get_if_addrs().unwrap_or_default();
+    interfaces.retain(|interface| {
+        interface.is_oper_up()
+            && !interface.is_loopback()
+            && !interface.is_link_local()
+            && !is_virtual_interface(&interface.name)
+            && interface.ip().is_ipv4() == like.is_ipv4()
+    });
+    // Tunnels come last, and private addresses come before public ones.
+    interfaces.shared_sort_by_key(|interface| (interface.is_p2p(), !is_private(interface.ip())));
+    interfaces.iter().map(if_addrs::Interface::ip).collect()
 }
 
 /// True if only containers and virtual machines are behind an interface with this name.
@@ -201,16 +235,18 @@ mod tests {
         assert_eq!((served.addresses.len(), served.codes), (1, None));
         let address: SocketAddr = served.addresses[0].parse().expect("an address");
         assert!(address.port() > 0);
-        let taken = listen(address, None, &[]).expect_err("taken");
+
+        let error = |address, code| {
+            listen(address, code, &[])
+                .expect_err("an error")
+                .to_string()
+        };
+        let taken = error(address, None);
         assert!(taken.contains("help: another port"), "{taken}");
-        // TEST-NET-1: nobody has it.
-        assert!(
-            listen(address, Some("GREEN7"), &[])
-                .expect_err("nobody needs it")
-                .contains("--serve=lan")
-        );
-        let absent =
-            listen(parse_address("192.0.2.1").expect("an address"), None, &[]).expect_err("absent");
+        assert!(error(address, Some("GREEN7")).contains("--serve=lan"));
+
+        // This address is reserved for documentation (RFC 5737), so no machine has it.
+        let absent = error(parse_address("192.0.2.1").expect("an address"), None);
         assert!(absent.contains("does not have that address"), "{absent}");
     }
 }

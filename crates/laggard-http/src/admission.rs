@@ -157,7 +157,7 @@ async fn make_room(
     };
     let displaced = service
         .place_limits()
-        .make_room(&class, (address.0, kind), room)?;
+        .make_room(&class, address.0, kind, room)?;
     if let Some(place) = displaced {
         end_place(service, place).await;
     }

@@ -48,14 +48,12 @@ pub(crate) fn headers(
         add_header(VERSION, &version);
         add_header(header::ETAG, &format!("\"{version}\""));
     }
-    // The class guesses before it is told.
     if let Some(context) = context::context_header(operation, snapshot) {
         add_header(CONTEXT, &context);
     }
-    if let Some(staleness) = operation
-        .staleness
-        .as_ref()
-        .filter(|_| !client.starts_with(NAME_PREFIX))
+    // Participants have to guess whether a read was stale, so they are not told.
+    if !client.starts_with(NAME_PREFIX)
+        && let Some(staleness) = &operation.staleness
     {
         add_header(STALE, &pluralize(staleness.versions, "version"));
         add_header(

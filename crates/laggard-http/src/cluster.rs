@@ -1,6 +1,6 @@
 //! The cluster itself: `GET /state`, `POST /wait`, and a POST for each fault and setting, in the words of presets.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use axum::{
     extract::rejection::StringRejection,
@@ -11,7 +11,7 @@ use laggard_lab::{ClockMode, ClockState, Snapshot, export::value_json};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{
-    NodeId, SimDuration,
+    NodeId, ReplicaView, SimDuration,
     action::{Command, HealTarget},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
@@ -66,34 +66,16 @@ pub(crate) async fn state(service: ServiceState) -> Response {
 
 fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
     let view = &snapshot.view;
-    let verdict = |it: &PropertyVerdict| VerdictSummary {
-        judged: it.subject.name(&view.keys),
-        says: it.says.clone(),
-        verdict: it.verdict.name_and_evidence().0,
+    let verdict = |property: &PropertyVerdict| VerdictSummary {
+        judged: property.subject.name(&view.keys),
+        says: property.says.clone(),
+        verdict: property.verdict.name_and_evidence().0,
     };
     let name = |node: &NodeId| &*view.replicas[node.index()].name;
-    let replicas = view.replicas.iter().map(|replica| {
-        let held = view
-            .keys
-            .iter()
-            .zip(&replica.held)
-            .zip(&replica.owns)
-            .filter(|(_, owns)| **owns);
-        let holds = held.map(|((key, held), _)| {
-            (
-                &**key,
-                held.versions()
-                    .iter()
-                    .map(|version| value_json(&version.value))
-                    .collect(),
-            )
-        });
-        ReplicaSummary {
-            holds: holds.collect(),
-            name: &replica.name,
-            status: replica.status.name(),
-        }
-    });
+    let replicas = view
+        .replicas
+        .iter()
+        .map(|replica| summarize_replica(replica, &view.keys));
     ClusterSummary {
         clients: view
             .active_clients()
@@ -112,6 +94,24 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
             .collect(),
         time_s: SimDuration(view.position.at.0).as_secs_f64(),
         verdicts: snapshot.verdicts.iter().map(verdict).collect(),
+    }
+}
+
+fn summarize_replica<'a>(replica: &'a ReplicaView, keys: &'a [Arc<str>]) -> ReplicaSummary<'a> {
+    let mut holds = BTreeMap::new();
+    for ((key, held), owns) in keys.iter().zip(&replica.held).zip(&replica.owns) {
+        if *owns {
+            let values = held
+                .versions()
+                .iter()
+                .map(|version| value_json(&version.value));
+            holds.insert(&**key, values.collect());
+        }
+    }
+    ReplicaSummary {
+        holds,
+        name: &replica.name,
+        status: replica.status.name(),
     }
 }
 
@@ -176,6 +176,21 @@ const MAX_WAIT: SimDuration = SimDuration::secs(3_600);
 /// The body of a request, or why it is no text.
 type TextBody = Result<String, StringRejection>;
 
+/// Returns the script steps that make clients join and leave as they did in the run so far.
+fn joins_and_leaves(snapshot: &Snapshot) -> Vec<String> {
+    let mut steps = Vec::new();
+    for (index, client) in snapshot.view.clients.iter().enumerate() {
+        let name = Json::from(&*client.name);
+        if index >= snapshot.scenario.clients.len() {
+            steps.push(format!("{{join: {{name: {name}}}}}, "));
+        }
+        if client.has_left {
+            steps.push(format!("{{leave: {name}}}, "));
+        }
+    }
+    steps
+}
+
 /// Reads the step `step_name: body` as part of the running preset. A `set` may give several commands.
 fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Vec<Command>> {
     let scenario = &snapshot.scenario;
@@ -194,21 +209,8 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         HttpError::bad_request(format!("That is no {step_name}: {why}."), advice)
     };
     // A `set` may name a client. So the script first repeats all joins and leaves, and each client gets its id.
-    let joins_and_leaves = snapshot
-        .view
-        .clients
-        .iter()
-        .enumerate()
-        .flat_map(|(index, client)| {
-            let name = Json::from(&*client.name);
-            let joins =
-                (index >= scenario.clients.len()).then(|| format!("{{join: {{name: {name}}}}}, "));
-            joins
-                .into_iter()
-                .chain(client.has_left.then(|| format!("{{leave: {name}}}, ")))
-        });
-    let before: Vec<String> = if step_name == "set" {
-        joins_and_leaves.collect()
+    let before = if step_name == "set" {
+        joins_and_leaves(snapshot)
     } else {
         Vec::new()
     };

@@ -52,8 +52,11 @@ const TCP_TIMEOUT_MS: u32 = 30_000;
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Bytes of a head, and of each buffer.
 const MAX_BUFFER: usize = 16 * 1_024;
-/// A client that still sends may miss the last response unless the server reads on, for this time and this many bytes.
-const LINGER_LIMITS: (Duration, u64) = (Duration::from_secs(2), 16 * 1_024 * 1_024);
+/// A client that is still sending may miss the last response if the server closes at once. So the
+/// server keeps reading for this long.
+const LINGER_TIME: Duration = Duration::from_secs(2);
+/// The number of bytes that the server reads at most during [`LINGER_TIME`].
+const LINGER_BYTES: u64 = 16 * 1_024 * 1_024;
 
 /// Serves until the task is dropped. Puts [`PeerLimits`] into the extensions of each request.
 pub(crate) async fn accept(listener: TcpListener, routes: Router) {
@@ -88,18 +91,21 @@ pub(crate) async fn accept(listener: TcpListener, routes: Router) {
         let permit = peer
             .connect()
             .zip(Arc::clone(&permits).try_acquire_owned().ok());
-        let routes = permit.is_some().then(|| routes.clone());
-        let rejection = if permit.is_none() {
-            warn!(peer = %address, "connection refused because too many are open");
-            Arc::clone(&rejection_permits).try_acquire_owned().ok()
-        } else {
+        if let Some(permit) = permit {
             debug!(peer = %address, "connection accepted");
-            None
-        };
-        if permit.is_some() || rejection.is_some() {
+            let routes = routes.clone();
             tokio::spawn(async move {
-                serve_connection(stream, peer, routes).await;
-                drop((permit, rejection));
+                serve_connection(stream, peer, Some(routes)).await;
+                drop(permit);
+            });
+            continue;
+        }
+
+        warn!(peer = %address, "connection refused because too many are open");
+        if let Ok(permit) = Arc::clone(&rejection_permits).try_acquire_owned() {
+            tokio::spawn(async move {
+                serve_connection(stream, peer, None).await;
+                drop(permit);
             });
         }
     }
@@ -117,11 +123,10 @@ fn max_connections() -> usize {
 async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Option<Router>) {
     drop(stream.set_nodelay(true));
     sockets::set_tcp_user_timeout(&stream, TCP_TIMEOUT_MS);
-    let (linger_time, linger_bytes) = LINGER_LIMITS;
     let idle = if routes.is_some() {
         IDLE_TIMEOUT
     } else {
-        linger_time
+        LINGER_TIME
     };
     let routes = routes.map(TowerToHyperService::new);
     let handler = service_fn(|mut request: Request<Incoming>| {
@@ -144,9 +149,9 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
     let mut stream = connection.into_parts().io.into_inner();
     let linger = async {
         stream.shutdown().await?;
-        copy(&mut stream.take(linger_bytes), &mut sink()).await
+        copy(&mut stream.take(LINGER_BYTES), &mut sink()).await
     };
-    drop(timeout(linger_time, linger).await);
+    drop(timeout(LINGER_TIME, linger).await);
 }
 
 fn too_many_connections() -> Response {

@@ -17,10 +17,9 @@ pub(crate) const CONTEXT: HeaderName = HeaderName::from_static("laggard-context"
 /// The header of a response. None if no write led to it.
 pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
     let mut vector = VersionVector::EMPTY;
-    operation
-        .versions()
-        .iter()
-        .for_each(|version| vector.join(&version.history()));
+    for version in operation.versions() {
+        vector.join(&version.history());
+    }
     let entries: BTreeMap<String, u32> = vector
         .entries()
         .map(|(actor, count)| (snapshot.actor_name(actor), count))
@@ -39,12 +38,12 @@ pub(crate) fn parse_context(
         .map_err(|error| HttpError::bad_request(format!("That is no context: {error}."), advice))?;
     let mut known = VersionVector::EMPTY;
     let index = snapshot.view.keys.iter().position(|name| **name == *key);
-    let held = snapshot
-        .view
-        .replicas
-        .iter()
-        .filter_map(|replica| replica.held.get(index?));
-    held.for_each(|held| known.join(&held.history()));
+    for replica in &snapshot.view.replicas {
+        if let Some(held) = index.and_then(|index| replica.held.get(index)) {
+            known.join(&held.history());
+        }
+    }
+
     let actors: BTreeMap<String, NodeId> = known
         .entries()
         .map(|(actor, _)| (snapshot.actor_name(actor), actor))

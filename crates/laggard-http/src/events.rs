@@ -11,7 +11,10 @@ use axum::{
 use futures_util::{StreamExt as _, stream};
 use tokio::time::timeout;
 
-use crate::{news::events_since, service::ServiceState};
+use crate::{
+    news::{EventCursor, events_since},
+    service::ServiceState,
+};
 
 /// An empty comment keeps a silent connection open.
 const KEEP_ALIVE: &[u8] = b":\n\n";
@@ -23,8 +26,12 @@ pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
     let last = headers
         .get("last-event-id")
         .and_then(|id| id.to_str().ok()?.parse().ok());
-    let last = last.unwrap_or(snapshot.view.position.step);
-    let (missed, cursor) = events_since(&snapshot, (last, snapshot.run.generation()));
+    let start = EventCursor {
+        step: last.unwrap_or(snapshot.view.position.step),
+        generation: snapshot.run.generation(),
+    };
+    let (missed, cursor) = events_since(&snapshot, start);
+
     let later = stream::unfold((batches, cursor), |(mut batches, mut cursor)| async move {
         loop {
             match timeout(KEEP_ALIVE_INTERVAL, batches.changed()).await {

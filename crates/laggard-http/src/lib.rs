@@ -1,33 +1,80 @@
-//! The cluster answers HTTP, beside the screen or without one. Each request for a key is a client's operation, and takes as long
-//! as that takes at the speed of the simulation. `docs/http.md` describes the interface for users.
+//! An HTTP interface to a simulated cluster, and the page through which a class takes part by phone.
 //!
-//! ```text
-//! address       the port to listen at, and the addresses for others
-//! server        every address with its handler; openapi describes them
-//!   connections   limits in time, number and size; peer_limits: for one IP address
-//!   request_log   one line of the diagnostic log for each request
-//!   access        codes, and the role that an address needs
-//!     origin        the host that a request names, and the site that it comes from
-//!   admission     places for participants and sessions; place_limits: who gets one, and when it ends
-//!   routes        GET, PUT, PATCH and DELETE of a key
-//!     resource      /users/{id}/profile, /kv/{key}: the key and the format of its value
-//!     context       the header with which a write says what it overwrites
-//!   cluster       the state of the cluster; faults and settings
-//!   events        the log as it grows; news: its text, shared between listeners
-//!   history       the whole run, in the formats of exports
-//!   metrics       the run in numbers
-//!     service       runs the operations of all these in the laboratory
-//!       story         what a class may do while the screen tells a story; each participant's own key
-//!       answer        an operation as headers, or as an error
-//!       problem       the shape of every error
+//! Each request for a key becomes an operation of a client in the simulation, and takes as long as
+//! that operation does. The server describes its own endpoints at `/openapi.json`.
+//!
+//! # Example
+//!
+//! Start the laboratory's actor, open a port with [`listen`], and serve it with [`run`].
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction};
+//! use tokio::io::{AsyncReadExt, AsyncWriteExt};
+//!
+//! # #[tokio::main(flavor = "current_thread")]
+//! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+//! let preset = "{title: Colors, cluster: {replicas: [oslo, lima]}, data: {color: blue}}";
+//! let scenario = laggard_preset::parse("example", preset.as_bytes()).expect("a valid preset");
+//! let options = LaboratoryOptions {
+//!     seed: scenario.seed,
+//!     first_stale_read: StaleReadAction::Ignore,
+//!     clock: ClockState::Running,
+//! };
+//! let (actor, _task) = laggard_lab::spawn(Arc::new(scenario), options);
+//!
+//! let (listener, server) = laggard_http::listen("127.0.0.1:0".parse()?, None, &[])?;
+//! let address = listener.local_addr()?;
+//! tokio::spawn(laggard_http::run(listener, Arc::new(server), actor, Arc::default()));
+//!
+//! let mut stream = tokio::net::TcpStream::connect(address).await?;
+//! let request = "GET /kv/color HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+//! stream.write_all(request.as_bytes()).await?;
+//! let mut response = String::new();
+//! stream.read_to_string(&mut response).await?;
+//! assert!(response.ends_with("blue\n"));
+//! # Ok(())
+//! # }
 //! ```
 //!
-//! Phones of a class have their handlers in `src/classroom/phones`.
+//! # Access
+//!
+//! A server on a loopback address allows every request. Any other server requires a code: the join
+//! code lets students read and write, and the admin code also lets the teacher inject faults.
+//!
+//! # Modules
+//!
+//! All modules are private. A request passes through them from top to bottom.
+//!
+//! ```text
+//! address       opens the port, and finds the addresses that other machines can use
+//! server        maps each path to its handler; openapi describes them
+//!   connections   limits time, number and size; peer_limits does so for each IP address
+//!   request_log   logs one line for each request
+//!   access        checks codes and roles
+//!     origin        checks the Host header, and refuses cross-site requests
+//!   admission     admits participants and sessions; place_limits decides who gets a slot
+//!   routes        GET, PUT, PATCH and DELETE of a key
+//!     resource      maps /users/{id}/profile and /kv/{key} to a key and a value format
+//!     context       the header with which a write names the versions that it overwrites
+//!   cluster       the state of the cluster, faults and settings
+//!   events        the event stream; news formats it once for all listeners
+//!   history       exports the whole run
+//!   metrics       counters for Prometheus
+//!   phones        the page for phones, and its endpoints
+//!     service       performs the operations of all handlers in the laboratory
+//!       story         keeps a class from changing the run while a script plays
+//!       answer        turns an operation into response headers or an error
+//!       problem       the format of every error
+//! ```
 
-pub(crate) mod access;
+#![warn(missing_docs)]
+
+mod access;
 mod address;
-pub(crate) mod admission;
-pub(crate) mod answer;
+mod admission;
+mod answer;
 mod cluster;
 mod connections;
 mod context;
@@ -40,18 +87,18 @@ mod origin;
 mod peer_limits;
 mod phones;
 mod place_limits;
-pub(crate) mod problem;
+mod problem;
 mod request_log;
-pub(crate) mod resource;
+mod resource;
 mod routes;
 mod server;
-pub(crate) mod service;
+mod service;
 mod sockets;
 mod story;
 
-pub use access::parse_join_code;
-pub use address::{listen, parse_address};
+pub use access::{InvalidJoinCode, parse_join_code};
+pub use address::{InvalidAddress, ListenError, listen, parse_address};
 #[cfg(feature = "schema")]
 pub use openapi::generate::generate_openapi;
-pub use origin::parse_host_name;
+pub use origin::{InvalidHostName, parse_host_name};
 pub use server::run;

@@ -8,8 +8,13 @@ use laggard_sim::{RunPosition, SimDuration};
 use serde::Serialize;
 use tokio::{sync::watch, time::sleep};
 
-/// How far a listener has read: the last step, and the timeline's generation.
-pub(crate) type EventCursor = (u64, u64);
+/// The point up to which a listener has received the events.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct EventCursor {
+    pub(crate) step: u64,
+    /// The generation of the timeline, which changes when its past does.
+    pub(crate) generation: u64,
+}
 
 /// The newest events. Most listeners have read up to `since` and get `text` as it is.
 #[derive(Debug, Clone, Default)]
@@ -45,10 +50,8 @@ pub(crate) async fn publish_events(
 }
 
 /// The events after the cursor, oldest first, and the new cursor.
-pub(crate) fn events_since(
-    snapshot: &Snapshot,
-    (step, generation): EventCursor,
-) -> (Bytes, EventCursor) {
+pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, EventCursor) {
+    let EventCursor { step, generation } = cursor;
     let now = snapshot.view.position;
     let mut text = String::new();
     let mut since = step;
@@ -70,7 +73,11 @@ pub(crate) fn events_since(
         let category = serde_json::to_value(line.category).unwrap_or_default();
         text += &format_event(category.as_str().unwrap_or_default(), line.at, &line.text);
     }
-    (text.into(), (now.step, snapshot.run.generation()))
+    let until = EventCursor {
+        step: now.step,
+        generation: snapshot.run.generation(),
+    };
+    (text.into(), until)
 }
 
 /// The `data` of a server-sent event.

@@ -36,18 +36,32 @@ pub(crate) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<(
     Ok(())
 }
 
-/// Checks a name for `--host`, with or without a port, and puts it into small letters.
-pub fn parse_host_name(text: &str) -> Result<String, String> {
-    let example = "a host is a name or an address, with a port if clients use another one: laggard, lab.local:9000";
-    parse_authority(text)
-        .map(|host| host.as_str().to_ascii_lowercase())
-        .ok_or_else(|| example.to_owned())
+/// The error for a text that is not a host name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "a host is a name or an address, with a port if clients use another one: laggard, \
+     lab.local:9000"
+)]
+pub struct InvalidHostName;
+
+/// Validates a further name of the server for [`listen`](crate::listen), and returns it in
+/// lowercase.
+///
+/// # Errors
+///
+/// Fails unless `text` is a host name or an IP address, optionally followed by a port.
+pub fn parse_host_name(text: &str) -> Result<String, InvalidHostName> {
+    let host = parse_authority(text).ok_or(InvalidHostName)?;
+    Ok(host.as_str().to_ascii_lowercase())
 }
 
 fn parse_host(headers: &HeaderMap) -> Option<Authority> {
     let mut lines = headers.get_all(header::HOST).iter();
-    let only = lines.next().filter(|_| lines.next().is_none())?;
-    parse_authority(only.to_str().ok()?)
+    let first = lines.next()?;
+    if lines.next().is_some() {
+        return None;
+    }
+    parse_authority(first.to_str().ok()?)
 }
 
 /// A host and perhaps a port, without a user.
@@ -143,10 +157,10 @@ mod tests {
             ("127.0.0.1:x", None, [400, 400]),
             ("", None, [400, 400]),
         ] {
-            let request = Request::get("/kv/x").header(header::HOST, host);
-            let request = origin
-                .into_iter()
-                .fold(request, |request, it| request.header(header::ORIGIN, it));
+            let mut request = Request::get("/kv/x").header(header::HOST, host);
+            if let Some(origin) = origin {
+                request = request.header(header::ORIGIN, origin);
+            }
             let (request, ()) = request.body(()).expect("a request").into_parts();
             let status = |server| {
                 check_origin(&request, server)

@@ -197,7 +197,7 @@ mod tests {
             (0..1_000)
                 .take_while(|_| !peer.exceeds_rate_limit(sender, || participant))
                 .last()
-                .map(|it| it + 1)
+                .map(|index| index + 1)
         };
         assert_eq!(allowed(Stranger, None), Some(MAX_REQUESTS));
         assert_eq!(

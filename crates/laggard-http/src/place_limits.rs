@@ -110,7 +110,8 @@ impl PlaceLimits {
     pub(crate) fn make_room<'a>(
         &self,
         class: &'a ClassState,
-        (address, kind): (Option<IpAddr>, PlaceKind),
+        address: Option<IpAddr>,
+        kind: PlaceKind,
         room: ClusterRoom,
     ) -> Result<Option<ClassPlace<'a>>, PlaceRefusal> {
         self.check(address, RunResource::FormerClient(kind))?;
@@ -191,7 +192,9 @@ impl PlaceLimits {
             } else {
                 PARTICIPANT_SECS
             };
-            if let Some(address) = place.address.filter(|_| !activity.is_used) {
+            if !activity.is_used
+                && let Some(address) = place.address
+            {
                 let newer = unused.entry(address).or_default();
                 if *newer >= FEW_PLACES {
                     lifetime = UNUSED_SECS;
@@ -213,9 +216,11 @@ impl PlaceLimits {
             .filter(|activity| !activity.is_busy())
         {
             None => (PlaceUsage::Active, u64::MAX),
-            Some(it) if !it.is_used => (PlaceUsage::Unused, it.last_seen),
-            Some(it) if self.now - it.last_seen > IDLE_SECS => (PlaceUsage::Idle, it.last_seen),
-            Some(it) => (PlaceUsage::Active, it.last_seen),
+            Some(activity) if !activity.is_used => (PlaceUsage::Unused, activity.last_seen),
+            Some(activity) if self.now - activity.last_seen > IDLE_SECS => {
+                (PlaceUsage::Idle, activity.last_seen)
+            }
+            Some(activity) => (PlaceUsage::Active, activity.last_seen),
         }
     }
 }
@@ -287,11 +292,9 @@ mod tests {
 
         fn gives_way(&self, host: u8, room: ClusterRoom) -> Result<Option<usize>, PlaceRefusal> {
             let class = self.class.state();
-            let place = self.limits.make_room(
-                &class,
-                (Some(address(host)), PlaceKind::Participant),
-                room,
-            )?;
+            let place =
+                self.limits
+                    .make_room(&class, Some(address(host)), PlaceKind::Participant, room)?;
             Ok(place.map(|place| place.secret.parse().expect("a number")))
         }
 
@@ -299,10 +302,9 @@ mod tests {
         fn wait(&mut self, seconds: u64) -> usize {
             for _ in 0..=seconds / REFILL_SECS {
                 let class = self.class.state();
-                self.limits
-                    .advance(&class)
-                    .iter()
-                    .for_each(|place| self.class.leave(place.secret));
+                for place in self.limits.advance(&class) {
+                    self.class.leave(place.secret);
+                }
             }
             self.class.state().places().count()
         }
@@ -359,7 +361,9 @@ mod tests {
     fn an_address_that_joins_and_leaves_without_end_is_slowed_down() {
         let mut test = TestClass::default();
         let resource = RunResource::FormerClient(PlaceKind::Participant);
-        (0..100).for_each(|_| test.limits.spend(Some(address(1)), resource));
+        for _ in 0..100 {
+            test.limits.spend(Some(address(1)), resource);
+        }
         assert_eq!(
             test.gives_way(1, ClusterRoom::Free),
             Err(PlaceRefusal::Exhausted(resource))

@@ -69,9 +69,18 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
     all.map(|(path, handlers)| (format!("/{path}"), handlers))
 }
 
-/// Serves until the task is dropped.
+/// Serves HTTP on `listener` until the future is dropped.
+///
+/// `listener` and `server` come from [`listen`](crate::listen). Operations go to the actor behind
+/// `handle`, and phones join `class`.
+///
+/// # Errors
+///
+/// Fails at the start if tokio cannot take over the listener, or if the operating system provides no
+/// random numbers.
 pub async fn run(
-    (listener, server): (TcpListener, Arc<ServerInfo>),
+    listener: TcpListener,
+    server: Arc<ServerInfo>,
     handle: ActorHandle,
     class: Arc<Classroom>,
 ) -> io::Result<()> {
@@ -91,30 +100,57 @@ pub async fn run(
         class,
         pass,
     });
+    accept(listener, router(service, control)).await;
+    Ok(())
+}
+
+/// Returns all routes with their middleware. The layer that is added last sees a request first.
+fn router(service: Arc<ClusterService>, control: Arc<AccessControl>) -> Router {
     let sessions = middleware::from_fn_with_state(Arc::clone(&service), attach_session);
-    let routes = endpoints()
-        .fold(Router::new(), |router, (path, handlers)| {
-            // Only the addresses of keys have a parameter.
-            let is_key = path.contains('{');
-            router.route(&path, if is_key { handlers.route_layer(sessions.clone()) } else { handlers })
-        })
+    let mut router = Router::new();
+    for (path, mut handlers) in endpoints() {
+        // Only the paths of keys have a parameter.
+        if path.contains('{') {
+            handlers = handlers.route_layer(sessions.clone());
+        }
+        router = router.route(&path, handlers);
+    }
+
+    router
         .route("/openapi.json", get(openapi::get_document))
-        .fallback(async || {
-            let advice = "See /openapi.json, or begin with /kv/KEY and /state.";
-            HttpError::new(StatusCode::NOT_FOUND, "This address does not exist.", advice)
-        })
-        .method_not_allowed_fallback(async || {
-            let advice = "GET reads a value, PUT writes it (curl -X PUT -d ...), POST changes the cluster (curl -d ...).";
-            HttpError::new(StatusCode::METHOD_NOT_ALLOWED, "That address takes another method.", advice)
-        })
-        .layer(middleware::from_fn_with_state(Arc::clone(&service), track_participant))
-        .layer(middleware::from_fn_with_state(Arc::clone(&service), keep_class))
+        .fallback(async || not_found())
+        .method_not_allowed_fallback(async || method_not_allowed())
+        .layer(middleware::from_fn_with_state(
+            Arc::clone(&service),
+            track_participant,
+        ))
+        .layer(middleware::from_fn_with_state(
+            Arc::clone(&service),
+            keep_class,
+        ))
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(control, authorize))
         .layer(middleware::from_fn(log_request))
-        .with_state(service);
-    accept(listener, routes).await;
-    Ok(())
+        .with_state(service)
+}
+
+fn not_found() -> HttpError {
+    let advice = "See /openapi.json, or begin with /kv/KEY and /state.";
+    HttpError::new(
+        StatusCode::NOT_FOUND,
+        "This address does not exist.",
+        advice,
+    )
+}
+
+fn method_not_allowed() -> HttpError {
+    let advice = "GET reads a value, PUT writes it (curl -X PUT -d ...), POST changes the cluster \
+                  (curl -d ...).";
+    HttpError::new(
+        StatusCode::METHOD_NOT_ALLOWED,
+        "That address takes another method.",
+        advice,
+    )
 }
 
 /// A name, a vote or a session is in the journal before its answer goes out.

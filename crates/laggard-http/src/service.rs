@@ -108,16 +108,15 @@ impl ClusterService {
         let command_sources =
             ["phone", "GET", "PUT", "PATCH", "DELETE"].map(|word| CommandSource::Key(word.into()));
         tokio::spawn(publish_events(handle.snapshots.clone(), events.clone()));
-        let (copy_operations, place_limits, admission_lock, replay_lock) = Default::default();
         Self {
             handle,
             clock_mode,
             class,
-            copy_operations,
+            copy_operations: CopyOperations::default(),
             events,
-            place_limits,
-            admission_lock,
-            replay_lock,
+            place_limits: std::sync::Mutex::default(),
+            admission_lock: Mutex::default(),
+            replay_lock: Mutex::default(),
             command_sources,
         }
     }
@@ -134,8 +133,8 @@ impl ClusterService {
     }
 
     pub(crate) async fn has_key(&self, key: &str) -> bool {
-        let is_in = |snapshot: &Snapshot| snapshot.view.keys.iter().any(|known| **known == *key);
-        is_in(&self.snapshot()) || is_in(&*self.handle.fresh_snapshot().await)
+        contains_key(&self.snapshot(), key)
+            || contains_key(&*self.handle.fresh_snapshot().await, key)
     }
 
     pub(crate) async fn run_operation(
@@ -172,9 +171,10 @@ impl ClusterService {
                     HttpError::bad_request(format!("That level cannot be: {unfit}."), advice)
                 })?;
         }
+
         let access = self.snapshot().script.phones;
         if let Some(operation) =
-            story::operation_for_copy(caller, (key, &action), access, &self.class.state())?
+            story::operation_for_copy(caller, key, &action, access, &self.class.state())?
         {
             return self
                 .run_in_copy(CopyCall {
@@ -184,15 +184,11 @@ impl ClusterService {
                 })
                 .await;
         }
-        let is_new_key = || {
-            !self
-                .snapshot()
-                .view
-                .keys
-                .iter()
-                .any(|known| **known == *key)
-        };
-        if address.is_some() && operation == OperationKind::Write && is_new_key() {
+
+        if address.is_some()
+            && operation == OperationKind::Write
+            && !contains_key(&self.snapshot(), key)
+        {
             let mut limits = self.place_limits();
             limits.check(address, RunResource::Key)?;
             limits.spend(address, RunResource::Key);
@@ -205,35 +201,21 @@ impl ClusterService {
             // The owner of a phone sees that the clock is paused.
             ClockMode::WallClock => PausedClockPolicy::Wait,
         };
-        let key = key.into();
-        let caller = caller.kind;
         let call = ExternalCall {
             client,
             participant,
             at,
-            key,
+            key: key.into(),
             action,
             level,
             when_paused,
             cause,
-            caller,
+            caller: caller.kind,
         };
-        let call = self.handle.call(call);
+
         let operation = match max_wait {
-            Some(time) => {
-                let mut snapshots = self.handle.snapshots.clone();
-                let runs = |it: &Arc<Snapshot>| {
-                    when_paused == PausedClockPolicy::Advance || it.is_running()
-                };
-                timeout(time, snapshots.wait_for(runs))
-                    .await
-                    .map_err(|_| CallError::ClockPaused)?
-                    .ok();
-                timeout(time, call)
-                    .await
-                    .map_err(|_| answer::timeout_error(time, operation))??
-            }
-            None => call.await?,
+            Some(limit) => self.call_within(call, limit).await?,
+            None => self.handle.call(call).await?,
         };
         let headers = answer::headers(&operation, &self.snapshot())?;
         Ok(CompletedOperation {
@@ -241,6 +223,26 @@ impl ClusterService {
             headers,
             is_from_copy: false,
         })
+    }
+
+    /// Waits up to `limit` for the clock to run, and then up to `limit` for the answer to `call`.
+    async fn call_within(&self, call: ExternalCall, limit: Duration) -> HttpResult<RunOperation> {
+        if call.when_paused != PausedClockPolicy::Advance {
+            let mut snapshots = self.handle.snapshots.clone();
+            let is_running = |snapshot: &Arc<Snapshot>| snapshot.is_running();
+            if timeout(limit, snapshots.wait_for(is_running))
+                .await
+                .is_err()
+            {
+                return Err(CallError::ClockPaused.into());
+            }
+        }
+
+        let kind = call.action.kind();
+        match timeout(limit, self.handle.call(call)).await {
+            Ok(result) => Ok(result?),
+            Err(_) => Err(answer::timeout_error(limit, kind)),
+        }
     }
 
     async fn run_in_copy(&self, call: CopyCall) -> HttpResult<CompletedOperation> {
@@ -392,6 +394,10 @@ impl RequestContext {
     }
 }
 
+fn contains_key(snapshot: &Snapshot, key: &str) -> bool {
+    snapshot.view.keys.iter().any(|known| **known == *key)
+}
+
 /// A client behind a load balancer without sticky sessions: each request goes to the next replica.
 fn new_client(name: &str, at: NodeId) -> ClientSpec {
     let mut client = ClientSpec::new(name, at);
@@ -419,17 +425,14 @@ fn parse_replica<'a>(
     name: &str,
     names: impl Iterator<Item = &'a str> + Clone,
 ) -> HttpResult<NodeId> {
-    names
-        .clone()
-        .position(|known| known == name)
-        .map(NodeId::at)
-        .ok_or_else(|| {
-            let advice = match nearest(name, names.clone()) {
-                Some(near) => format!("Did you mean {near}?"),
-                None => format!("There are: {}.", names.collect::<Vec<_>>().join(", ")),
-            };
-            HttpError::bad_request("No replica has that name.", advice)
-        })
+    if let Some(index) = names.clone().position(|known| known == name) {
+        return Ok(NodeId::at(index));
+    }
+    let advice = match nearest(name, names.clone()) {
+        Some(near) => format!("Did you mean {near}?"),
+        None => format!("There are: {}.", names.collect::<Vec<_>>().join(", ")),
+    };
+    Err(HttpError::bad_request("No replica has that name.", advice))
 }
 
 fn parse_level(name: &str) -> HttpResult<ConsistencyLevel> {

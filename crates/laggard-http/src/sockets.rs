@@ -8,7 +8,7 @@ pub(crate) fn raise_file_limit(wanted: u64) -> u64 {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
     let limit = getrlimit(Resource::Nofile);
-    let more = limit.maximum.map_or(wanted, |most| most.min(wanted));
+    let more = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
     if limit.current.is_some_and(|files| files < more) {
         let _ = setrlimit(
             Resource::Nofile,

@@ -26,7 +26,8 @@ pub(crate) struct Caller {
 /// The operation for a copy of the run; `None` if the run itself performs it. `access` is that of the present moment.
 pub(crate) fn operation_for_copy(
     caller: Caller,
-    (key, action): (&str, &KeyOperation),
+    key: &str,
+    action: &KeyOperation,
     access: PhoneAccess,
     class: &Arc<ClassState>,
 ) -> HttpResult<Option<CopyOperation>> {

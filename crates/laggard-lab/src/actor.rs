@@ -15,6 +15,7 @@
 
 use std::{sync::Arc, time::Duration};
 
+use laggard_preset::files::describe_io_error;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
     RunPosition, SimDuration, SimTime,
@@ -47,12 +48,14 @@ pub struct ActorHandle {
 
 type Responder<T> = oneshot::Sender<Result<T, CallError>>;
 
-/// The result of a call, with the position of its command if that is a write.
-type CallAnswer = (
-    Responder<RunOperation>,
-    Option<RunPosition>,
-    Result<RunOperation, CallError>,
-);
+/// The result of a call, which has not been sent to the caller yet.
+#[derive(Debug)]
+struct CallAnswer {
+    responder: Responder<RunOperation>,
+    /// The position of the call's command, if it is a write that the journal must contain.
+    write: Option<RunPosition>,
+    result: Result<RunOperation, CallError>,
+}
 
 /// A request with a sender that waits for the result.
 #[derive(Debug)]
@@ -128,10 +131,11 @@ impl ActorHandle {
         self.requests
             .send(LaboratoryRequest::Wait(span))
             .map_err(|_| CallError::Closed)?;
-        let is_there =
-            |it: &Arc<Snapshot>| it.view.position.at >= end && it.clock == ClockState::Stopped;
+        let has_arrived = |snapshot: &Arc<Snapshot>| {
+            snapshot.view.position.at >= end && snapshot.clock == ClockState::Stopped
+        };
         self.snapshots
-            .wait_for(is_there)
+            .wait_for(has_arrived)
             .await
             .map_err(|_| CallError::Closed)?;
         Ok(())
@@ -185,18 +189,16 @@ pub fn spawn_with_journal(
         "actor started"
     );
     let mut actor = Actor::new(Laboratory::in_slices(scenario, start), journal);
-    let (requests, inbox) = mpsc::unbounded_channel();
-    let (messages, questions) = mpsc::unbounded_channel();
+    let (requests, request_receiver) = mpsc::unbounded_channel();
+    let (messages, message_receiver) = mpsc::unbounded_channel();
     let (publish, snapshots) = watch::channel(Arc::new(actor.laboratory.snapshot()));
-    let task = tokio::spawn(actor.run(inbox, questions, publish));
-    (
-        ActorHandle {
-            requests,
-            messages,
-            snapshots,
-        },
-        task,
-    )
+    let task = tokio::spawn(actor.run(request_receiver, message_receiver, publish));
+    let handle = ActorHandle {
+        requests,
+        messages,
+        snapshots,
+    };
+    (handle, task)
 }
 
 /// Maps wall time to virtual time, from an anchor on.
@@ -307,11 +309,11 @@ impl Actor {
                         return;
                     };
                     self.catch_up_fully();
-                    let mut shows = self.handle(request);
+                    let mut must_publish = self.handle(request);
                     while let Ok(request) = requests.try_recv() {
-                        shows |= self.handle(request);
+                        must_publish |= self.handle(request);
                     }
-                    shows
+                    must_publish
                 }
                 Some(message) = messages.recv() => self.receive_all(message, &mut messages, &mut requests),
                 Ok(()) = class.changed() => {
@@ -349,34 +351,35 @@ impl Actor {
         requests: &mut mpsc::UnboundedReceiver<LaboratoryRequest>,
     ) -> bool {
         self.catch_up_fully();
-        let mut shows = false;
+        let mut must_publish = false;
         let mut next = Some(first);
         while let Some(message) = next {
             // A screen on another thread may have sent a request just before this message.
             while let Ok(request) = requests.try_recv() {
-                shows |= self.handle(request);
+                must_publish |= self.handle(request);
             }
-            shows |= self.receive(message);
+            must_publish |= self.receive(message);
             next = messages.try_recv().ok();
         }
-        shows
+        must_publish
     }
 
     fn send_results(&mut self) {
         self.collect_call_results();
-        // The sender may not wait any more.
-        for (responder, write, result) in self.answers.drain(..) {
-            let is_lost =
-                result.is_ok() && write.is_some_and(|write| !self.journal.has_kept(write));
-            drop(responder.send(if is_lost {
-                Err(CallError::NotKept)
-            } else {
-                result
-            }));
+
+        // Sending fails if the caller has stopped waiting, which is harmless.
+        for mut answer in self.answers.drain(..) {
+            let is_missing_from_journal = answer
+                .write
+                .is_some_and(|write| !self.journal.has_kept(write));
+            if answer.result.is_ok() && is_missing_from_journal {
+                answer.result = Err(CallError::NotKept);
+            }
+            drop(answer.responder.send(answer.result));
         }
-        self.command_results
-            .drain(..)
-            .for_each(|(responder, result)| drop(responder.send(result)));
+        for (responder, result) in self.command_results.drain(..) {
+            drop(responder.send(result));
+        }
     }
 
     fn publish(&mut self, publish: &watch::Sender<Arc<Snapshot>>) {
@@ -407,12 +410,12 @@ impl Actor {
         if !is_frame {
             debug!(request = %<&str>::from(&request), "request received");
         }
-        let shows = !is_frame || self.may_publish_frame();
+        let must_publish = !is_frame || self.may_publish_frame();
         self.next_frame_by = None;
         drop(self.laboratory.handle(request));
         self.apply_clock_change();
         self.fast_forward();
-        shows
+        must_publish
     }
 
     /// Returns false during a burst of calls if the last snapshot is still new enough.
@@ -437,30 +440,18 @@ impl Actor {
     fn receive(&mut self, message: ActorMessage) -> bool {
         message.log();
         let clients = self.client_count();
-        let shows = match message {
+        let must_publish = match message {
             ActorMessage::Call(call, responder) => {
-                self.last_call = Some(wall());
-                // Reads go on while the disk is full: a kill would lose none of their effects that anybody was promised.
-                let room = if call.action == KeyOperation::Read {
-                    Ok(())
-                } else {
-                    self.reserve_journal()
-                };
-                match room.and_then(|()| self.laboratory.submit_call(call)) {
-                    Ok(pending) => self.pending_calls.push((pending, responder)),
-                    Err(why) => self.answers.push((responder, None, Err(why))),
-                }
+                self.submit_call(call, responder);
                 self.client_count() != clients
             }
             ActorMessage::CopyCall(call, responder) => {
-                let writes = matches!(&call.operation, CopyOperation::OwnKey { action, .. } if *action != KeyOperation::Read);
-                let room = if writes {
-                    self.reserve_journal()
-                } else {
-                    Ok(())
-                };
-                let result = room.and_then(|()| self.laboratory.answer_from_copy(call));
-                self.answers.push((responder, None, result));
+                let result = self.answer_from_copy(call);
+                self.answers.push(CallAnswer {
+                    responder,
+                    write: None,
+                    result,
+                });
                 false
             }
             ActorMessage::Commands(commands, cause, responder) => {
@@ -494,13 +485,41 @@ impl Actor {
             }
         };
         self.apply_clock_change();
-        shows
+        must_publish
+    }
+
+    fn submit_call(&mut self, call: ExternalCall, responder: Responder<RunOperation>) {
+        self.last_call = Some(wall());
+
+        // Reads continue while the disk is full, because they promise no durability.
+        let reserved = if call.action == KeyOperation::Read {
+            Ok(())
+        } else {
+            self.reserve_journal()
+        };
+        match reserved.and_then(|()| self.laboratory.submit_call(call)) {
+            Ok(pending) => self.pending_calls.push((pending, responder)),
+            Err(error) => self.answers.push(CallAnswer {
+                responder,
+                write: None,
+                result: Err(error),
+            }),
+        }
+    }
+
+    fn answer_from_copy(&mut self, call: CopyCall) -> Result<RunOperation, CallError> {
+        if let CopyOperation::OwnKey { action, .. } = &call.operation
+            && *action != KeyOperation::Read
+        {
+            self.reserve_journal()?;
+        }
+        self.laboratory.answer_from_copy(call)
     }
 
     fn reserve_journal(&mut self) -> Result<(), CallError> {
         self.journal
             .reserve(&mut self.laboratory)
-            .map_err(CallError::DiskFull)
+            .map_err(|error| CallError::DiskFull(describe_io_error(&error)))
     }
 
     fn client_count(&self) -> usize {
@@ -510,18 +529,18 @@ impl Actor {
     /// Lets time pass for calls that do not wait for the clock, for at most a slice.
     fn run_for_callers(&mut self) {
         let end = wall() + SLICE_TIME;
-        while self.has_impatient_call() && wall() < end {
+        while self.has_clock_advancing_call() && wall() < end {
             self.collect_call_results();
-            if self.has_impatient_call() && !self.laboratory.run_next_event() {
-                self.pending_calls
-                    .iter_mut()
-                    .for_each(|(call, _)| call.give_up());
+            if self.has_clock_advancing_call() && !self.laboratory.run_next_event() {
+                for (call, _) in &mut self.pending_calls {
+                    call.give_up();
+                }
             }
         }
         self.apply_clock_change();
     }
 
-    fn has_impatient_call(&self) -> bool {
+    fn has_clock_advancing_call(&self) -> bool {
         self.pending_calls
             .iter()
             .any(|(call, _)| call.advances_clock())
@@ -530,9 +549,11 @@ impl Actor {
     fn collect_call_results(&mut self) {
         for (call, responder) in std::mem::take(&mut self.pending_calls) {
             match self.laboratory.call_result(&call) {
-                Some(result) => self
-                    .answers
-                    .push((responder, call.write_position(), result)),
+                Some(result) => self.answers.push(CallAnswer {
+                    responder,
+                    write: call.write_position(),
+                    result,
+                }),
                 None => self.pending_calls.push((call, responder)),
             }
         }
@@ -579,7 +600,7 @@ impl Actor {
     fn wake_at(&self) -> Option<Instant> {
         let is_diagnosing = self.publish_due.is_none() && self.laboratory.is_diagnosing();
         let is_travelling = self.laboratory.fast_forward_to().is_some();
-        if is_travelling || self.behind || is_diagnosing || self.has_impatient_call() {
+        if is_travelling || self.behind || is_diagnosing || self.has_clock_advancing_call() {
             return Some(wall());
         }
         let next = match self.publish_due {
@@ -595,7 +616,10 @@ impl Actor {
         }
         let VirtualClock { wall, at, speed } = self.clock;
         let next = next.map(|next| (wall + speed.wall_duration(next.since(at))).max(earliest));
-        next.into_iter().chain(self.publish_due).min()
+        match (next, self.publish_due) {
+            (Some(event), Some(publication)) => Some(event.min(publication)),
+            (event, publication) => event.or(publication),
+        }
     }
 
     /// Performs a slice of the steps due by `until`. Returns true if more are due.

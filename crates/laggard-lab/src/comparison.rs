@@ -8,19 +8,19 @@
 
 pub(crate) mod command_replay;
 pub(crate) mod command_timing;
-pub(crate) mod command_translation;
 mod difference;
 
 use std::{mem::discriminant, sync::Arc};
 
 use difference::DifferenceWatch;
 use laggard_preset::WithChanges as _;
-use laggard_run::{CommandSource, Timeline};
+use laggard_run::{CannotTravel, CommandSource, Timeline};
 use laggard_sim::{
-    KeyId, RunPosition, SimTime,
+    CommandError, KeyId, RunPosition, SimTime,
     action::{Command, SettingChange},
     scenario::{PresetChange, Scenario},
 };
+use thiserror::Error;
 
 use crate::{
     ClockState, Snapshot,
@@ -60,6 +60,28 @@ impl CompareWith {
     }
 }
 
+/// The reason why a comparison cannot start.
+#[derive(Debug, Error)]
+pub(crate) enum ComparisonError {
+    #[error("the other run cannot begin: {0}")]
+    BeginningForgotten(CannotTravel),
+    #[error("there is no such branch")]
+    NoSuchBranch,
+    #[error("{}", command_error_text(.0))]
+    SettingRefused(CommandError),
+    #[error("{reason}")]
+    InvalidChange { reason: String },
+}
+
+/// The state of the main run when the other run last caught up with it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct FollowedState {
+    position: RunPosition,
+    generation: u64,
+    applied_commands: usize,
+}
+
+/// The other run of a comparison.
 #[derive(Debug)]
 pub(crate) struct ComparisonRun {
     replay: CommandReplay,
@@ -72,8 +94,7 @@ pub(crate) struct ComparisonRun {
     beginning: RunPosition,
     /// True while the other run is on its way to the playhead of the line. Meanwhile the time of the line stands still.
     pub(crate) lags: bool,
-    /// The playhead, the line and its commands when the other run last reached them.
-    followed: Option<(RunPosition, u64, usize)>,
+    followed: Option<FollowedState>,
     cache: SnapshotCache,
     differences: DifferenceWatch,
 }
@@ -91,32 +112,32 @@ fn refusal(repeated: &RepeatedCommand) -> Option<String> {
 }
 
 impl ComparisonRun {
-    /// # Errors
-    ///
-    /// Says why the other run cannot begin.
+    /// Starts the run that `with` describes. `main_run` is the main run.
     pub(crate) fn new(
-        line: &Timeline,
+        main_run: &Timeline,
         scenario: &Arc<Scenario>,
         with: CompareWith,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, ComparisonError> {
         if let (Some(pruned), CompareWith::Setting(_) | CompareWith::Change(_)) =
-            (line.pruned(), &with)
+            (main_run.pruned(), &with)
         {
-            return Err(format!("the other run cannot begin: {pruned}"));
+            return Err(ComparisonError::BeginningForgotten(pruned));
         }
         let run = match &with {
-            CompareWith::Branch(index) => line.branch(*index).ok_or("there is no such branch")?,
+            CompareWith::Branch(index) => main_run
+                .branch(*index)
+                .ok_or(ComparisonError::NoSuchBranch)?,
             CompareWith::Setting(setting) => {
-                let mut run = Timeline::new(Arc::clone(scenario), line.seed());
+                let mut run = Timeline::new(Arc::clone(scenario), main_run.seed());
                 run.apply(Command::Set(setting.clone()), CommandSource::Program)
-                    .map_err(|refused| command_error_text(&refused))?;
+                    .map_err(ComparisonError::SettingRefused)?;
                 run
             }
             CompareWith::Change(change) => {
                 let changed = scenario
                     .with_changes(&change.set)
-                    .map_err(|error| error.to_string())?;
-                Timeline::new(Arc::new(changed), line.seed())
+                    .map_err(|reason| ComparisonError::InvalidChange { reason })?;
+                Timeline::new(Arc::new(changed), main_run.seed())
             }
         };
         Ok(Self {
@@ -124,7 +145,7 @@ impl ComparisonRun {
             replay: CommandReplay::new(run),
             with,
             waits_until: None,
-            beginning: line.beginning(),
+            beginning: main_run.beginning(),
             lags: false,
             followed: None,
             cache: SnapshotCache::default(),
@@ -133,44 +154,57 @@ impl ComparisonRun {
     }
 
     /// The setting or the change in which the other run differs; `None` for a branch.
+    #[cfg(feature = "reload")]
     pub(crate) fn difference(&self) -> Option<CompareWith> {
-        Some(self.with.clone()).filter(|with| !matches!(with, CompareWith::Branch(_)))
+        match self.with {
+            CompareWith::Branch(_) => None,
+            CompareWith::Setting(_) | CompareWith::Change(_) => Some(self.with.clone()),
+        }
     }
 
     /// True if the line has forgotten the common past.
-    pub(crate) fn is_over(&self, line: &Timeline) -> bool {
-        self.beginning != line.beginning()
+    pub(crate) fn is_over(&self, main_run: &Timeline) -> bool {
+        self.beginning != main_run.beginning()
     }
 
     /// The time of the next event of the other run; `None` if no event will change the picture.
     pub(crate) fn wakes_at(&self) -> Option<SimTime> {
-        let quiet = !self.replay.run.is_in_past() && quiescence::is_quiescent(&self.replay.run);
-        self.replay
-            .run
-            .next_at()
-            .filter(|_| !quiet)
-            .into_iter()
-            .chain(self.waits_until)
-            .min()
+        let run = &self.replay.run;
+        let is_idle = !run.is_in_past() && quiescence::is_quiescent(run);
+        let next_event = if is_idle { None } else { run.next_at() };
+        match (next_event, self.waits_until) {
+            (Some(event), Some(command)) => Some(event.min(command)),
+            (event, command) => event.or(command),
+        }
     }
 
     /// Brings the other run towards the playhead of the line, by at most `steps` steps. Returns true once it is there.
-    pub(crate) fn follow(&mut self, line: &Timeline, mut steps: usize) -> bool {
-        let now = (line.position(), line.generation(), line.applied_commands());
+    pub(crate) fn follow(&mut self, main_run: &Timeline, mut steps: usize) -> bool {
+        let now = FollowedState {
+            position: main_run.position(),
+            generation: main_run.generation(),
+            applied_commands: main_run.applied_commands(),
+        };
         if self.followed == Some(now) {
             self.lags = false;
             return true;
         }
-        let before = (self.replay.run.position(), self.replay.run.generation());
+
+        let position_before = self.replay.run.position();
+        let generation_before = self.replay.run.generation();
         let is_there = match self.with {
-            CompareWith::Branch(_) => self.follow_branch(line, &mut steps),
+            CompareWith::Branch(_) => self.follow_branch(main_run, &mut steps),
             CompareWith::Setting(_) | CompareWith::Change(_) => {
-                self.repeat_commands(line, &mut steps)
+                self.repeat_commands(main_run, &mut steps)
             }
         };
-        let has_gone_back =
-            self.replay.run.position() < before.0 || self.replay.run.generation() != before.1;
-        if has_gone_back || self.followed.is_some_and(|(_, line, _)| line != now.1) {
+
+        let has_gone_back = self.replay.run.position() < position_before
+            || self.replay.run.generation() != generation_before;
+        let has_new_past = self
+            .followed
+            .is_some_and(|followed| followed.generation != now.generation);
+        if has_gone_back || has_new_past {
             self.cache.forget_past();
         }
         if is_there {
@@ -181,14 +215,14 @@ impl ComparisonRun {
     }
 
     /// Returns a sentence if the runs have just begun to differ in a client's answer.
-    pub(crate) fn new_difference(&mut self, line: &Timeline) -> Option<String> {
-        self.differences.look(line, &self.replay.run)
+    pub(crate) fn new_difference(&mut self, main_run: &Timeline) -> Option<String> {
+        self.differences.look(main_run, &self.replay.run)
     }
 
     /// The progress on the way to the playhead, in percent.
-    pub(crate) fn progress(&self, line: &Timeline) -> u64 {
+    pub(crate) fn progress(&self, main_run: &Timeline) -> u64 {
         let there = self.replay.run.position().at.0;
-        let here = line.position().at.0;
+        let here = main_run.position().at.0;
         (u128::from(there) * 100 / u128::from(here.max(1)))
             .try_into()
             .unwrap_or(100)
@@ -196,26 +230,26 @@ impl ComparisonRun {
 
     pub(crate) fn snapshot(
         &mut self,
-        line: &Timeline,
+        main_run: &Timeline,
         focus: KeyId,
         clock: ClockState,
     ) -> Comparison {
         let refused = self.replay.repeated.iter().filter_map(refusal).collect();
         let kind = match &self.with {
             CompareWith::Branch(_) => ComparisonKind::Branch {
-                fork_point: self.fork_point(line),
+                fork_point: self.fork_point(main_run),
                 branch_end: self.end,
             },
             CompareWith::Setting(_) => ComparisonKind::Changed {
                 change: None,
                 refused,
             },
-            CompareWith::Change(it) => ComparisonKind::Changed {
-                change: Some(it.description.clone()),
+            CompareWith::Change(change) => ComparisonKind::Changed {
+                change: Some(change.description.clone()),
                 refused,
             },
         };
-        let missing = line
+        let missing = main_run
             .applied_commands()
             .saturating_sub(self.replay.repeated.len());
         let other = Snapshot {
@@ -225,39 +259,43 @@ impl ComparisonRun {
         Comparison {
             other,
             kind,
-            waiting: self.waits_until.map_or(0, |_| missing),
+            waiting: if self.waits_until.is_some() {
+                missing
+            } else {
+                0
+            },
         }
     }
 
-    fn fork_point(&self, line: &Timeline) -> RunPosition {
-        line.fork_point(self.replay.run.log(), self.replay.run.end())
+    fn fork_point(&self, main_run: &Timeline) -> RunPosition {
+        main_run.fork_point(self.replay.run.log(), self.replay.run.end())
     }
 
     /// Up to the fork point both runs stand at the same step, beyond it at the same time.
-    fn follow_branch(&mut self, line: &Timeline, steps: &mut usize) -> bool {
-        let here = line.position();
-        if here <= self.fork_point(line) {
+    fn follow_branch(&mut self, main_run: &Timeline, steps: &mut usize) -> bool {
+        let here = main_run.position();
+        if here <= self.fork_point(main_run) {
             self.replay.run.seek_within(here, steps)
         } else {
             self.replay.run.seek_time_within(here.at, steps)
         }
     }
 
-    fn repeat_commands(&mut self, line: &Timeline, steps: &mut usize) -> bool {
-        let log = &line.log()[..line.applied_commands()];
-        let now = line.position();
+    fn repeat_commands(&mut self, main_run: &Timeline, steps: &mut usize) -> bool {
+        let log = &main_run.log()[..main_run.applied_commands()];
+        let now = main_run.position();
         self.replay.retain(log, now.at);
         self.waits_until = None;
         for logged in &log[self.replay.repeated.len()..] {
             let timed = TimedCommand::new(
-                line,
+                main_run,
                 logged,
                 self.replay.repeated.last().map(|last| &last.timed),
             );
             let command = self
                 .with
-                .applied_to(&logged.command, line.simulation().scenario());
-            match self.replay.repeat((&timed, command), now.at, steps) {
+                .applied_to(&logged.command, main_run.simulation().scenario());
+            match self.replay.repeat(&timed, command, now.at, steps) {
                 Ok(()) => {}
                 Err(ReplayDelay::OutOfSteps) => return false,
                 Err(ReplayDelay::Until(time)) => {

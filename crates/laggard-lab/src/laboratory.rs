@@ -13,14 +13,14 @@ pub(crate) mod challenge_rules;
 mod diagnoses;
 mod external_calls;
 mod invitation;
-mod lanes;
 mod lesson;
 pub(crate) mod notification;
+#[cfg(feature = "reload")]
 mod reload;
-pub(crate) mod reload_plan;
+pub(crate) mod reload_report;
 mod replay;
 pub(crate) mod request;
-pub(crate) mod script_alignment;
+mod seed_survey;
 pub(crate) mod speed;
 mod state;
 mod told_read;
@@ -37,10 +37,10 @@ use laggard_run::{
     CommandSource, Timeline,
     script::{CHECK_INTERVAL, RunTarget, StepResult},
 };
-use laggard_sim::{SimTime, action::Command};
+use laggard_sim::{Seed, SimTime, action::Command, scenario::Scenario};
 pub(crate) use state::StoryProgress;
+use state::{Breakpoint, RunUntil, ScriptAdvance};
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
-use state::{RunUntil, ScriptAdvance};
 
 use crate::{
     ClockState, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot, Speed,
@@ -128,16 +128,7 @@ impl Laboratory {
     /// The present instant: a copy of the run, and the state of the script, the clock and the diagnoses.
     pub fn snapshot(&mut self) -> Snapshot {
         self.diagnoses.told_read = self.told_read();
-        if let Some(pruned) = self.timeline.pruned()
-            && self
-                .comparison
-                .take_if(|comparison| comparison.is_over(&self.timeline))
-                .is_some()
-        {
-            self.notify(StatusMessage::NoComparison(format!(
-                "the comparison is over: {pruned}"
-            )));
-        }
+        self.end_comparison_if_pruned();
         self.survey
             .take_if(|survey| !survey.belongs_to(&self.timeline));
         // Between two snapshots of a fast run, the other run has as many steps to do.
@@ -171,12 +162,25 @@ impl Laboratory {
                 .map(|run_until| run_until.description.clone()),
             replay_status: self.replay_status(),
             reload_report: self.reload_report.clone(),
-            breakpoint: self.breakpoint.map(|breakpoint| breakpoint.kind),
+            breakpoint: self.stops.breakpoint.map(Breakpoint::target),
             verdicts: crate::snapshot::verdicts_on_demand(run, self.judge.clone()),
             notification: self.notification.clone(),
             comparison,
             recurrence_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),
             ..instant
+        }
+    }
+
+    /// Ends the comparison if the run has forgotten the past that it shared with the other run.
+    fn end_comparison_if_pruned(&mut self) {
+        if let Some(pruned) = self.timeline.pruned()
+            && let Some(comparison) = &self.comparison
+            && comparison.is_over(&self.timeline)
+        {
+            self.comparison = None;
+            self.notify(StatusMessage::NoComparison(format!(
+                "the comparison is over: {pruned}"
+            )));
         }
     }
 
@@ -215,12 +219,12 @@ impl Laboratory {
         if self.replay.is_none() {
             self.diagnoses.told_read = self.told_read();
             self.diagnoses.advance(&self.timeline, self.clock);
-            self.advance_lanes();
+            self.advance_survey();
         }
     }
 
     pub fn is_diagnosing(&self) -> bool {
-        !self.diagnoses.are_over() || self.has_unfinished_lane()
+        !self.diagnoses.are_over() || self.has_unfinished_survey()
     }
 
     /// Completes the diagnosis that the user asked for.
@@ -263,7 +267,7 @@ impl Laboratory {
         };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
         let awaited = awaited.filter(|limit| limit.0 < u64::MAX);
-        [event, other_run, awaited, self.invitation_at]
+        [event, other_run, awaited, self.stops.invitation_at]
             .into_iter()
             .flatten()
             .min()
@@ -291,17 +295,20 @@ impl Laboratory {
 
     /// After a change of the clock, returns once from which time on and how fast virtual time passes.
     pub fn take_clock_change(&mut self) -> Option<(SimTime, Speed)> {
-        std::mem::take(&mut self.clock_changed).then(|| (self.timeline.position().at, self.speed))
+        if !self.clock_changed {
+            return None;
+        }
+        self.clock_changed = false;
+        Some((self.timeline.position().at, self.speed))
     }
 
     fn result_since(&self, number: u64) -> RequestResult {
-        match &self.notification {
-            it if it.number == number => Ok(None),
-            Notification {
-                message: Some(refusal),
-                ..
-            } if refusal.is_error() => Err(refusal.clone()),
-            it => Ok(it.message.clone()),
+        if self.notification.number == number {
+            return Ok(None);
+        }
+        match self.notification.message.clone() {
+            Some(refusal) if refusal.is_error() => Err(refusal),
+            message => Ok(message),
         }
     }
 
@@ -311,7 +318,10 @@ impl Laboratory {
             Request::Execute(commands, cause) => self.give_commands(commands, &cause),
             Request::Play => self.play(),
             Request::Pause => self.pause(),
-            Request::SetSpeed(speed) => (self.speed, self.clock_changed) = (speed, true),
+            Request::SetSpeed(speed) => {
+                self.speed = speed;
+                self.clock_changed = true;
+            }
             Request::Step => self.step_on(),
             Request::StepBack => self.travel(Timeline::step_back),
             Request::Seek(position) => self.seek(position),
@@ -347,29 +357,29 @@ impl Laboratory {
             Request::ExplainLatest(node, key) => self.diagnoses.explain_latest(node, key),
             Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
             Request::ToggleRecurrenceCurve => self.toggle_recurrence_survey(),
-            Request::Reload(..) if cfg!(target_family = "wasm") => {}
+            #[cfg(feature = "reload")]
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
-            Request::Load(scenario, seed) => {
-                let first_stale_read = self.first_stale_read;
-                let is_challenge = scenario.allowed_actions.is_some();
-                self.load(
-                    scenario,
-                    LaboratoryOptions {
-                        seed,
-                        first_stale_read,
-                        clock: ClockState::Running,
-                    },
-                );
-                if is_challenge {
-                    self.try_goal();
-                }
-            }
+            Request::Load(scenario, seed) => self.load_and_play(scenario, seed),
+        }
+    }
+
+    fn load_and_play(&mut self, scenario: Arc<Scenario>, seed: Seed) {
+        let is_challenge = scenario.allowed_actions.is_some();
+        let options = LaboratoryOptions {
+            seed,
+            first_stale_read: self.stops.first_stale_read,
+            clock: ClockState::Running,
+        };
+        self.load(scenario, options);
+        if is_challenge {
+            self.try_goal();
         }
     }
 
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
-        let attempt = self.goal_attempt.as_ref();
-        if let Some(Err(why)) = attempt.map(|it| it.check_commands(&commands, &self.timeline)) {
+        if let Some(attempt) = &self.goal_attempt
+            && let Err(why) = attempt.check_commands(&commands, &self.timeline)
+        {
             return self.notify(why);
         }
         if commands.iter().try_for_each(check_texts).is_err() {
@@ -382,12 +392,13 @@ impl Laboratory {
     }
 
     fn compare_with(&mut self, with: Option<CompareWith>) {
-        let run = with
-            .map(|with| ComparisonRun::new(&self.timeline, &self.scenario, with))
-            .transpose();
-        match run {
-            Ok(comparison) => self.comparison = comparison,
-            Err(why) => self.notify(StatusMessage::NoComparison(why)),
+        let Some(with) = with else {
+            self.comparison = None;
+            return;
+        };
+        match ComparisonRun::new(&self.timeline, &self.scenario, with) {
+            Ok(comparison) => self.comparison = Some(comparison),
+            Err(error) => self.notify(StatusMessage::NoComparison(error.to_string())),
         }
     }
 

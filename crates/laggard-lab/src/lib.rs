@@ -1,5 +1,73 @@
-//! Floor 5: the laboratory holds a timeline and the script of a preset. The actor drives it by the wall clock, the
-//! headless run as fast as possible.
+//! The laboratory of laggard: it runs a scenario interactively, and explains what happened.
+//!
+//! # Where to start
+//!
+//! | to do this | use |
+//! |-|-|
+//! | run a preset to its end and read its verdicts | [`run`], [`measure`] |
+//! | give commands, pause, rewind and undo | [`Laboratory`], [`LaboratoryRequest`] |
+//! | read the state at one instant | [`Snapshot`], [`chart`] |
+//! | run in real time, as a tokio task | [`spawn`], [`ActorHandle`] |
+//! | save and resume a session | [`encode_session`], [`JournalWriter`], [`SavedRun`] |
+//! | explain an anomaly and find a fix | [`Narrator`], [`diagnosis`], [`sentences`] |
+//! | search for faults, or try many seeds | [`search`], [`sweep`], [`statistics`] |
+//! | export a run | [`export`] |
+//! | teach | [`class`], [`game`], [`grading`] |
+//!
+//! A [`Laboratory`] has no clock and no thread, so it needs no async runtime. Its caller decides how
+//! far virtual time advances. The actor is such a caller, and follows the wall clock.
+//!
+//! # Example
+//!
+//! This program performs the first step of a script, which is a write, and waits until the write
+//! has reached all replicas.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use laggard_lab::{
+//!     ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
+//! };
+//! use laggard_sim::SimDuration;
+//!
+//! let preset = "
+//! title: One write
+//! cluster: {replicas: [oslo, lima]}
+//! network: {latency: 100ms}
+//! data: {color: blue}
+//! script:
+//!   - write: {key: color, value: green}
+//! ";
+//! let scenario = laggard_preset::parse("example", preset.as_bytes()).expect("a valid preset");
+//! let options = LaboratoryOptions {
+//!     seed: scenario.seed,
+//!     first_stale_read: StaleReadAction::Ignore,
+//!     clock: ClockState::Stopped,
+//! };
+//! let mut laboratory = Laboratory::new(Arc::new(scenario), options);
+//!
+//! laboratory.handle(LaboratoryRequest::NextStep)?;
+//! assert!(!laboratory.snapshot().convergence.converged());
+//!
+//! laboratory.handle(LaboratoryRequest::Wait(SimDuration::secs(1)))?;
+//! laboratory.run_to_completion(1_000, 100_000, |_| ())?;
+//! assert!(laboratory.snapshot().convergence.converged());
+//! # Ok::<(), laggard_lab::StatusMessage>(())
+//! ```
+//!
+//! # Terms
+//!
+//! - The *playhead* is the position in the run that is shown. A rewind moves it into the past.
+//! - A command in the past starts a new *branch* of the run. The old future can still be shown.
+//! - A *prompt* is a step of the script that shows a sentence or asks a question.
+//! - A *slice* is a bounded amount of work. Long tasks run in slices, so that requests stay fast.
+//!
+//! # Features
+//!
+//! - `reload` (default): replays the current run with an edited preset.
+//! - `schema`: derives JSON Schemas for the types that the HTTP interface accepts and returns.
+
+#![warn(missing_docs)]
 
 mod actor;
 pub mod chart;
@@ -48,20 +116,17 @@ pub use laboratory::{
     CallerKind, ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult,
     StaleReadAction,
     notification::{Notification, StatusMessage},
-    reload_plan::ReloadReport,
+    reload_report::ReloadReport,
     request::LaboratoryRequest,
     speed::Speed,
 };
-pub use saved::encode_session;
-pub use sentences::ANOMALY_SEARCH_LIMIT;
+pub use saved::{EncodeSessionError, encode_session};
 pub use snapshot::{
-    ClockState, Comparison, ComparisonKind, ConvergenceStatus, DroppedMessage, Playhead,
-    ScriptView, Snapshot,
+    BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
+    DroppedMessage, Playhead, PlayheadCount, ScriptView, Snapshot,
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
-    observer_knowledge::{
-        LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind, comes_from_replica,
-    },
+    observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind},
     paused::{SnapshotSeries, paused_comparison, paused_snapshot},
     step_focus::StepFocus,
     suggested_values::{format_typed, next_value, offers},

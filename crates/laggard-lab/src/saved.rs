@@ -15,7 +15,7 @@ use laggard_preset::{
 };
 use laggard_run::LoggedCommand;
 use laggard_sim::{
-    RunPosition, Seed, SimDuration,
+    RunPosition, Seed, SimDuration, SimTime,
     action::Command,
     data::Value,
     scenario::{
@@ -24,6 +24,7 @@ use laggard_sim::{
     },
 };
 use script_encoder::ScriptEncoder;
+use thiserror::Error;
 
 use crate::sentences::CallError;
 
@@ -33,25 +34,64 @@ const REPLACED: [&str; 5] = ["script", "expect", "seed", "keys", "play"];
 const INDENT: &str = "  ";
 const END_NOTE: &str = "the session was saved here";
 
-/// The preset that replays `log` on `scenario` with `seed`, up to `end`.
+/// The reason why a session cannot be saved as a preset.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum EncodeSessionError {
+    /// The scenario was built in code, so it has no text to extend.
+    #[error("this run has no preset, so it cannot be saved")]
+    NoPreset,
+    /// The session has this many commands, which is more than a script can hold.
+    #[error("this session has {0} commands, but a preset has at most {max} steps", max = MAX_STEPS)]
+    TooManyCommands(usize),
+    /// No step of a script gives this command.
+    #[error("the session is not saved: a preset cannot express the {command} at {at}")]
+    UnsupportedCommand {
+        /// The name of the command.
+        command: &'static str,
+        /// The time of the command.
+        at: SimTime,
+    },
+    /// The step that was written for this command is not valid.
+    #[error("the session is not saved: a preset cannot express the {command} at {at} ({problem})")]
+    InvalidStep {
+        /// The name of the command.
+        command: &'static str,
+        /// The time of the command.
+        at: SimTime,
+        /// The message of the preset parser.
+        problem: String,
+    },
+    /// The preset is no longer valid once the script is added.
+    #[error("this preset cannot be saved: {problem}")]
+    InvalidPreset {
+        /// The message of the preset parser.
+        problem: String,
+    },
+    /// Adding a script would change the meaning of the preset's other settings.
+    #[error("the session is not saved: no script can be added to this preset")]
+    NotExtensible,
+}
+
+/// Returns the text of a preset that replays `log` on `scenario` with `seed`, up to `end`.
 ///
 /// # Errors
 ///
-/// A sentence, if a preset cannot express a command, or cannot be extended.
+/// Fails if a preset cannot express one of the commands, or if no script can be added to the
+/// scenario's text. [`encode_journal`](crate::encode_journal) can save every command.
 pub fn encode_session(
     scenario: &Scenario,
     seed: Seed,
     log: &[LoggedCommand],
     end: RunPosition,
-) -> Result<String, String> {
+) -> Result<String, EncodeSessionError> {
     if scenario.text.is_empty() {
-        return Err("this run has no preset, so it cannot be saved".into());
+        return Err(EncodeSessionError::NoPreset);
     }
-    // Before thousands of lines are written in vain.
-    if let commands @ MAX_STEPS.. = log.len() {
-        let limit = format!("a preset has at most {MAX_STEPS} steps");
-        return Err(format!("this session has {commands} commands, but {limit}"));
+    // The parser would reject this too, but only after thousands of lines have been written.
+    if log.len() >= MAX_STEPS {
+        return Err(EncodeSessionError::TooManyCommands(log.len()));
     }
+
     let mut encoder = ScriptEncoder::of(scenario);
     let mut steps = String::new();
     for logged in log {
@@ -61,8 +101,11 @@ pub fn encode_session(
         steps += &step_line(logged.at, step);
     }
     steps += &last_line(end);
+
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
-    let (world, keys, Seed(number)) = (session_world(&scenario.text), to_inline_yaml(&keys), seed);
+    let keys = to_inline_yaml(&keys);
+    let world = session_world(&scenario.text);
+    let Seed(number) = seed;
     let text = format!(
         "{world}\nseed: {number}\nkeys: {keys}\nscript:\n\
          {INDENT}# A saved session. Each step comes at its very moment: change one, and the later ones may mean\n\
@@ -131,19 +174,23 @@ fn check_replay(
     scenario: &Scenario,
     seed: Seed,
     log: &[LoggedCommand],
-) -> Result<(), String> {
+) -> Result<(), EncodeSessionError> {
     let read = laggard_preset::parse("the saved session", text.as_bytes()).map_err(|problems| {
         let first = problems.list().first();
-        let why = first.map_or("", |problem| &problem.message);
         let step = first.and_then(|problem| step_at_line(text, problem.range?.line));
+        let problem = first.map_or("", |problem| &problem.message).to_owned();
         match step.and_then(|step| log.get(step)) {
-            Some(logged) => format!("{} ({why})", unsupported_command(logged)),
-            None => format!("this preset cannot be saved: {why}"),
+            Some(logged) => EncodeSessionError::InvalidStep {
+                command: logged.command.name(),
+                at: logged.at.at,
+                problem,
+            },
+            None => EncodeSessionError::InvalidPreset { problem },
         }
     })?;
     for (step, logged) in read.script.iter().zip(log) {
-        let is_same = matches!((&step.timing, &step.action), (StepTiming::AtPosition(at), StepAction::Do(command))
-            if *at == logged.at && *command == logged.command);
+        let is_same = matches!(&step.timing, StepTiming::AtPosition(at) if *at == logged.at)
+            && matches!(&step.action, StepAction::Do(command) if *command == logged.command);
         if !is_same {
             return Err(unsupported_command(logged));
         }
@@ -151,7 +198,7 @@ fn check_replay(
     if read.script.len() == log.len() + 1 && read.seed == seed && is_same_world(&read, scenario) {
         Ok(())
     } else {
-        Err("the session is not saved: no script can be added to this preset".into())
+        Err(EncodeSessionError::NotExtensible)
     }
 }
 
@@ -179,18 +226,17 @@ fn step_at_line(text: &str, line: usize) -> Option<usize> {
         .checked_sub(1)
 }
 
-fn unsupported_command(LoggedCommand { at, command, .. }: &LoggedCommand) -> String {
-    format!(
-        "the session is not saved: a preset cannot express the {} at {}",
-        command.name(),
-        at.at
-    )
+fn unsupported_command(logged: &LoggedCommand) -> EncodeSessionError {
+    EncodeSessionError::UnsupportedCommand {
+        command: logged.command.name(),
+        at: logged.at.at,
+    }
 }
 
 /// Refuses a command with a key, a value or a name that no preset can contain: the session could not be saved as one.
 pub(crate) fn check_texts(command: &Command) -> Result<(), CallError> {
     let is_plain = |text: &str| !text.chars().any(|c| c.is_control() || is_forbidden(c));
-    let fits = |text: &str, most: usize| is_plain(text) && text.chars().count() <= most;
+    let fits = |text: &str, limit: usize| is_plain(text) && text.chars().count() <= limit;
     let is_valid = match command {
         Command::AddKey(key) => fits(key, MAX_KEY_LENGTH) && !key.trim().is_empty(),
         Command::Join(client) => is_plain(&client.name),

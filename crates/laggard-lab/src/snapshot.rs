@@ -98,8 +98,8 @@ pub struct Snapshot {
     pub playhead: Playhead,
     /// The furthest position of this line.
     pub end: RunPosition,
-    /// The number of commands before the playhead, and in the whole log.
-    pub commands: (usize, usize),
+    /// The number of commands in the log.
+    pub commands: PlayheadCount<usize>,
     pub script: ScriptView,
     /// The goal of the lesson, if the user tries to reach it.
     pub goal_attempt: Option<GoalAttempt>,
@@ -111,12 +111,39 @@ pub struct Snapshot {
     pub reload_report: Option<Arc<ReloadReport>>,
     /// A warning while a kill would lose something.
     pub journal_failure: Option<Arc<str>>,
-    /// The anomaly that will stop the clock; the inner `None` stands for any.
-    pub breakpoint: Option<Option<AnomalyKind>>,
+    /// The anomaly that will stop the clock, if a breakpoint is set.
+    pub breakpoint: Option<BreakpointTarget>,
     pub notification: Notification,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
     pub recurrence_curve: Option<RecurrenceCurve>,
+}
+
+/// The anomalies at which a breakpoint stops the clock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BreakpointTarget {
+    /// The next anomaly of any kind.
+    AnyAnomaly,
+    /// The next anomaly of this kind.
+    Kind(AnomalyKind),
+}
+
+/// A count of things in a run, both up to the playhead and in total.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct PlayheadCount<T> {
+    /// The number up to the playhead.
+    pub so_far: T,
+    /// The total number, including those after the playhead.
+    pub total: T,
+}
+
+/// The result of checking a claim or an expected answer of the script.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ClaimResult {
+    /// The name of what was checked: "the claim" or "the answer".
+    pub what: String,
+    /// Whether it was true of the run.
+    pub holds: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -192,8 +219,8 @@ pub struct ScriptView {
     pub next: usize,
     /// The number of steps performed on this line, also those after the playhead.
     pub performed: usize,
-    /// The number of sentences and questions so far, and in the whole script.
-    pub prompt_counts: (usize, usize),
+    /// The number of sentences and questions in the script.
+    pub prompt_counts: PlayheadCount<usize>,
     /// The next step in words.
     pub upcoming: Option<String>,
     /// The key, client and replica of the step that began last.
@@ -205,7 +232,7 @@ pub struct ScriptView {
     /// The last `judge` step, and the choice with which it has answered.
     pub judged: Option<(usize, Arc<str>)>,
     /// The last claim, and whether it held.
-    pub claim_result: Option<(String, bool)>,
+    pub claim_result: Option<ClaimResult>,
     /// The user has changed this run, so the sentences of the script may be wrong for it.
     pub changed_by_user: bool,
     /// What phones may change at this moment.
@@ -302,7 +329,10 @@ impl Snapshot {
                 Playhead::AtEnd
             },
             end: run.end(),
-            commands: (run.applied_commands(), run.log().len()),
+            commands: PlayheadCount {
+                so_far: run.applied_commands(),
+                total: run.log().len(),
+            },
             script: ScriptView::default(),
             goal_attempt: None,
             run_until: None,
@@ -325,17 +355,17 @@ impl Snapshot {
         if focus == self.focus {
             return self.clone();
         }
-        let compare = |it: &Comparison| Comparison {
-            other: it.other.with_focus(focus),
-            kind: it.kind.clone(),
-            ..*it
+        let refocus = |comparison: &Comparison| Comparison {
+            other: comparison.other.with_focus(focus),
+            kind: comparison.kind.clone(),
+            waiting: comparison.waiting,
         };
         Self {
             focus,
             convergence: on_demand(run, move |run| ConvergenceStatus::of(run, focus)),
             preference: on_demand(run, move |run| run.simulation().preference_list(focus)),
             delivery_previews: on_demand(run, move |run| preview_deliveries(run, focus)),
-            comparison: self.comparison.as_deref().map(compare).map(Arc::new),
+            comparison: self.comparison.as_deref().map(refocus).map(Arc::new),
             ..self.clone()
         }
     }
@@ -390,26 +420,29 @@ impl Snapshot {
     /// Returns the replica and the key of the anomaly or the read that a question "why?" is about now.
     pub fn place_to_explain(&self) -> Option<(NodeId, KeyId)> {
         let anomaly = anomaly_to_explain(&self.run, self.told_read);
-        let read = self
-            .told_read
-            .filter(|read| anomaly.as_ref().is_none_or(|it| it.op == Some(read.op)));
-        read.map(|read| (read.node, read.key))
-            .or_else(|| anomaly.map(|anomaly| (anomaly.node, anomaly.key)))
+        match (self.told_read, anomaly) {
+            (Some(read), None) => Some((read.node, read.key)),
+            (Some(read), Some(anomaly)) if anomaly.op == Some(read.op) => {
+                Some((read.node, read.key))
+            }
+            (_, Some(anomaly)) => Some((anomaly.node, anomaly.key)),
+            (None, None) => None,
+        }
     }
 
-    /// The number of anomalies up to the playhead, and on the whole line.
-    pub fn anomaly_counts(&self) -> (u64, u64) {
-        (
-            self.run.ledger().anomalies().count(),
-            self.run.known_anomalies().count(),
-        )
+    /// Returns the number of anomalies on this branch.
+    pub fn anomaly_counts(&self) -> PlayheadCount<u64> {
+        PlayheadCount {
+            so_far: self.run.ledger().anomalies().count(),
+            total: self.run.known_anomalies().count(),
+        }
     }
 
     /// The times at which branches leave this line, in order.
     pub fn fork_points(&self) -> Vec<SimTime> {
         let branches = self.run.branches().iter();
         let mut times: Vec<_> = branches
-            .map(|it| self.run.fork_point(&it.log, it.end).at)
+            .map(|branch| self.run.fork_point(&branch.log, branch.end).at)
             .collect();
         times.sort();
         times
@@ -417,9 +450,10 @@ impl Snapshot {
 
     /// The commands before the playhead, for a replay from the beginning. Fails if the run has forgotten that.
     pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
-        self.run
-            .pruned()
-            .map_or(Ok(&self.run.log()[..self.run.applied_commands()]), Err)
+        match self.run.pruned() {
+            Some(pruned) => Err(pruned),
+            None => Ok(&self.run.log()[..self.run.applied_commands()]),
+        }
     }
 
     pub fn zone_of(&self, node: NodeId) -> Option<ZoneId> {
@@ -450,7 +484,10 @@ impl Snapshot {
 
     /// The replica that holds the answer to the question: a later read asks it, or the next one asks it alone.
     pub fn hidden_replica(&self) -> Option<NodeId> {
-        let next = self.has_question().then_some(self.script.next)?;
+        if !self.has_question() {
+            return None;
+        }
+        let next = self.script.next;
         let (step, read, _) = answering_step(&self.scenario.script, next)?;
         let client = self.scenario.client(read.client)?;
         let settings = &self.view.settings;
@@ -468,10 +505,10 @@ impl Snapshot {
 
     /// The replica that has been stale for the longest time, unless a question hides it.
     pub fn stalest(&self) -> Option<&(NodeId, Staleness)> {
-        self.convergence
-            .stalest
-            .as_ref()
-            .filter(|_| !self.has_question())
+        if self.has_question() {
+            return None;
+        }
+        self.convergence.stalest.as_ref()
     }
 
     /// The same instant as if the run had come no further.

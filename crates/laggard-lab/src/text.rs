@@ -41,11 +41,10 @@ fn fitting_bytes(text: &str, width: usize) -> usize {
 
 /// A value's text where there is little room: a JSON object shrinks to its values, `{"favorite_color":"green"}` to `green`.
 pub fn compact_value(text: &str) -> Cow<'_, str> {
-    let object = text
-        .starts_with("{\"")
-        .then(|| serde_json::from_str::<Map<String, Value>>(text).ok())
-        .flatten();
-    let Some(object) = object else {
+    if !text.starts_with("{\"") {
+        return text.into();
+    }
+    let Ok(object) = serde_json::from_str::<Map<String, Value>>(text) else {
         return text.into();
     };
     let word = |value: Value| match value {

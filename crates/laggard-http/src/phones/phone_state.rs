@@ -191,10 +191,10 @@ fn latest_operations(
     let own = operations
         .filter(|operation| Some(operation.client) == client)
         .take(MAX_OPERATIONS);
-    let own = own.map(|it| {
+    let own = own.map(|operation| {
         (
-            it.invoked.at.at,
-            operation_json(it, snapshot, class.revealed),
+            operation.invoked.at.at,
+            operation_json(operation, snapshot, class.revealed),
         )
     });
     let mut all: Vec<(SimTime, OperationJson)> = own.collect();
@@ -217,16 +217,14 @@ pub(super) fn listed_json(
     snapshot: &Snapshot,
     revealed: Option<SimTime>,
 ) -> OperationJson {
-    let mut json = operation_json(
-        &listed.operation,
-        snapshot,
-        revealed.filter(|_| !listed.is_own_key),
-    );
-    if listed.is_own_key {
-        json.own = true;
-        json.time = listed.at.to_string();
+    if !listed.is_own_key {
+        return operation_json(&listed.operation, snapshot, revealed);
     }
-    json
+    OperationJson {
+        own: true,
+        time: listed.at.to_string(),
+        ..operation_json(&listed.operation, snapshot, None)
+    }
 }
 
 /// Returns the names of the versions that an operation wrote or read: `v2`, or `v2 + v3`.
@@ -316,7 +314,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_nobody_has_read_yet_is_not_nothing() {
+    fn an_unanswered_read_shows_no_value() {
         let scenario = laggard_preset::parse(
             "favorite-color",
             laggard_testkit::preset_text("favorite-color").as_bytes(),

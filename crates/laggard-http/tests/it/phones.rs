@@ -55,7 +55,8 @@ impl Class {
         let server = Arc::new(ServerInfo { codes, ..server });
         let classroom = Arc::new(Classroom::default());
         runtime.spawn(laggard_http::run(
-            (listener, server),
+            listener,
+            server,
             handle.clone(),
             Arc::clone(&classroom),
         ));
@@ -152,7 +153,9 @@ impl Class {
     fn run_to(&self, step: usize) -> Arc<Snapshot> {
         self.request(LaboratoryRequest::RunScriptTo(step));
         let mut snapshots = self.handle.snapshots.clone();
-        let is_there = |it: &Arc<Snapshot>| it.script.next >= step && it.replay_status.is_none();
+        let is_there = |snapshot: &Arc<Snapshot>| {
+            snapshot.script.next >= step && snapshot.replay_status.is_none()
+        };
         Arc::clone(
             &self
                 .runtime
@@ -180,12 +183,10 @@ impl Class {
                 );
             }
         }
-        for cookie in self
-            .phones
-            .first()
-            .into_iter()
-            .flat_map(|(_, cookie)| [cookie.as_str(), ""])
-        {
+        let Some((_, first_cookie)) = self.phones.first() else {
+            return;
+        };
+        for cookie in [first_cookie.as_str(), ""] {
             self.ask(&format!("GET /kv/{key}"), cookie, "");
             for (request, body) in [
                 (format!("PUT /kv/{key}"), "7"),
@@ -202,7 +203,7 @@ impl Class {
 
 /// What the class sees after a step.
 #[derive(Debug, PartialEq)]
-struct StepPicture {
+struct StepState {
     position: RunPosition,
     /// The right answer to the last question, once the run has given it.
     answer: Option<AnswerState>,
@@ -211,10 +212,10 @@ struct StepPicture {
     rest: String,
 }
 
-fn picture(snapshot: &Snapshot) -> StepPicture {
+fn step_state(snapshot: &Snapshot) -> StepState {
     let script = &snapshot.script;
-    let told = &snapshot.scenario.script[..snapshot.script.next];
-    let question = told
+    let performed = &snapshot.scenario.script[..snapshot.script.next];
+    let question = performed
         .iter()
         .rposition(|step| matches!(step.action, StepAction::Predict { .. }));
     let held: Vec<_> = snapshot
@@ -223,10 +224,10 @@ fn picture(snapshot: &Snapshot) -> StepPicture {
         .iter()
         .map(|replica| &replica.held)
         .collect();
-    StepPicture {
+    StepState {
         position: snapshot.view.position,
         answer: question.and_then(|step| outcome(snapshot, step + 1)),
-        claim: script.claim_result.as_ref().map(|(_, holds)| *holds),
+        claim: script.claim_result.as_ref().map(|claim| claim.holds),
         rest: format!(
             "{:?}",
             (
@@ -241,17 +242,19 @@ fn picture(snapshot: &Snapshot) -> StepPicture {
 }
 
 /// The pictures of a whole story, with all these phones at work at each sentence, and one after each other step.
-fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
+fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState> {
     let class = Class::open(scenario, seed, names);
-    for (_, cookie) in class.phones.iter().filter(|_| scenario.lesson.is_some()) {
-        // Before the story, phones are clients of the run.
+    if scenario.lesson.is_some() {
+        // Before the script starts, phones are ordinary clients of the run.
         let level = if scenario.settings.sql().is_some() {
             ""
         } else {
             "level=one&"
         };
         let write = format!("PUT /kv/early?{level}at={}", scenario.replicas[0].name);
-        assert_eq!(class.ask(&write, cookie, "7").0, 200, "{}", scenario.title);
+        for (_, cookie) in &class.phones {
+            assert_eq!(class.ask(&write, cookie, "7").0, 200, "{}", scenario.title);
+        }
     }
     let after_step = |step| {
         let snapshot = class.run_to(step);
@@ -263,7 +266,7 @@ fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
                 class.ask("POST /class", cookie, "{}");
             }
         }
-        picture(&class.request(LaboratoryRequest::Frame))
+        step_state(&class.request(LaboratoryRequest::Frame))
     };
     (1..=scenario.script.len()).map(after_step).collect()
 }
@@ -285,12 +288,16 @@ fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
             PhoneAccess::OwnKey,
             "{name} has a question"
         );
-        let other_seed = scenario.lesson.is_some().then_some(Seed(7));
-        let classes = [&["ada", "ben", "cyn"][..], &["ada", "ben"]];
-        for (seed, names) in [scenario.seed].into_iter().chain(other_seed).zip(classes) {
-            let alone = tell(&scenario, seed, &[]);
-            for (step, (with_phones, alone)) in
-                tell(&scenario, seed, names).iter().zip(&alone).enumerate()
+        let mut cases = vec![(scenario.seed, &["ada", "ben", "cyn"][..])];
+        if scenario.lesson.is_some() {
+            cases.push((Seed(7), &["ada", "ben"][..]));
+        }
+        for (seed, names) in cases {
+            let alone = play_script(&scenario, seed, &[]);
+            for (step, (with_phones, alone)) in play_script(&scenario, seed, names)
+                .iter()
+                .zip(&alone)
+                .enumerate()
             {
                 assert_eq!(with_phones, alone, "{name}, {seed:?}, after step {step}");
                 assert!(
@@ -452,5 +459,6 @@ fn phones_use_up_no_action_of_a_goal() {
     );
     class.request(LaboratoryRequest::Try);
     class.use_every_address("color");
-    assert_eq!(class.request(LaboratoryRequest::Frame).commands, (0, 0));
+    let commands = class.request(LaboratoryRequest::Frame).commands;
+    assert_eq!((commands.so_far, commands.total), (0, 0));
 }

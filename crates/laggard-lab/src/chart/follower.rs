@@ -37,16 +37,17 @@ pub(crate) struct ChartCache(Option<(Follower, Arc<KeyChart>)>);
 
 impl ChartCache {
     /// Returns the chart of `key` up to the end of the timeline's branch.
-    pub(crate) fn of(&mut self, line: &Timeline, key: KeyId, detail: Detail) -> Arc<KeyChart> {
-        self.0.take_if(|(follower, _)| !follower.is_on(line, key));
+    pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId, detail: Detail) -> Arc<KeyChart> {
+        self.0
+            .take_if(|(follower, _)| !follower.is_on(timeline, key));
         let (follower, chart) = self.0.get_or_insert_with(|| {
-            let follower = Follower::new(&line.restarted(), line, key);
+            let follower = Follower::new(&timeline.restarted(), timeline, key);
             let mut chart = KeyChart::new(follower.simulation.node_ids().count());
             follower.record_everything(&mut chart);
             (follower, Arc::new(chart))
         });
-        if follower.simulation.position().step < line.end().step {
-            follower.catch_up(line, detail, Arc::make_mut(chart));
+        if follower.simulation.position().step < timeline.end().step {
+            follower.catch_up(timeline, detail, Arc::make_mut(chart));
         }
         Arc::clone(chart)
     }
@@ -102,15 +103,15 @@ impl Flight {
 
 impl Follower {
     /// Returns a follower of `line` that stands at the playhead of `start`.
-    fn new(start: &Timeline, line: &Timeline, key: KeyId) -> Self {
+    fn new(start: &Timeline, timeline: &Timeline, key: KeyId) -> Self {
         let cursor = start.applied_commands();
         Self {
             simulation: start.simulation().clone(),
             key,
-            seed: line.seed(),
-            generation: line.generation(),
+            seed: timeline.seed(),
+            generation: timeline.generation(),
             cursor,
-            last_command: line.log()[..cursor].last().cloned(),
+            last_command: timeline.log()[..cursor].last().cloned(),
             flights: BTreeMap::new(),
             requests: BTreeMap::new(),
             versions: BTreeMap::new(),
@@ -118,28 +119,28 @@ impl Follower {
     }
 
     /// Returns true if the steps so far are those of `line`.
-    fn is_on(&self, line: &Timeline, key: KeyId) -> bool {
-        let shared_log = line.log().get(..self.cursor);
+    fn is_on(&self, timeline: &Timeline, key: KeyId) -> bool {
+        let shared_log = timeline.log().get(..self.cursor);
         self.key == key
-            && self.seed == line.seed()
-            && self.generation == line.generation()
-            && Arc::ptr_eq(self.simulation.scenario(), line.simulation().scenario())
-            && self.simulation.position().step <= line.end().step
+            && self.seed == timeline.seed()
+            && self.generation == timeline.generation()
+            && Arc::ptr_eq(self.simulation.scenario(), timeline.simulation().scenario())
+            && self.simulation.position().step <= timeline.end().step
             && shared_log.is_some_and(|log| log.last() == self.last_command.as_ref())
     }
 
-    fn catch_up(&mut self, line: &Timeline, detail: Detail, chart: &mut KeyChart) {
-        let end = line.end();
+    fn catch_up(&mut self, timeline: &Timeline, detail: Detail, chart: &mut KeyChart) {
+        let end = timeline.end();
         let behind = end.step - self.simulation.position().step;
-        if detail == Detail::Samples && behind > MAX_STEPS_WHEN_SAMPLING && !line.is_in_past() {
-            self.skip_to(line, line, chart);
+        if detail == Detail::Samples && behind > MAX_STEPS_WHEN_SAMPLING && !timeline.is_in_past() {
+            self.skip_to(timeline, timeline, chart);
         } else if behind > MAX_STEPS {
-            self.skip_to(&shortly_before_end(line), line, chart);
+            self.skip_to(&shortly_before_end(timeline), timeline, chart);
         }
         let mut facts = Vec::new();
         for step in self.simulation.position().step..end.step {
             facts.clear();
-            match line.log().get(self.cursor) {
+            match timeline.log().get(self.cursor) {
                 Some(logged) if logged.at.step == step => {
                     self.simulation.advance_clock(logged.at.at);
                     let repeated = self.simulation.apply(&logged.command, &mut facts);
@@ -152,16 +153,18 @@ impl Follower {
             }
             self.record_step(&facts, chart);
         }
-        self.last_command = line.log()[..self.cursor].last().cloned();
+        self.last_command = timeline.log()[..self.cursor].last().cloned();
         if chart.wires.is_none() {
             self.flights.clear();
         }
         let in_flight = self.flights.values();
-        chart.in_flight = in_flight.filter_map(|it| self.news_of(it)).collect();
+        chart.in_flight = in_flight
+            .filter_map(|flight| self.wire_if_new(flight))
+            .collect();
     }
 
     /// Continues at the playhead of `start`. The steps in between leave no details.
-    fn skip_to(&mut self, start: &Timeline, line: &Timeline, chart: &mut KeyChart) {
+    fn skip_to(&mut self, start: &Timeline, timeline: &Timeline, chart: &mut KeyChart) {
         let from = self.simulation.position();
         let to = start.position();
         if to.step <= from.step {
@@ -182,7 +185,7 @@ impl Follower {
         chart.events.clear();
         chart.wires = None;
         chart.marks = None;
-        *self = Self::new(start, line, self.key);
+        *self = Self::new(start, timeline, self.key);
         self.record_everything(chart);
     }
 
@@ -376,13 +379,15 @@ impl Follower {
                 let Some(flight) = self.flights.remove(&message) else {
                     return;
                 };
-                let was_stored = step.iter().any(|it| it.kind.changes_data());
+                let was_stored = step.iter().any(|other| other.kind.changes_data());
                 if was_stored && changed.contains(&to) {
                     let versions = self.simulation.held(to, self.key).all_versions();
                     let carried = versions
                         .iter()
-                        .find(|it| Some(*it) == flight.version.as_ref());
-                    if let Some(version) = carried.or(versions.iter().max_by_key(|it| it.id)) {
+                        .find(|version| Some(*version) == flight.version.as_ref());
+                    if let Some(version) =
+                        carried.or(versions.iter().max_by_key(|version| version.id))
+                    {
                         let end = WireEnd {
                             at: fact.at,
                             dropped: None,
@@ -412,7 +417,7 @@ impl Follower {
         dropped: Option<DropReason>,
         chart: &mut KeyChart,
     ) {
-        let Some(wire) = self.news_of(flight) else {
+        let Some(wire) = self.wire_if_new(flight) else {
             return;
         };
         let is_same = |other: &Wire| {
@@ -435,7 +440,7 @@ impl Follower {
     }
 
     /// Returns the wire of a message that copies a version to a replica which lacks it.
-    fn news_of(&self, flight: &Flight) -> Option<Wire> {
+    fn wire_if_new(&self, flight: &Flight) -> Option<Wire> {
         let version = flight.version.as_ref()?;
         let is_answer = matches!(
             flight.kind,
@@ -444,7 +449,10 @@ impl Follower {
         let held = self.simulation.held(flight.to, self.key);
         let is_known = held.contains(version)
             || (held.as_crdt().is_none()
-                && held.all_versions().iter().any(|it| it.covers(version)));
+                && held
+                    .all_versions()
+                    .iter()
+                    .any(|known| known.covers(version)));
         if is_answer || is_known {
             return None;
         }
@@ -453,10 +461,10 @@ impl Follower {
 }
 
 /// Returns a copy of `line` whose playhead is at most [`MAX_STEPS`] before the end.
-fn shortly_before_end(line: &Timeline) -> Timeline {
-    let end = line.end();
+fn shortly_before_end(timeline: &Timeline) -> Timeline {
+    let end = timeline.end();
     let time_per_step = end.at.0 / end.step;
-    let mut copy = line.copy(None);
+    let mut copy = timeline.copy(None);
     copy.seek_time(SimTime(end.at.0 - time_per_step * (MAX_STEPS / 2)));
     let step = copy.position().step;
     if step > end.step || end.step - step > MAX_STEPS {

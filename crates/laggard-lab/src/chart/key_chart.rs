@@ -184,7 +184,10 @@ impl KeyChart {
 
     /// Records whether the replicas differ from `at` on. `None` stands for an unknown position.
     pub(super) fn set_disagreement(&mut self, differ: bool, at: Option<RunPosition>) {
-        let open = self.disagreements.back_mut().filter(|it| it.to.is_none());
+        let open = self
+            .disagreements
+            .back_mut()
+            .filter(|last| last.to.is_none());
         match (open, differ) {
             (Some(open), false) => open.to = at,
             (None, true) => {
@@ -216,7 +219,10 @@ impl KeyChart {
 
     /// Joins the busy periods across the shorter half of the pauses between them.
     fn close_short_pauses(&mut self) {
-        let pauses = self.busy.windows(2).map(|it| it[1].start.since(it[0].end));
+        let pauses = self
+            .busy
+            .windows(2)
+            .map(|pair| pair[1].start.since(pair[0].end));
         let mut pauses: Vec<_> = pauses.collect();
         pauses.sort();
         let median = pauses[pauses.len() / 2];

@@ -107,14 +107,14 @@ fn the_chart_is_the_same_from_the_present_and_from_anywhere_in_the_past() {
 
 #[test]
 fn a_chart_that_grows_with_the_run_equals_one_made_at_its_end() {
-    let line = timeline();
-    let mut growing = line.restarted();
+    let complete = timeline();
+    let mut growing = complete.restarted();
     let mut cache = ChartCache::default();
-    while growing.replay_step(line.log(), line.end()) == Ok(true) {
+    while growing.replay_step(complete.log(), complete.end()) == Ok(true) {
         cache.of(&growing, KEY, Detail::EveryStep);
     }
     let grown = cache.of(&growing, KEY, Detail::EveryStep);
-    assert_eq!(format!("{grown:?}"), format!("{:?}", chart(&line)));
+    assert_eq!(format!("{grown:?}"), format!("{:?}", chart(&complete)));
 }
 
 #[test]
@@ -126,10 +126,10 @@ fn the_chart_has_values_operations_stopped_messages_and_the_partition() {
     assert_eq!(chart.marks.as_ref().map(Vec::len), Some(4));
     let cut = &chart.cuts[0];
     assert_eq!(cut.from.at, seconds(2));
-    assert_eq!(cut.to.map(|it| it.at), Some(seconds(6)));
+    assert_eq!(cut.to.map(|end| end.at), Some(seconds(6)));
     let wires = chart.wires.iter().flatten();
     let stopped = wires
-        .filter(|it| it.end.and_then(|end| end.dropped) == Some(DropReason::Partition(cut.id)));
+        .filter(|wire| wire.end.and_then(|end| end.dropped) == Some(DropReason::Partition(cut.id)));
     let mut receivers: Vec<NodeId> = stopped.map(|wire| wire.to).collect();
     receivers.sort();
     assert_eq!(
@@ -168,8 +168,8 @@ fn a_replica_that_crashes_while_it_is_frozen_is_frozen_no_longer() {
     let chart = chart(&timeline);
     let last = chart.holdings[0]
         .iter()
-        .filter(|it| it.from.at >= seconds(12));
-    let statuses: Vec<NodeStatus> = last.map(|it| it.status).collect();
+        .filter(|holding| holding.from.at >= seconds(12));
+    let statuses: Vec<NodeStatus> = last.map(|holding| holding.status).collect();
     assert_eq!(
         statuses,
         [NodeStatus::Frozen, NodeStatus::Crashed, NodeStatus::Up]
@@ -184,16 +184,16 @@ fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut cache = ChartCache::default();
     // The last jumps are too long to follow step by step.
-    let looks = (1..20).map(|it| (it, Detail::EveryStep));
+    let looks = (1..20).map(|second| (second, Detail::EveryStep));
     for (second, detail) in looks.chain([(21, Detail::Samples), (120, Detail::EveryStep)]) {
         timeline.advance_to(seconds(second));
         let chart = cache.of(&timeline, KEY, detail);
         assert!(chart.wires.is_none() && chart.marks.is_none() && chart.busy.len() <= 256);
         for (node, holdings) in timeline.simulation().node_ids().zip(&chart.holdings) {
             assert!(holdings.len() <= 1_024);
-            let last = holdings.last().and_then(|it| it.held.as_ref());
+            let last = holdings.last().and_then(|holding| holding.held.as_ref());
             assert_eq!(last, Some(timeline.simulation().held(node, KEY)));
-            let is_skipped = holdings.iter().any(|it| it.held.is_none());
+            let is_skipped = holdings.iter().any(|holding| holding.held.is_none());
             assert_eq!(is_skipped, second > 20);
         }
     }
@@ -214,7 +214,7 @@ fn influenced(
     for fact in timeline
         .journal()
         .facts()
-        .filter(|it| it.at.step <= end.step)
+        .filter(|fact| fact.at.step <= end.step)
     {
         if let EventKind::Asked { node, .. } = fact.kind {
             contact = node;
@@ -241,11 +241,16 @@ fn influenced(
 fn a_causal_past_is_what_following_every_path_finds() {
     let timeline = timeline();
     let chart = chart(&timeline);
-    let events = || chart.events.iter().filter_map(|it| Some((it.node?, it.at)));
+    let events = || {
+        chart
+            .events
+            .iter()
+            .filter_map(|event| Some((event.node?, event.at)))
+    };
     let mut concurrent = 0;
     for (node, at) in events() {
         let past = CausalPast::of(&timeline, node, at);
-        for (other, earlier) in events().filter(|it| it.1.step < at.step) {
+        for (other, earlier) in events().filter(|event| event.1.step < at.step) {
             let is_cause = influenced(&timeline, other, earlier, at).contains(&node);
             assert_eq!(
                 past.contains(other, earlier),

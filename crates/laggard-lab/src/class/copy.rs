@@ -57,8 +57,10 @@ struct OwnKeyCluster {
     timeline: Timeline,
     /// The line of the run that it follows.
     generation: u64,
-    /// It has followed this many commands of the run, and the run's time up to here.
-    followed: (usize, SimTime),
+    /// The number of the run's commands that this cluster has processed.
+    followed_commands: usize,
+    /// The time of the run up to which this cluster has followed it.
+    followed_until: SimTime,
 }
 
 /// One wait in a copy ends after this many steps, which take a few hundredths of a second.
@@ -152,7 +154,8 @@ impl OwnKeyCluster {
         Self {
             timeline,
             generation: run.generation(),
-            followed: (0, SimTime::ZERO),
+            followed_commands: 0,
+            followed_until: SimTime::ZERO,
         }
     }
 
@@ -165,7 +168,7 @@ impl OwnKeyCluster {
 
     /// Repeats the run's new faults and settings, and lets as much time pass as the run did.
     fn follow(&mut self, run: &Timeline) {
-        let new = run.log().iter().skip(self.followed.0);
+        let new = run.log().iter().skip(self.followed_commands);
         for logged in new.filter(|logged| changes_cluster(&logged.command)) {
             self.pass_time_until(logged.at.at);
             // A refusal is harmless: after a failover of its own this cluster may have another primary.
@@ -174,16 +177,19 @@ impl OwnKeyCluster {
                 .apply(logged.command.clone(), CommandSource::Program);
         }
         self.pass_time_until(run.position().at);
-        self.followed.0 = run.log().len();
+        self.followed_commands = run.log().len();
     }
 
     /// `time` is a time of the run.
     fn pass_time_until(&mut self, time: SimTime) {
-        let end = self.timeline.position().at + time.since(self.followed.1).min(MAX_PAUSE);
-        if (0..MAX_STEPS).any(|_| !self.timeline.step_within(end)) {
-            self.timeline.rest_until(end);
+        let end = self.timeline.position().at + time.since(self.followed_until).min(MAX_PAUSE);
+        for _ in 0..MAX_STEPS {
+            if !self.timeline.step_within(end) {
+                self.timeline.rest_until(end);
+                break;
+            }
         }
-        self.followed.1 = time;
+        self.followed_until = time;
     }
 }
 

@@ -172,7 +172,8 @@ impl Classroom {
                 joined = Err(JoinError::Taken(names.free_variant(&name)));
             } else if class.present().count() < MAX_CLIENTS {
                 if class.participants.len() >= 2 * MAX_CLIENTS
-                    && let Some(oldest) = class.participants.iter().position(|it| !it.is_here())
+                    && let Some(oldest) =
+                        class.participants.iter().position(|other| !other.is_here())
                 {
                     class.participants.remove(oldest);
                 }
@@ -201,9 +202,11 @@ impl Classroom {
             let mut participants = class.participants.iter_mut();
             let found = participants
                 .find(|participant| participant.is_here() && *participant.name == *name);
-            found
-                .map(|participant| participant.status = ParticipantStatus::Removed)
-                .is_some()
+            let Some(participant) = found else {
+                return false;
+            };
+            participant.status = ParticipantStatus::Removed;
+            true
         });
     }
 
@@ -243,11 +246,9 @@ impl Classroom {
 
     pub fn end_session(&self, name: &str) {
         self.change(|class| {
-            class
-                .sessions
-                .extract_if(.., |session| *session.name == *name)
-                .count()
-                > 0
+            let before = class.sessions.len();
+            class.sessions.retain(|session| *session.name != *name);
+            class.sessions.len() < before
         });
     }
 
@@ -264,19 +265,16 @@ impl Classroom {
 
     /// Asks a question in place of the one before.
     pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice]) {
-        let text = Arc::clone(text);
-        let choices = choices.into();
         let question = ClassQuestion {
-            text,
-            choices,
+            text: Arc::clone(text),
+            choices: choices.into(),
             answer: AnswerState::Open,
             counted: None,
         };
         self.change_for_phones(|class| {
-            class
-                .participants
-                .iter_mut()
-                .for_each(|participant| participant.vote = None);
+            for participant in &mut class.participants {
+                participant.vote = None;
+            }
             class.question = Some(question);
             true
         });
@@ -315,7 +313,7 @@ impl Classroom {
     }
 
     /// Lets phones show which reads were stale up to now.
-    pub fn show_truth(&self, now: SimTime) {
+    fn show_truth(&self, now: SimTime) {
         self.change_for_phones(|class| class.revealed.replace(now) != Some(now));
     }
 
@@ -323,7 +321,9 @@ impl Classroom {
     pub fn show(&self, screen: ScreenSummary) {
         if self.state().screen != screen {
             self.change_for_phones(|class| {
-                class.run_version += u64::from(class.screen.generation != screen.generation);
+                if class.screen.generation != screen.generation {
+                    class.run_version += 1;
+                }
                 class.screen = screen;
                 true
             });
@@ -378,7 +378,11 @@ impl Classroom {
                 .participants
                 .iter_mut()
                 .find(|participant| participant.number == number);
-            owner.map(|owner| owner.own_value = value).is_some()
+            let Some(owner) = owner else {
+                return false;
+            };
+            owner.own_value = value;
+            true
         });
     }
 
@@ -392,7 +396,9 @@ impl Classroom {
     fn change_for_phones(&self, change: impl FnOnce(&mut ClassState) -> bool) {
         self.change(|class| {
             let has_changed = change(class);
-            class.phone_version += u64::from(has_changed);
+            if has_changed {
+                class.phone_version += 1;
+            }
             has_changed
         });
     }
@@ -436,19 +442,18 @@ impl ClassState {
 
     /// Sessions, then participants; the oldest of each first.
     pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
-        let place = |kind, name, secret, address| ClassPlace {
-            kind,
-            name,
-            secret,
-            address,
-        };
-        let sessions = self
-            .sessions
-            .iter()
-            .map(move |it| place(PlaceKind::Session, &*it.name, &*it.secret, it.address));
-        let participants = self
-            .present()
-            .map(move |it| place(PlaceKind::Participant, &*it.name, &*it.token, it.address));
+        let sessions = self.sessions.iter().map(|session| ClassPlace {
+            kind: PlaceKind::Session,
+            name: &session.name,
+            secret: &session.secret,
+            address: session.address,
+        });
+        let participants = self.present().map(|participant| ClassPlace {
+            kind: PlaceKind::Participant,
+            name: &participant.name,
+            secret: &participant.token,
+            address: participant.address,
+        });
         sessions.chain(participants)
     }
 
@@ -542,7 +547,7 @@ mod tests {
     }
 
     #[test]
-    fn who_follows_hears_of_what_changed_and_of_nothing_else() {
+    fn followers_are_notified_of_changes_only() {
         let class = Classroom::default();
         let mut follower = class.follow();
         let mut has_news = || {

@@ -18,11 +18,14 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
             .and_then(|step| script[step].prompt())
             .unwrap_or(otherwise);
         let answer = step.and_then(|step| right_answer(script, step));
-        [(label, text.to_owned())]
-            .into_iter()
-            .chain(answer.map(|answer| ("right", answer)))
+        let mut rows: Vec<NotesRow> = vec![(label, text.to_owned())];
+        if let Some(answer) = answer {
+            rows.push(("right", answer));
+        }
+        rows
     };
-    let mut rows: Vec<NotesRow> = prompt_rows("now", current, "nothing yet").collect();
+
+    let mut rows = prompt_rows("now", current, "nothing yet");
     let steps = script[current.unwrap_or(0)..following.unwrap_or(script.len())].iter();
     rows.extend(steps.filter_map(|step| Some(("note", step.note.as_ref()?.to_string()))));
     rows.extend(prompt_rows("next", following, "the rule, and the end"));
@@ -42,9 +45,13 @@ fn right_answer(script: &[ScriptStep], step: usize) -> Option<String> {
     let StepAction::Predict { choices, .. } = &script[step].action else {
         return None;
     };
-    let answer = find_answer(&script[step + 1..], choices)
-        .map(|choice| format!("{}: {}", choice.letter, choice.text));
-    (!choices.is_empty()).then(|| answer.unwrap_or_else(|| "the run will tell".to_owned()))
+    if choices.is_empty() {
+        return None;
+    }
+    Some(match find_answer(&script[step + 1..], choices) {
+        Some(choice) => format!("{}: {}", choice.letter, choice.text),
+        None => "the run will tell".to_owned(),
+    })
 }
 
 /// The choice that the first `answer` before the next question names.

@@ -3,7 +3,8 @@
 
 use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
-    MessageView, OperationId, RunPosition, SimTime, action::Command, scenario::ScriptStep,
+    MessageId, MessageView, OperationId, RunPosition, SimTime, action::Command,
+    scenario::ScriptStep,
 };
 
 use super::command_timing::{ScriptWait, TimedCommand};
@@ -107,43 +108,48 @@ impl CommandReplay {
         steps: &mut usize,
     ) -> Option<Vec<RunPosition>> {
         let result = self.perform_waits(timed, previous, timed.original.at.at, steps);
-        (result != Err(ReplayDelay::OutOfSteps)).then(|| std::mem::take(&mut self.progress).ends)
+        if result == Err(ReplayDelay::OutOfSteps) {
+            return None;
+        }
+        Some(std::mem::take(&mut self.progress).ends)
     }
 
     /// The id that an operation of the line has in this run; `None` if the run refused its command. The run must have
     /// received every command before that operation.
     pub(crate) fn own_operation(&self, op: OperationId) -> Option<OperationId> {
-        let submits = |logged: &&LoggedCommand| matches!(logged.command, Command::Submit(_));
-        let submitted = || {
-            self.repeated
-                .iter()
-                .filter(|it| submits(&&it.timed.original))
-        };
-        if let Some(repeated) = submitted().find(|it| it.timed.original.op == op) {
-            return if let RepeatResult::Applied(op) = repeated.result {
-                Some(op)
-            } else {
-                None
-            };
-        }
-        // The workload submits the same operations in every run, but those of commands fall between them elsewhere.
-        let earlier = submitted().filter(|it| it.timed.original.op < op);
-        let in_workload = earlier.fold(op, |op, _| OperationId(op.0 - 1));
-        let commands = self.run.log().iter().filter(submits);
-        Some(commands.fold(in_workload, |op, logged| {
-            if logged.op <= op {
-                OperationId(op.0 + 1)
-            } else {
-                op
+        let is_submit = |logged: &LoggedCommand| matches!(logged.command, Command::Submit(_));
+        let mut earlier_submits = 0;
+        for repeated in &self.repeated {
+            let original = &repeated.timed.original;
+            if is_submit(original) && original.op == op {
+                return match repeated.result {
+                    RepeatResult::Applied(own) => Some(own),
+                    RepeatResult::Skipped | RepeatResult::Refused(_) => None,
+                };
             }
-        }))
+            if is_submit(original) && original.op < op {
+                earlier_submits += 1;
+            }
+        }
+
+        // The operation belongs to the workload, which is the same in every run. Only the operations
+        // of commands fall elsewhere, so subtract those of the main run and add those of this run.
+        let mut own = OperationId(op.0 - earlier_submits);
+        for logged in self.run.log() {
+            if is_submit(logged) && logged.op <= own {
+                own.0 += 1;
+            }
+        }
+        Some(own)
     }
 
     /// Takes back the commands that are not in `log`, and those that the other run received after `now`.
     pub(crate) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
         let pairs = self.repeated.iter().zip(log);
         let same = pairs
-            .take_while(|(it, logged)| it.timed.original == **logged && it.at.at <= now)
+            .take_while(|(repeated, logged)| {
+                repeated.timed.original == **logged && repeated.at.at <= now
+            })
             .count();
         let is_applied =
             |repeated: &&RepeatedCommand| matches!(repeated.result, RepeatResult::Applied(_));
@@ -160,7 +166,8 @@ impl CommandReplay {
     /// Gives `command` in place of the next command of the line, if its moment comes by `limit`.
     pub(crate) fn repeat(
         &mut self,
-        (timed, command): (&TimedCommand, Option<Command>),
+        timed: &TimedCommand,
+        command: Option<Command>,
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
@@ -191,8 +198,13 @@ impl CommandReplay {
             return Err(ReplayDelay::OutOfSteps);
         }
         if let Some(client) = timed.awaited_client() {
-            let mut all = usize::MAX;
-            self.wait(&ScriptWait::Answer(client), (due, limit), &mut all)?;
+            let mut unlimited_steps = usize::MAX;
+            self.wait(
+                &ScriptWait::Answer(client),
+                due,
+                limit,
+                &mut unlimited_steps,
+            )?;
         }
         let at = self.run.position();
         let result = command.map_or(RepeatResult::Skipped, |command| self.apply(command, timed));
@@ -230,7 +242,7 @@ impl CommandReplay {
                 return Err(ReplayDelay::Until(self.progress.reached.at));
             }
             self.run.seek(self.progress.reached);
-            let result = self.wait(wait, (since.at, limit), steps);
+            let result = self.wait(wait, since.at, limit, steps);
             self.progress.reached = self.run.position();
             result?;
             self.progress.ends.push(self.run.position());
@@ -242,7 +254,8 @@ impl CommandReplay {
     fn wait(
         &mut self,
         wait: &ScriptWait,
-        (since, limit): (SimTime, SimTime),
+        since: SimTime,
+        limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
         let deadline = match wait {
@@ -271,29 +284,33 @@ impl CommandReplay {
             self.run.truncate_future();
         }
         if let (Command::Message { id, .. }, Some(meant)) = (&mut command, &timed.message) {
-            let identity = |it: &MessageView| (it.from, it.to, it.kind, it.carries);
-            let same = self
-                .run
-                .simulation()
-                .messages()
-                .filter(|it| identity(it) == identity(meant));
-            match same.min_by_key(|it| {
-                (
-                    it.sent.0.abs_diff(meant.sent.0),
-                    it.arrives != meant.arrives,
-                    it.id != meant.id,
-                    it.id,
-                )
-            }) {
-                Some(own) => *id = own.id,
-                None => return RepeatResult::Refused("that message is not on its way".into()),
-            }
+            let Some(own) = self.closest_message(meant) else {
+                return RepeatResult::Refused("that message is not on its way".into());
+            };
+            *id = own;
         }
         let op = self.run.simulation().next_op();
         match self.run.apply(command, timed.original.cause.clone()) {
             Ok(()) => RepeatResult::Applied(op),
             Err(refused) => RepeatResult::Refused(command_error_text(&refused)),
         }
+    }
+
+    /// Returns the message in flight in this run that best matches a message of the main run.
+    fn closest_message(&self, meant: &MessageView) -> Option<MessageId> {
+        let identity =
+            |message: &MessageView| (message.from, message.to, message.kind, message.carries);
+        let messages = self.run.simulation().messages();
+        let candidates = messages.filter(|message| identity(message) == identity(meant));
+        let closest = candidates.min_by_key(|message| {
+            (
+                message.sent.0.abs_diff(meant.sent.0),
+                message.arrives != meant.arrives,
+                message.id != meant.id,
+                message.id,
+            )
+        })?;
+        Some(closest.id)
     }
 
     /// Goes to the time of a position that the line reached after `count` commands. Returns true once it is there. If

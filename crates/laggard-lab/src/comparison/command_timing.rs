@@ -42,20 +42,21 @@ pub(crate) enum ScriptWait {
 
 impl TimedCommand {
     /// The timing of a command that comes after `previous` on `line`.
-    pub(crate) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
+    pub(crate) fn new(
+        main_run: &Timeline,
+        logged: &LoggedCommand,
+        previous: Option<&Self>,
+    ) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
-        let original = logged.clone();
-        let not_before = logged.at.at;
-        let gap = SimDuration::ZERO;
         let fixed = Self {
-            original,
+            original: logged.clone(),
             waits: Vec::new(),
-            gap,
-            not_before,
+            gap: SimDuration::ZERO,
+            not_before: logged.at.at,
             next_step,
             message: None,
         };
-        let script = &line.simulation().scenario().script;
+        let script = &main_run.simulation().scenario().script;
         let Some(index) = script[next_step..]
             .iter()
             .position(|step| has_given(step, logged))
@@ -77,13 +78,11 @@ impl TimedCommand {
         if previous.is_none_or(|previous| before.is_some_and(|step| has_given(step, previous))) {
             let is_read =
                 before.is_some_and(|step| matches!(step.action, StepAction::Request { .. }));
-            let read = previous
-                .filter(|_| is_read)
-                .and_then(|read| line.history().operation(read.op));
-            if let Some(read) = read
-                && let Some(returned) = read
-                    .returned
-                    .filter(|returned| returned.at.step <= logged.at.step)
+            if is_read
+                && let Some(previous) = previous
+                && let Some(read) = main_run.history().operation(previous.op)
+                && let Some(returned) = read.returned
+                && returned.at.step <= logged.at.step
             {
                 since = returned.at.at;
                 timed.waits.push(ScriptWait::Answer(read.client));
@@ -93,8 +92,8 @@ impl TimedCommand {
         if !matches!(steps[index].timing, StepTiming::At(time) if time == logged.at.at) {
             let gap = logged.at.at.since(since);
             // The time that the script waited for the client is no part of the gap.
-            let paused =
-                paused_time(steps).filter(|paused| *paused < gap && follows_answer(line, logged));
+            let paused = paused_time(steps)
+                .filter(|paused| *paused < gap && follows_answer(main_run, logged));
             timed.gap = paused.unwrap_or(gap);
             timed.not_before = SimTime::ZERO;
         }
@@ -102,10 +101,14 @@ impl TimedCommand {
     }
 
     /// The commands of `line` before this step.
-    pub(crate) fn all_before(line: &Timeline, step: u64) -> Vec<Self> {
+    pub(crate) fn all_before(main_run: &Timeline, step: u64) -> Vec<Self> {
         let mut commands = Vec::new();
-        for logged in line.log().iter().take_while(|logged| logged.at.step < step) {
-            commands.push(Self::new(line, logged, commands.last()));
+        for logged in main_run
+            .log()
+            .iter()
+            .take_while(|logged| logged.at.step < step)
+        {
+            commands.push(Self::new(main_run, logged, commands.last()));
         }
         commands
     }
@@ -123,20 +126,20 @@ impl TimedCommand {
 fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
     let mut waits = Vec::new();
     for step in steps {
-        waits.extend(match &step.timing {
-            StepTiming::After(span) => Some(ScriptWait::Pause(*span)),
+        match &step.timing {
+            StepTiming::After(span) => waits.push(ScriptWait::Pause(*span)),
             StepTiming::When(condition, limit) => {
-                Some(ScriptWait::Until(condition.clone(), *limit))
+                waits.push(ScriptWait::Until(condition.clone(), *limit))
             }
-            _ => None,
-        });
-        waits.extend(match &step.action {
-            StepAction::Pause(span) => Some(ScriptWait::Pause(*span)),
+            _ => {}
+        }
+        match &step.action {
+            StepAction::Pause(span) => waits.push(ScriptWait::Pause(*span)),
             StepAction::Until(condition, limit) => {
-                Some(ScriptWait::Until(condition.clone(), *limit))
+                waits.push(ScriptWait::Until(condition.clone(), *limit))
             }
-            _ => None,
-        });
+            _ => {}
+        }
     }
     // The other run looks at a condition only after its events, so it would miss a time. The gap has that time.
     waits.retain(
@@ -170,11 +173,11 @@ fn paused_time(steps: &[ScriptStep]) -> Option<SimDuration> {
 }
 
 /// True if the command is an operation that began at the instant of its client's last answer.
-fn follows_answer(line: &Timeline, logged: &LoggedCommand) -> bool {
+fn follows_answer(main_run: &Timeline, logged: &LoggedCommand) -> bool {
     let Command::Submit(operation) = &logged.command else {
         return false;
     };
-    let mut earlier = line
+    let mut earlier = main_run
         .history()
         .operations
         .iter()

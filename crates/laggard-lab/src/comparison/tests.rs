@@ -58,7 +58,7 @@ fn state(run: &Timeline) -> String {
 }
 
 #[derive(Debug, Clone, Copy)]
-enum Deed {
+enum UserAction {
     Write(u16),
     Read(u16),
     Partition(u16),
@@ -73,67 +73,67 @@ enum Deed {
     Look,
 }
 
-fn deed() -> impl Strategy<Value = Deed> {
+fn action() -> impl Strategy<Value = UserAction> {
     prop_oneof![
-        (0..3_u16).prop_map(Deed::Write),
-        (0..3_u16).prop_map(Deed::Read),
-        (0..3_u16).prop_map(Deed::Partition),
-        Just(Deed::Heal),
-        (0..1_500_u64).prop_map(Deed::Pass),
-        Just(Deed::Pass(500)),
-        Just(Deed::Step),
-        Just(Deed::Step),
-        Just(Deed::Back),
-        (0..4_000_u64).prop_map(Deed::To),
-        Just(Deed::Undo),
-        Just(Deed::Redo),
-        Just(Deed::Level),
-        Just(Deed::Look),
+        (0..3_u16).prop_map(UserAction::Write),
+        (0..3_u16).prop_map(UserAction::Read),
+        (0..3_u16).prop_map(UserAction::Partition),
+        Just(UserAction::Heal),
+        (0..1_500_u64).prop_map(UserAction::Pass),
+        Just(UserAction::Pass(500)),
+        Just(UserAction::Step),
+        Just(UserAction::Step),
+        Just(UserAction::Back),
+        (0..4_000_u64).prop_map(UserAction::To),
+        Just(UserAction::Undo),
+        Just(UserAction::Redo),
+        Just(UserAction::Level),
+        Just(UserAction::Look),
     ]
 }
 
 /// What is refused or has nowhere to go changes nothing: that is fine here.
-fn perform(line: &mut Timeline, deed: Deed, number: u64) {
+fn perform(main: &mut Timeline, action: UserAction, number: u64) {
     let mut give = |command| {
-        let _ = line.apply(command, CommandSource::Program);
+        let _ = main.apply(command, CommandSource::Program);
     };
-    match deed {
-        Deed::Write(node) => give(submit(write(number), node)),
-        Deed::Read(node) => give(submit(KeyOperation::Read, node)),
-        Deed::Partition(node) => {
+    match action {
+        UserAction::Write(node) => give(submit(write(number), node)),
+        UserAction::Read(node) => give(submit(KeyOperation::Read, node)),
+        UserAction::Partition(node) => {
             give(Command::Partition {
                 name: None,
                 shape: PartitionShape::Isolate(NodeId(node)),
             });
         }
-        Deed::Heal => give(Command::Heal(HealTarget::All)),
-        Deed::Level => give(Command::Set(SettingChange::ReadLevel(
+        UserAction::Heal => give(Command::Heal(HealTarget::All)),
+        UserAction::Level => give(Command::Set(SettingChange::ReadLevel(
             ConsistencyLevel::All,
         ))),
-        Deed::Pass(millis) => {
-            let to = line.position().at + SimDuration::millis(millis);
-            line.advance_to(to);
+        UserAction::Pass(millis) => {
+            let to = main.position().at + SimDuration::millis(millis);
+            main.advance_to(to);
         }
-        Deed::Step => {
-            line.step_within(SimTime(u64::MAX));
+        UserAction::Step => {
+            main.step_within(SimTime(u64::MAX));
         }
-        Deed::Back => {
-            let _ = line.step_back();
+        UserAction::Back => {
+            let _ = main.step_back();
         }
-        Deed::To(millis) => line.seek_time(SimTime(SimDuration::millis(millis).0)),
-        Deed::Undo => {
-            let _ = line.undo();
+        UserAction::To(millis) => main.seek_time(SimTime(SimDuration::millis(millis).0)),
+        UserAction::Undo => {
+            let _ = main.undo();
         }
-        Deed::Redo => {
-            let _ = line.redo();
+        UserAction::Redo => {
+            let _ = main.redo();
         }
-        Deed::Look => {}
+        UserAction::Look => {}
     }
 }
 
-fn fresh(line: &Timeline, scenario: &Arc<Scenario>, with: CompareWith) -> ComparisonRun {
-    let mut other = ComparisonRun::new(line, scenario, with).expect("a companion");
-    other.follow(line, usize::MAX);
+fn fresh(main: &Timeline, scenario: &Arc<Scenario>, with: CompareWith) -> ComparisonRun {
+    let mut other = ComparisonRun::new(main, scenario, with).expect("a companion");
+    other.follow(main, usize::MAX);
     other
 }
 
@@ -143,40 +143,40 @@ fn reads_one() -> CompareWith {
 
 proptest! {
     #[test]
-    fn the_other_run_is_the_same_whatever_way_the_playhead_came(deeds in prop::collection::vec(deed(), 1..40)) {
+    fn the_other_run_is_the_same_whatever_way_the_playhead_came(actions in prop::collection::vec(action(), 1..40)) {
         let scenario = scenario();
-        let mut line = Timeline::new(Arc::clone(&scenario), Seed(7));
+        let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
         let slow = CompareWith::Setting(SettingChange::LatencyPercent(150));
-        let mut other = ComparisonRun::new(&line, &scenario, slow.clone()).expect("a companion");
-        for (number, deed) in (0..).zip(deeds) {
-            perform(&mut line, deed, number);
-            other.follow(&line, usize::MAX);
-            prop_assert_eq!(state(&other.replay.run), state(&fresh(&line, &scenario, slow.clone()).replay.run));
-            prop_assert_eq!(other.replay.run.position().at, line.position().at);
+        let mut other = ComparisonRun::new(&main, &scenario, slow.clone()).expect("a companion");
+        for (number, action) in (0..).zip(actions) {
+            perform(&mut main, action, number);
+            other.follow(&main, usize::MAX);
+            prop_assert_eq!(state(&other.replay.run), state(&fresh(&main, &scenario, slow.clone()).replay.run));
+            prop_assert_eq!(other.replay.run.position().at, main.position().at);
         }
     }
 
     /// A setting to what it is, a change that changes nothing: both sides are one run, to the step, also within an
     /// instant.
     #[test]
-    fn where_nothing_differs_both_are_one_run(deeds in prop::collection::vec(deed(), 1..40), as_change in any::<bool>()) {
+    fn where_nothing_differs_both_are_one_run(actions in prop::collection::vec(action(), 1..40), as_change in any::<bool>()) {
         let text = "title: Plain\ncluster: {replicas: [a, b, c]}\nnetwork: {latency: 500ms}\ndata: {x: 0}\n";
         let scenario = Arc::new(laggard_preset::parse("plain", text.as_bytes()).expect("a preset"));
-        let mut line = Timeline::new(Arc::clone(&scenario), Seed(7));
+        let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
         let (with, own) = if as_change {
             (CompareWith::Change(PresetChange { set: vec!["title=Other".into()], description: "another title".into() }), 0)
         } else {
             (CompareWith::Setting(SettingChange::Timeout(scenario.settings.timeout)), 1)
         };
-        let mut other = ComparisonRun::new(&line, &scenario, with).expect("a companion");
-        for (number, deed) in (0..).zip(deeds) {
-            perform(&mut line, deed, number);
-            other.follow(&line, usize::MAX);
-            let here = line.simulation().view();
+        let mut other = ComparisonRun::new(&main, &scenario, with).expect("a companion");
+        for (number, action) in (0..).zip(actions) {
+            perform(&mut main, action, number);
+            other.follow(&main, usize::MAX);
+            let here = main.simulation().view();
             let there = other.replay.run.simulation().view();
             prop_assert_eq!(here.position.step + own, there.position.step);
             prop_assert_eq!(format!("{:?}{:?}", here.replicas, here.messages), format!("{:?}{:?}", there.replicas, there.messages));
-            prop_assert_eq!(line.ledger().tally, other.replay.run.ledger().tally);
+            prop_assert_eq!(main.ledger().tally, other.replay.run.ledger().tally);
         }
     }
 }
@@ -185,29 +185,29 @@ proptest! {
 #[test]
 fn commands_of_one_instant_stay_when_another_follows_them_there() {
     let scenario = scenario();
-    let mut line = Timeline::new(Arc::clone(&scenario), Seed(7));
+    let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
     let slow = CompareWith::Setting(SettingChange::LatencyPercent(150));
-    let mut other = ComparisonRun::new(&line, &scenario, slow.clone()).expect("a companion");
-    let deeds = [
-        Deed::Partition(0),
-        Deed::Write(0),
-        Deed::Pass(500),
-        Deed::Heal,
-        Deed::Pass(1_001),
-        Deed::Write(0),
-        Deed::Level,
-        Deed::Level,
-        Deed::Heal,
-        Deed::Pass(1),
-        Deed::Undo,
+    let mut other = ComparisonRun::new(&main, &scenario, slow.clone()).expect("a companion");
+    let actions = [
+        UserAction::Partition(0),
+        UserAction::Write(0),
+        UserAction::Pass(500),
+        UserAction::Heal,
+        UserAction::Pass(1_001),
+        UserAction::Write(0),
+        UserAction::Level,
+        UserAction::Level,
+        UserAction::Heal,
+        UserAction::Pass(1),
+        UserAction::Undo,
     ];
-    for (number, deed) in (0..).zip(deeds) {
-        perform(&mut line, deed, number);
-        other.follow(&line, usize::MAX);
+    for (number, action) in (0..).zip(actions) {
+        perform(&mut main, action, number);
+        other.follow(&main, usize::MAX);
         assert_eq!(
             state(&other.replay.run),
-            state(&fresh(&line, &scenario, slow.clone()).replay.run),
-            "after {deed:?}"
+            state(&fresh(&main, &scenario, slow.clone()).replay.run),
+            "after {action:?}"
         );
     }
 }
@@ -215,22 +215,22 @@ fn commands_of_one_instant_stay_when_another_follows_them_there() {
 #[test]
 fn a_quorum_beside_a_single_replica_reads_nothing_stale() {
     let scenario = scenario();
-    let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
-    line.apply(
+    let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
+    main.apply(
         Command::Set(SettingChange::ReadLevel(ConsistencyLevel::One)),
         CommandSource::Program,
     )
     .expect("a level");
-    perform(&mut line, Deed::Write(0), 1);
-    perform(&mut line, Deed::Pass(300), 2);
-    perform(&mut line, Deed::Read(1), 3);
-    perform(&mut line, Deed::Pass(3_000), 4);
+    perform(&mut main, UserAction::Write(0), 1);
+    perform(&mut main, UserAction::Pass(300), 2);
+    perform(&mut main, UserAction::Read(1), 3);
+    perform(&mut main, UserAction::Pass(3_000), 4);
     let all = fresh(
-        &line,
+        &main,
         &scenario,
         CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::All)),
     );
-    assert_eq!(line.ledger().tally.stale_reads, 1);
+    assert_eq!(main.ledger().tally.stale_reads, 1);
     assert_eq!(
         all.replay.run.ledger().tally.stale_reads,
         0,
@@ -241,35 +241,35 @@ fn a_quorum_beside_a_single_replica_reads_nothing_stale() {
 }
 
 #[test]
-fn what_turns_the_same_setting_stays_away_from_the_other_side() {
+fn commands_that_change_the_compared_setting_are_skipped() {
     let scenario = scenario();
-    let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
-    perform(&mut line, Deed::Level, 0);
-    let other = fresh(&line, &scenario, reads_one());
+    let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
+    perform(&mut main, UserAction::Level, 0);
+    let other = fresh(&main, &scenario, reads_one());
     assert_eq!(
         other.replay.run.simulation().settings().read_level,
         ConsistencyLevel::One
     );
     assert_eq!(
-        line.simulation().settings().read_level,
+        main.simulation().settings().read_level,
         ConsistencyLevel::All
     );
 }
 
 #[test]
-fn what_the_other_side_cannot_do_is_said() {
+fn commands_that_the_other_run_refuses_are_reported() {
     let scenario = scenario();
-    let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
-    perform(&mut line, Deed::Write(0), 1);
-    perform(&mut line, Deed::Pass(300), 2);
+    let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
+    perform(&mut main, UserAction::Write(0), 1);
+    perform(&mut main, UserAction::Pass(300), 2);
     // Ten times as fast, the message has come long ago.
-    let message = line
+    let message = main
         .simulation()
         .messages()
         .next()
         .map(|message| message.id)
         .expect("one on its way");
-    line.apply(
+    main.apply(
         Command::Message {
             id: message,
             fault: MessageFault::Drop,
@@ -278,12 +278,12 @@ fn what_the_other_side_cannot_do_is_said() {
     )
     .expect("it is on its way");
     let mut other = fresh(
-        &line,
+        &main,
         &scenario,
         CompareWith::Setting(SettingChange::LatencyPercent(10)),
     );
-    let picture = other.snapshot(&line, KeyId(0), ClockState::Stopped);
-    let ComparisonKind::Changed { refused, .. } = picture.kind else {
+    let comparison = other.snapshot(&main, KeyId(0), ClockState::Stopped);
+    let ComparisonKind::Changed { refused, .. } = comparison.kind else {
         panic!("a setting")
     };
     assert!(
@@ -295,41 +295,41 @@ fn what_the_other_side_cannot_do_is_said() {
 #[test]
 fn a_branch_is_the_same_until_they_part() {
     let scenario = scenario();
-    let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
-    perform(&mut line, Deed::Write(0), 1);
-    perform(&mut line, Deed::Pass(2_000), 2);
-    perform(&mut line, Deed::Write(1), 3);
-    perform(&mut line, Deed::Pass(2_000), 4);
-    let left = line.end();
-    line.seek_time(SimTime(SimDuration::millis(1_000).0));
-    perform(&mut line, Deed::Partition(2), 5);
-    let mut other = fresh(&line, &scenario, CompareWith::Branch(0));
+    let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
+    perform(&mut main, UserAction::Write(0), 1);
+    perform(&mut main, UserAction::Pass(2_000), 2);
+    perform(&mut main, UserAction::Write(1), 3);
+    perform(&mut main, UserAction::Pass(2_000), 4);
+    let left = main.end();
+    main.seek_time(SimTime(SimDuration::millis(1_000).0));
+    perform(&mut main, UserAction::Partition(2), 5);
+    let mut other = fresh(&main, &scenario, CompareWith::Branch(0));
     for millis in [0, 200, 500, 900] {
-        line.seek_time(SimTime(SimDuration::millis(millis).0));
-        other.follow(&line, usize::MAX);
-        assert_eq!(state(&line), state(&other.replay.run));
+        main.seek_time(SimTime(SimDuration::millis(millis).0));
+        other.follow(&main, usize::MAX);
+        assert_eq!(state(&main), state(&other.replay.run));
     }
-    line.seek_time(SimTime(SimDuration::millis(6_000).0));
-    other.follow(&line, usize::MAX);
+    main.seek_time(SimTime(SimDuration::millis(6_000).0));
+    other.follow(&main, usize::MAX);
     assert_eq!(
         (
-            line.simulation().view().partitions.len(),
+            main.simulation().view().partitions.len(),
             other.replay.run.simulation().view().partitions.len()
         ),
         (1, 0)
     );
-    assert_eq!((line.log().len(), other.replay.run.log().len()), (2, 2));
-    let picture = other.snapshot(&line, KeyId(0), ClockState::Stopped);
+    assert_eq!((main.log().len(), other.replay.run.log().len()), (2, 2));
+    let comparison = other.snapshot(&main, KeyId(0), ClockState::Stopped);
     let ComparisonKind::Branch {
         fork_point: parted,
-        branch_end: told,
-    } = picture.kind
+        branch_end: end,
+    } = comparison.kind
     else {
         panic!("a branch")
     };
     assert_eq!(
-        (parted.at, told),
+        (parted.at, end),
         (SimTime(SimDuration::millis(1_000).0), left)
     );
-    assert!(ComparisonRun::new(&line, &scenario, CompareWith::Branch(7)).is_err());
+    assert!(ComparisonRun::new(&main, &scenario, CompareWith::Branch(7)).is_err());
 }

@@ -136,7 +136,7 @@ fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Op
     for timed in &target.commands {
         let command = change.applied_to(&timed.original.command, &target.scenario);
         replay
-            .repeat((timed, command), SimTime(u64::MAX), &mut steps)
+            .repeat(timed, command, SimTime(u64::MAX), &mut steps)
             .ok()?;
     }
     let moment = target.moment_in(&replay);

@@ -68,7 +68,7 @@ impl ChangedReplay {
             // resumes.
             let _ = self
                 .replay
-                .repeat((timed, command), SimTime(u64::MAX), &mut steps);
+                .repeat(timed, command, SimTime(u64::MAX), &mut steps);
             let taken = self.replay.run.position().step.saturating_sub(before);
             *left = left.saturating_sub(taken.max(1));
         }

@@ -105,7 +105,7 @@ impl RecurrenceTrial {
             let command = Some(timed.original.command.clone());
             let is_given = self
                 .replay
-                .repeat((timed, command), SimTime(u64::MAX), left)
+                .repeat(timed, command, SimTime(u64::MAX), left)
                 .is_ok();
             *left = left.saturating_sub(1);
             if self.replay.run.position().step > last_step {

@@ -72,12 +72,10 @@ impl JournalFolder {
                 entry.path(),
             ))
         };
-        let mut found: Vec<_> = fs::read_dir(&self.0)
-            .into_iter()
-            .flatten()
-            .flatten()
-            .filter_map(journal)
-            .collect();
+        let Ok(entries) = fs::read_dir(&self.0) else {
+            return Vec::new();
+        };
+        let mut found: Vec<_> = entries.filter_map(Result::ok).filter_map(journal).collect();
         found.sort();
         found
             .into_iter()

@@ -22,8 +22,9 @@ pub(super) fn diff(
         (Some(Json::Object(old)), Json::Object(new))
             if old.keys().all(|name| new.contains_key(name)) =>
         {
-            new.iter()
-                .for_each(|(name, value)| descend(name.clone(), old.get(name), value));
+            for (name, value) in new {
+                descend(name.clone(), old.get(name), value);
+            }
         }
         (Some(Json::Array(old)), Json::Array(new)) if old.len() <= new.len() => {
             for (index, value) in new.iter().enumerate() {

@@ -116,7 +116,10 @@ impl JournalRecord {
             .ok()?
             .strip_suffix('\n')?
             .split_once(' ')?;
-        (sum == checksum(json.as_bytes())).then(|| serde_json::from_str(json).ok())?
+        if sum != checksum(json.as_bytes()) {
+            return None;
+        }
+        serde_json::from_str(json).ok()
     }
 }
 

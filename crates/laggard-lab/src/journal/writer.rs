@@ -88,7 +88,7 @@ impl JournalWriter {
     }
 
     /// Makes room on the disk for one more request. An error has the reason why there is none.
-    pub(crate) fn reserve(&mut self, laboratory: &mut Laboratory) -> Result<(), String> {
+    pub(crate) fn reserve(&mut self, laboratory: &mut Laboratory) -> io::Result<()> {
         self.follow_run(laboratory);
         self.begin(laboratory);
         self.record(laboratory);
@@ -107,22 +107,27 @@ impl JournalWriter {
             self.begin(laboratory);
         }
         self.record(laboratory);
-        let append =
-            |file: &mut JournalFile, text: &mut String| file.append(text).map(|()| text.clear());
-        let is_complete = self
+
+        let has_unwritten = self
             .journal
             .as_ref()
-            .is_none_or(|journal| journal.unwritten.is_empty());
-        let is_complete = is_complete
-            || self
-                .write("a kill would lose the last commands", append)
-                .is_ok();
-        if let Some(journal) = self.journal.as_mut().filter(|_| is_complete) {
+            .is_some_and(|journal| !journal.unwritten.is_empty());
+        if has_unwritten {
+            let written = self.write("a kill would lose the last commands", |file, unwritten| {
+                file.append(unwritten)?;
+                unwritten.clear();
+                Ok(())
+            });
+            if written.is_err() {
+                return;
+            }
+        }
+
+        if let Some(journal) = &mut self.journal {
             journal.written_steps = laboratory.timeline().end().step;
-            self.superseded
-                .take()
-                .into_iter()
-                .for_each(JournalFile::remove);
+            if let Some(superseded) = self.superseded.take() {
+                superseded.remove();
+            }
         }
     }
 
@@ -135,7 +140,11 @@ impl JournalWriter {
 
     /// Ends the journal if the laboratory has begun another run.
     fn follow_run(&mut self, laboratory: &Laboratory) {
-        let resumed = self.resuming.take_if(|_| !laboratory.is_replaying());
+        let resumed = if laboratory.is_replaying() {
+            None
+        } else {
+            self.resuming.take()
+        };
         if self.run == laboratory.run_number {
             return;
         }
@@ -144,7 +153,11 @@ impl JournalWriter {
             .take()
             .and_then(|journal| journal.file)
             .or(self.superseded.take());
-        self.superseded = ended.filter(|_| laboratory.superseded_run() == Some(self.run));
+        self.superseded = if laboratory.superseded_run() == Some(self.run) {
+            ended
+        } else {
+            None
+        };
         self.run = laboratory.run_number;
         let scenario = laboratory.timeline().simulation().scenario();
         let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
@@ -155,19 +168,16 @@ impl JournalWriter {
             .restore(run.state(StatePart::Class).unwrap_or_default());
         // The screen sends its state again when it has taken over the saved one.
         self.parts.remove(&StatePart::Screen);
-        let commands = run.commands.len();
-        let end = run.end;
-        let state = run.state.clone();
         let mut journal = RunJournal {
             file: Some(file),
-            commands,
-            end,
-            state,
+            commands: run.commands.len(),
+            end: run.end,
+            state: run.state.clone(),
             ..RunJournal::default()
         };
-        self.parts
-            .iter()
-            .for_each(|(part, state)| journal.set_state(*part, state));
+        for (part, state) in &self.parts {
+            journal.set_state(*part, state);
+        }
         self.journal = Some(journal);
     }
 
@@ -182,9 +192,9 @@ impl JournalWriter {
                 timeline.simulation().scenario(),
                 timeline.seed(),
             ));
-            self.parts
-                .iter()
-                .for_each(|(part, state)| journal.set_state(*part, state));
+            for (part, state) in &self.parts {
+                journal.set_state(*part, state);
+            }
             self.journal = Some(journal);
         }
     }
@@ -226,7 +236,7 @@ impl JournalWriter {
         &mut self,
         consequence: &str,
         action: impl FnOnce(&mut JournalFile, &mut String) -> io::Result<()>,
-    ) -> Result<(), String> {
+    ) -> io::Result<()> {
         use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
         let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else {
             return Ok(());
@@ -257,7 +267,7 @@ impl JournalWriter {
             self.journal = None;
             return Ok(());
         }
-        Err(why)
+        Err(error)
     }
 }
 
@@ -280,8 +290,9 @@ impl RunJournal {
                 step: logged.at.step + 1,
                 ..logged.at
             };
-            self.unanswered
-                .extend(matches!(logged.command, Command::Submit(_)).then_some(logged.op));
+            if matches!(logged.command, Command::Submit(_)) {
+                self.unanswered.push(logged.op);
+            }
         }
         first_change.is_some()
     }
@@ -293,7 +304,7 @@ impl RunJournal {
             timeline
                 .history()
                 .operation(*op)
-                .is_some_and(|it| it.answer.is_none())
+                .is_some_and(|operation| operation.answer.is_none())
         });
         self.unanswered.len() < before
     }

@@ -30,12 +30,13 @@ pub(crate) fn check_command(
             allowed: allowed.clone(),
         });
     }
-    forbidden_field(command).map_or(Ok(()), |field| {
-        Err(ForbiddenCommand::Field {
+    match forbidden_field(command) {
+        Some(field) => Err(ForbiddenCommand::Field {
             action: name,
             field,
-        })
-    })
+        }),
+        None => Ok(()),
+    }
 }
 
 /// The action of the step that gives this command.

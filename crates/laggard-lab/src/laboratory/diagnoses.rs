@@ -14,15 +14,44 @@ use crate::{
 /// The steps that a diagnosis may try before requests are handled again.
 const DIAGNOSIS_SLICE: u64 = 4_000;
 
-/// The number of a line, a position on it, and the number of commands before that.
-type Moment = (u64, RunPosition, usize);
+/// Identifies the state of a run, so that an outdated diagnosis can be recognized.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Moment {
+    generation: u64,
+    position: RunPosition,
+    applied_commands: usize,
+}
 
-fn moment(timeline: &Timeline) -> Moment {
-    (
-        timeline.generation(),
-        timeline.position(),
-        timeline.applied_commands(),
-    )
+impl Moment {
+    fn of(timeline: &Timeline) -> Self {
+        Self {
+            generation: timeline.generation(),
+            position: timeline.position(),
+            applied_commands: timeline.applied_commands(),
+        }
+    }
+
+    /// Returns true if only time has passed since `earlier`, without a command or a rewind.
+    fn continues(self, earlier: Self) -> bool {
+        self.generation == earlier.generation
+            && self.applied_commands == earlier.applied_commands
+            && self.position > earlier.position
+    }
+}
+
+/// The diagnosis of the replica or the anomaly that the user asked about.
+#[derive(Debug)]
+struct SubjectDiagnosis {
+    started: Moment,
+    subject: DiagnosisSubject,
+    diagnosis: Diagnosis,
+}
+
+/// The search for the commands that make all replicas agree.
+#[derive(Debug)]
+struct ConvergenceDiagnosis {
+    started: Moment,
+    diagnosis: Diagnosis,
 }
 
 #[derive(Debug, Default)]
@@ -33,10 +62,8 @@ pub(super) struct ActiveDiagnoses {
     pub(super) explains_latest: bool,
     /// The told read of the present moment. A question about its replica and its key is about that read.
     pub(super) told_read: Option<ToldRead>,
-    /// Explains that replica, or an anomaly at it.
-    subject: Option<(Moment, DiagnosisSubject, Diagnosis)>,
-    /// Finds out how all replicas come to agree.
-    convergence: Option<(Moment, Diagnosis)>,
+    subject: Option<SubjectDiagnosis>,
+    convergence: Option<ConvergenceDiagnosis>,
 }
 
 impl ActiveDiagnoses {
@@ -52,18 +79,22 @@ impl ActiveDiagnoses {
 
     /// `None` also if the run lacks the replica or the key.
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
-        let ((node, key), simulation) = (self.explained?, timeline.simulation());
+        let (node, key) = self.explained?;
         if self.explains_latest
             && let Some(anomaly) = anomaly_to_explain(timeline, self.told_read)
         {
             return Some(DiagnosisSubject::Anomaly(anomaly));
         }
-        let of_replica = || DiagnosisSubject::at(timeline, node, key);
-        (node.index() < simulation.scenario().replicas.len()
-            && key.index() < simulation.keys().len())
-        .then(|| {
-            self.explained_read()
-                .map_or_else(of_replica, |read| read.subject(timeline))
+
+        let simulation = timeline.simulation();
+        if node.index() >= simulation.scenario().replicas.len()
+            || key.index() >= simulation.keys().len()
+        {
+            return None;
+        }
+        Some(match self.explained_read() {
+            Some(read) => read.subject(timeline),
+            None => DiagnosisSubject::at(timeline, node, key),
         })
     }
 
@@ -87,22 +118,23 @@ impl ActiveDiagnoses {
             self.convergence = None;
             return;
         }
-        let now = moment(timeline);
+
         // While the clock runs and nobody gives a command, the result stays valid.
-        let is_valid = |(line, at, commands): Moment| {
-            (line, commands) == (now.0, now.2)
-                && (at == now.1 || clock == ClockState::Running && at < now.1)
+        let now = Moment::of(timeline);
+        let is_valid = |started: Moment| {
+            started == now || (clock == ClockState::Running && now.continues(started))
         };
-        let known = self
-            .convergence
-            .take()
-            .filter(|(moment, _)| is_valid(*moment));
-        let known = known.unwrap_or_else(|| (now, Diagnosis::for_convergence(timeline)));
-        let is_answered = self.is_answered();
-        let (_, diagnosis) = self.convergence.insert(known);
-        if is_answered {
-            diagnosis.advance(DIAGNOSIS_SLICE / 2);
+        let mut active = match self.convergence.take() {
+            Some(active) if is_valid(active.started) => active,
+            _ => ConvergenceDiagnosis {
+                started: now,
+                diagnosis: Diagnosis::for_convergence(timeline),
+            },
+        };
+        if self.is_answered() {
+            active.diagnosis.advance(DIAGNOSIS_SLICE / 2);
         }
+        self.convergence = Some(active);
     }
 
     /// Works for a slice on the question of the user, while the clock stands.
@@ -111,32 +143,42 @@ impl ActiveDiagnoses {
         if clock == ClockState::Stopped
             && let Some(subject) = self.subject(timeline)
         {
-            let now = moment(timeline);
-            let known = known.filter(|(moment, about, _)| *moment == now && *about == subject);
-            let diagnosis =
-                known.map_or_else(|| Diagnosis::new(timeline, &subject), |(.., known)| known);
-            let (.., diagnosis) = self.subject.insert((now, subject, diagnosis));
-            diagnosis.advance(DIAGNOSIS_SLICE);
+            let now = Moment::of(timeline);
+            let mut active = match known {
+                Some(active) if active.started == now && active.subject == subject => active,
+                _ => SubjectDiagnosis {
+                    started: now,
+                    diagnosis: Diagnosis::new(timeline, &subject),
+                    subject,
+                },
+            };
+            active.diagnosis.advance(DIAGNOSIS_SLICE);
+            self.subject = Some(active);
         }
     }
 
     pub(super) fn try_cures(&mut self, timeline: &Timeline, clock: ClockState) {
         self.advance_subject(timeline, clock);
-        if let Some((.., diagnosis)) = &mut self.subject {
-            diagnosis.try_cures(timeline);
+        if let Some(active) = &mut self.subject {
+            active.diagnosis.try_cures(timeline);
         }
     }
 
     /// The commands that make all replicas agree, once they are known.
     pub(super) fn convergence_plan(&self) -> Option<RepairPlan> {
-        self.convergence.as_ref()?.1.findings().repair.clone()
+        self.convergence
+            .as_ref()?
+            .diagnosis
+            .findings()
+            .repair
+            .clone()
     }
 
     /// True if the question of the user needs no more work.
     pub(super) fn is_answered(&self) -> bool {
         self.subject
             .as_ref()
-            .is_none_or(|(.., diagnosis)| diagnosis.is_over())
+            .is_none_or(|active| active.diagnosis.is_over())
     }
 
     pub(super) fn are_over(&self) -> bool {
@@ -144,19 +186,18 @@ impl ActiveDiagnoses {
             && self
                 .convergence
                 .as_ref()
-                .is_none_or(|(_, diagnosis)| diagnosis.is_over())
+                .is_none_or(|active| active.diagnosis.is_over())
     }
 
     pub(super) fn explanation(&self, timeline: &Timeline) -> Explanation {
         let Some(subject) = self.subject(timeline) else {
             return Explanation::default();
         };
-        let known = self
-            .subject
-            .as_ref()
-            .filter(|(_, about, _)| *about == subject);
         let untried = DiagnosisResult::default();
-        let findings = known.map_or(&untried, |(.., diagnosis)| diagnosis.findings());
+        let findings = match &self.subject {
+            Some(active) if active.subject == subject => active.diagnosis.findings(),
+            _ => &untried,
+        };
         let read = match &subject {
             DiagnosisSubject::Anomaly(anomaly) if self.explains_latest => {
                 self.told_read.filter(|read| anomaly.op == Some(read.op))

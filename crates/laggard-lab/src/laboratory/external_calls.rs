@@ -71,9 +71,10 @@ impl PendingCall {
 
     /// The position of its command, unless that is a read.
     pub(crate) fn write_position(&self) -> Option<RunPosition> {
-        let is_read =
-            matches!(&self.logged.command, Command::Submit(it) if it.action == KeyOperation::Read);
-        (!is_read).then_some(self.logged.at)
+        match &self.logged.command {
+            Command::Submit(operation) if operation.action == KeyOperation::Read => None,
+            _ => Some(self.logged.at),
+        }
     }
 
     /// Nothing will ever happen again, so the call must not wait.
@@ -107,28 +108,30 @@ impl Laboratory {
         if self.is_blocked_by_pause(when_paused) {
             return Err(CallError::ClockPaused);
         }
+
         let simulation = self.timeline.simulation();
         let mut commands = Vec::new();
-        let named = simulation.client_named(&client.name);
-        let is_own =
-            |client: &ClientId| participant.as_ref().is_none_or(|own| own.contains(*client));
-        let client = named.filter(is_own).unwrap_or_else(|| {
-            commands.extend(named.map(Command::Leave));
-            commands.push(Command::Join(client));
-            ClientId::at(simulation.clients().len())
-        });
-        let known = simulation
-            .keys()
-            .iter()
-            .position(|known| *known == key)
-            .map(KeyId::at);
-        let next_key = KeyId::next_free(simulation.keys());
-        match action.kind() {
-            _ if known.is_some() => {}
-            OperationKind::Read => return Err(CommandError::NoSuchKey.into()),
-            OperationKind::Write => commands.push(Command::AddKey(key)),
-        }
-        let key = known.unwrap_or(next_key);
+        let is_own = |client| participant.as_ref().is_none_or(|own| own.contains(client));
+        let client = match simulation.client_named(&client.name) {
+            Some(existing) if is_own(existing) => existing,
+            namesake => {
+                if let Some(namesake) = namesake {
+                    commands.push(Command::Leave(namesake));
+                }
+                commands.push(Command::Join(client));
+                ClientId::at(simulation.clients().len())
+            }
+        };
+        let key = match simulation.keys().iter().position(|known| *known == key) {
+            Some(index) => KeyId::at(index),
+            None if action.kind() == OperationKind::Read => {
+                return Err(CommandError::NoSuchKey.into());
+            }
+            None => {
+                commands.push(Command::AddKey(key));
+                KeyId::next_free(simulation.keys())
+            }
+        };
         commands.push(Command::Submit(ClientOperation {
             client,
             node,
@@ -137,6 +140,7 @@ impl Laboratory {
             level,
             wait: None,
         }));
+
         commands.iter().try_for_each(check_texts)?;
         if commands.len() > 1 {
             // A refused call must leave no new key and no new client behind.
@@ -204,9 +208,10 @@ impl Laboratory {
         match self.timeline.history().operation(logged.op) {
             None => Some(Err(CallError::Forgotten)),
             Some(operation) if operation.answer.is_some() => Some(Ok(operation.clone())),
-            Some(_) => self
-                .is_blocked_by_pause(call.when_paused)
-                .then_some(Err(CallError::PausedDuringCall)),
+            Some(_) if self.is_blocked_by_pause(call.when_paused) => {
+                Some(Err(CallError::PausedDuringCall))
+            }
+            Some(_) => None,
         }
     }
 

@@ -17,7 +17,7 @@ use laggard_sim::{
 
 use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
-    ClockState, CompareWith, ScriptView, StatusMessage, StepFocus,
+    ClaimResult, ClockState, CompareWith, PlayheadCount, ScriptView, StatusMessage, StepFocus,
     class::participants::NAME_PREFIX, headless::describe_failure, sentences::step_text,
 };
 
@@ -66,16 +66,16 @@ impl Laboratory {
         let is_lesson = self.scenario.lesson.is_some() && advance == ScriptAdvance::Sentence;
         if is_lesson || matches!(advance, ScriptAdvance::To(_)) {
             // A lesson itself explains its stale reads.
-            self.stale_read_awaited = StaleReadAction::Ignore;
+            self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.script_advance = advance;
-        if self.is_before_story() {
-            self.restart_for_story();
+        if self.is_before_script() {
+            self.restart_for_script();
         }
         self.perform_script_step();
     }
 
-    fn is_before_story(&self) -> bool {
+    fn is_before_script(&self) -> bool {
         let applied = &self.timeline.log()[..self.timeline.applied_commands()];
         // The user may have gone back to the beginning of a story, and given commands there.
         let is_own_run =
@@ -87,7 +87,7 @@ impl Laboratory {
     }
 
     /// A story is true of a run that begins with it, so the run begins anew. The user's own run becomes a branch.
-    fn restart_for_story(&mut self) {
+    fn restart_for_script(&mut self) {
         let log = self.timeline.log();
         let is_untouched = self.timeline.end() == RunPosition::default();
         if is_untouched
@@ -117,11 +117,10 @@ impl Laboratory {
     /// Goes on to the next sentence or question. If the script is already on its way there, the run reaches the awaited
     /// event as fast as possible.
     pub(super) fn next_sentence(&mut self) {
-        let awaited = self
-            .awaited_by_script()
-            .filter(|_| self.clock == ClockState::Running);
-        if let Some(limit) = awaited.map(|run_until| run_until.target.limit()) {
-            self.fast_forward_to = Some(limit);
+        if self.clock == ClockState::Running
+            && let Some(awaited) = self.awaited_by_script()
+        {
+            self.fast_forward_to = Some(awaited.target.limit());
         } else {
             self.advance_script(ScriptAdvance::Sentence);
         }
@@ -146,11 +145,13 @@ impl Laboratory {
         let last = last_before(self.steps_before_playhead);
         let here = self.timeline.position().at;
         let is_present = last.is_some_and(|last| self.performed_steps[last].at.at == here);
-        if let Some(step) = if is_present {
+        let previous = if is_present {
             last.and_then(last_before)
         } else {
             last
-        } {
+        };
+
+        if let Some(step) = previous {
             self.steps_before_playhead = step;
             self.repeat_next_step();
         } else {
@@ -174,7 +175,7 @@ impl Laboratory {
         false
     }
 
-    fn repeat_next_step(&mut self) -> bool {
+    pub(super) fn repeat_next_step(&mut self) -> bool {
         let index = self.steps_before_playhead;
         let Some(PerformedStep {
             at,
@@ -302,28 +303,13 @@ impl Laboratory {
 
     fn follow_step_key(&mut self) {
         if let Some(key) = self.script.focus.as_ref().and_then(|focus| focus.key) {
-            (self.focus, self.focus_changes) = (key, self.focus_changes + 1);
+            self.set_focus(key);
         }
     }
 
     pub(super) fn finish_repeated_step(&mut self, result: StepResult) {
         self.follow_step_focus();
         self.finish_step(result);
-    }
-
-    /// Goes back to a position that has this number of performed steps before it, and shows the last of them.
-    pub(super) fn return_to(&mut self, position: RunPosition, steps: usize) {
-        if (position, steps) == (self.timeline.position(), self.performed_steps.len()) {
-            return;
-        }
-        self.script.said = None;
-        if let Some(last) = steps.checked_sub(1) {
-            self.steps_before_playhead = last;
-            self.repeat_next_step();
-        }
-        self.seek(position);
-        self.steps_before_playhead = steps;
-        self.refresh_script_view();
     }
 
     pub(super) fn continue_script_at(&mut self, position: ScriptPosition) {
@@ -350,8 +336,11 @@ impl Laboratory {
         // A failed claim is shown rather than one that holds.
         let failing = result.verdicts.iter().find(|(_, verdict)| !verdict.holds());
         let shown = failing.or(result.verdicts.last());
-        self.script.claim_result =
-            shown.map(|(what, verdict)| ((*what).to_owned(), verdict.holds()));
+        self.script.claim_result = shown.map(|(what, verdict)| ClaimResult {
+            what: (*what).to_owned(),
+            holds: verdict.holds(),
+        });
+
         let failure = describe_failure(&result, &self.timeline);
         if let Some(why) = &failure {
             self.notify(StatusMessage::StepFailed {
@@ -360,27 +349,24 @@ impl Laboratory {
             });
         }
         let is_silent = said.is_none() && failing.is_none() && failure.is_none();
-        let at = self.timeline.position();
-        let generation = self.timeline.generation();
+
         let view = ScriptView {
             said,
             ..self.script.clone()
         };
         self.performed_steps.truncate(self.steps_before_playhead);
-        let step = result.step;
-        let began = result.began;
-        let has_failed = failure.is_some();
         self.performed_steps.push(PerformedStep {
-            step,
-            began,
-            has_failed,
-            at,
-            generation,
+            step: result.step,
+            began: result.began,
+            has_failed: failure.is_some(),
+            at: self.timeline.position(),
+            generation: self.timeline.generation(),
             view,
         });
         self.steps_before_playhead = self.performed_steps.len();
         self.step_result = Some(result);
         self.refresh_script_view();
+
         let goes_on = match self.script_advance {
             ScriptAdvance::To(step) => self.script.next < step,
             ScriptAdvance::Step | ScriptAdvance::Sentence => is_silent,
@@ -426,12 +412,11 @@ impl Laboratory {
                     target.reached_at(&self.timeline).unwrap_or(limit)
                 };
                 let is_long = self.speed.wall_duration(end.since(now)) > LONG_LESSON_WAIT;
-                is_long
-                    .then(|| SimTime(end.0.saturating_sub(LEAD_IN.0)))
-                    .filter(|time| *time > now)
+                let lead_in_start = SimTime(end.0.saturating_sub(LEAD_IN.0));
+                (is_long && lead_in_start > now).then_some(lead_in_start)
             }
-            (_, RunTarget::Time(_)) => {
-                Some(limit).filter(|_| self.speed.wall_duration(limit.since(now)) > LONG_WAIT)
+            (_, RunTarget::Time(_)) if self.speed.wall_duration(limit.since(now)) > LONG_WAIT => {
+                Some(limit)
             }
             _ => None,
         }
@@ -501,10 +486,10 @@ impl Laboratory {
         self.script.next = repeated.map_or(self.runner.next(), |performed| performed.step);
         let (before, after) = script.split_at(self.script.next.min(script.len()));
         let said = before.iter().filter(|step| is_prompt(step)).count();
-        self.script.prompt_counts = (
-            said,
-            said + after.iter().filter(|step| is_prompt(step)).count(),
-        );
+        self.script.prompt_counts = PlayheadCount {
+            so_far: said,
+            total: said + after.iter().filter(|step| is_prompt(step)).count(),
+        };
         let names = self.timeline.simulation().names();
         self.script.upcoming = after
             .first()

@@ -1,48 +1,64 @@
 //! Plays the run again with a changed preset: its story up to the same step, and the commands of the user in between.
 //! A fresh laboratory does that beside the present one, which stays as it is until the end.
 
+mod command_translation;
+mod plan;
+mod script_alignment;
+
 use std::{collections::BTreeSet, sync::Arc};
 
+use command_translation::CommandTranslator;
 use laggard_run::{
     CommandSource, LoggedCommand, Timeline,
     check::Verdict,
     script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult, step_command},
 };
-use laggard_sim::{RunPosition, SharedSort, action::Command, scenario::Scenario};
+use laggard_sim::{RunPosition, Seed, SharedSort, action::Command, scenario::Scenario};
+pub(super) use plan::ReloadPlan;
+use plan::{Anchor, Waypoint, WaypointAction};
+use script_alignment::align_scripts;
 
 use super::{
+    challenge_rules::check_command,
     lesson::is_by_user,
-    state::{Breakpoint, Laboratory, PerformedStep, ScriptAdvance},
+    state::{Breakpoint, Laboratory, PendingReplay, PerformedStep, ReplaySource, ScriptAdvance},
 };
 use crate::{
     ClockState, ReloadReport, ScriptView, StatusMessage,
-    comparison::{ComparisonRun, command_translation::CommandTranslator},
+    comparison::ComparisonRun,
     headless::describe_failure,
-    laboratory::{
-        challenge_rules::check_command,
-        reload_plan::{ReloadPlan, Waypoint, WaypointAction},
-        script_alignment::align_scripts,
-    },
     sentences::{ReloadProblem, SkipReason, command_error_text},
 };
 
 impl Laboratory {
-    /// The way of this run, for a laboratory with the changed preset.
-    pub(super) fn plan_reload(&mut self, scenario: &Scenario) -> ReloadPlan {
+    /// Starts to replay the current run with a changed preset.
+    pub(super) fn reload(&mut self, scenario: Arc<Scenario>, seed: Seed) {
+        let source = ReplaySource::Reload(Box::new(self.plan_reload(&scenario)));
+        let mut fresh = Self::for_replay(scenario, seed);
+        if self.goal_attempt.is_some() || fresh.scenario.allowed_actions.is_some() {
+            fresh.begin_goal_attempt();
+        }
+        self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
+    }
+
+    /// Returns the waypoints of this run, for a laboratory with the changed preset to follow.
+    fn plan_reload(&mut self, scenario: &Scenario) -> ReloadPlan {
         self.skip_passed_steps();
         let mut waypoints = Vec::new();
         if self.timeline.pruned().is_none() {
-            let steps = self.steps_on_line();
-            waypoints = self.story_waypoints(steps, scenario);
+            let steps = self.steps_on_branch();
+            waypoints = self.script_waypoints(steps, scenario);
             // After a switch to a branch, the log may have commands of steps that the story has taken back.
-            let begun = steps
+            let line_of = |step: usize| self.scenario.script[step].line;
+            let mut lines: BTreeSet<usize> = steps
                 .iter()
-                .map(|it| it.step)
-                .chain(self.runner.began.map(|_| self.runner.next()));
-            let lines: BTreeSet<usize> =
-                begun.map(|step| self.scenario.script[step].line).collect();
+                .map(|performed| line_of(performed.step))
+                .collect();
+            if self.runner.began.is_some() {
+                lines.insert(line_of(self.runner.next()));
+            }
             let is_session = scenario.is_saved_session();
-            let is_in_story = |logged| {
+            let is_in_script = |logged| {
                 script_line(logged).is_some_and(|line| is_session || lines.contains(&line))
             };
             // At one position, a command comes after the story and the playhead. The sort below is stable.
@@ -50,12 +66,12 @@ impl Laboratory {
                 .timeline
                 .log()
                 .iter()
-                .filter(|logged| !is_in_story(logged));
-            let waypoint = |it: &LoggedCommand| Waypoint {
-                at: it.at,
-                action: WaypointAction::Command(it.clone()),
-            };
-            waypoints.extend(commands.map(waypoint));
+                .filter(|logged| !is_in_script(logged));
+            waypoints.extend(
+                commands.map(|logged| {
+                    Waypoint::new(logged.at, WaypointAction::Command(logged.clone()))
+                }),
+            );
         }
         waypoints.shared_sort_by_key(|waypoint| waypoint.at.by_time());
         ReloadPlan {
@@ -66,80 +82,81 @@ impl Laboratory {
     }
 
     /// The performed steps, up to the first whose command is on another branch.
-    fn steps_on_line(&self) -> &[PerformedStep] {
+    fn steps_on_branch(&self) -> &[PerformedStep] {
         let lines: BTreeSet<usize> = self.timeline.log().iter().filter_map(script_line).collect();
-        let is_on_line = |performed: &&PerformedStep| {
+        let is_on_branch = |performed: &&PerformedStep| {
             let step = &self.scenario.script[performed.step];
             step_command(step).is_none() || performed.has_failed || lines.contains(&step.line)
         };
-        &self.performed_steps[..self.performed_steps.iter().take_while(is_on_line).count()]
+        &self.performed_steps[..self.performed_steps.iter().take_while(is_on_branch).count()]
     }
 
-    /// The steps, the playhead and the end of the line, in their order.
-    fn story_waypoints(&self, steps: &[PerformedStep], new: &Scenario) -> Vec<Waypoint> {
-        use WaypointAction::{BeginStep, End, FinishStep, Playhead, PlayheadInStep};
-        let playhead = self.timeline.position();
-        let end = self.timeline.end();
-        if new.is_saved_session() {
-            // A command of the user in the past has cut off the rest of the session.
-            let given = self
-                .timeline
+    /// Returns the waypoints for replaying a saved session, whose script runs as a whole.
+    fn session_waypoints(&self, new: &Scenario) -> Vec<Waypoint> {
+        // If the user gave a command in the past, it has cut off the rest of the session.
+        let is_cut = self.scenario.is_saved_session() && !self.timeline.branches().is_empty();
+        let script_end = if is_cut {
+            self.timeline
                 .log()
                 .iter()
                 .filter(|logged| !is_by_user(logged))
-                .count();
-            let is_cut = self.scenario.is_saved_session() && !self.timeline.branches().is_empty();
-            let begin = BeginStep(if is_cut { given } else { new.script.len() });
-            let all = [
-                (RunPosition::default(), begin),
-                (playhead, Playhead),
-                (end, End),
-                (end, FinishStep),
-            ];
-            return all.map(|(at, action)| Waypoint { at, action }).into();
+                .count()
+        } else {
+            new.script.len()
+        };
+        vec![
+            Waypoint::new(
+                RunPosition::default(),
+                WaypointAction::BeginStep(script_end),
+            ),
+            Waypoint::new(self.timeline.position(), WaypointAction::Playhead),
+            Waypoint::new(self.timeline.end(), WaypointAction::End),
+            Waypoint::new(self.timeline.end(), WaypointAction::FinishStep),
+        ]
+    }
+
+    /// Returns the waypoints of the script's steps, the playhead and the end of the run, in order.
+    fn script_waypoints(&self, steps: &[PerformedStep], new: &Scenario) -> Vec<Waypoint> {
+        use WaypointAction::{BeginStep, End, FinishStep, Playhead, PlayheadInStep};
+        if new.is_saved_session() {
+            return self.session_waypoints(new);
         }
+
         let counterparts = align_scripts(&self.scenario.script, &new.script);
         let begin = |step: usize| BeginStep(counterparts[step].map_or(0, |new| new + 1));
-        let mut all: Vec<_> = steps
-            .iter()
-            .flat_map(|it| [(it.began, begin(it.step)), (it.at, FinishStep)])
-            .collect();
-        let under_way = self
-            .runner
-            .began
-            .filter(|_| steps.len() == self.performed_steps.len());
-        all.extend(under_way.map(|began| (began, begin(self.runner.next()))));
-        let mut before = 2 * self.steps_before_playhead.min(steps.len());
+        let mut waypoints = Vec::new();
+        for performed in steps {
+            waypoints.push(Waypoint::new(performed.began, begin(performed.step)));
+            waypoints.push(Waypoint::new(performed.at, FinishStep));
+        }
+        if let Some(began) = self.runner.began
+            && steps.len() == self.performed_steps.len()
+        {
+            waypoints.push(Waypoint::new(began, begin(self.runner.next())));
+        }
+
+        let playhead = self.timeline.position();
+        let mut playhead_index = 2 * self.steps_before_playhead.min(steps.len());
         let is_awaited = self.awaited_by_script().is_some();
         // A resumed session does not know when its steps began.
-        let last_end = before
-            .checked_sub(1)
-            .map_or(RunPosition::default(), |last| all[last].0);
-        let has_begun = all.get(before).is_some_and(|(began, _)| {
-            is_awaited || began.by_time().max(last_end.by_time()) < playhead.by_time()
+        let last_end = waypoints[..playhead_index]
+            .last()
+            .map_or(RunPosition::default(), |last| last.at);
+        let has_begun = waypoints.get(playhead_index).is_some_and(|next| {
+            is_awaited || next.at.by_time().max(last_end.by_time()) < playhead.by_time()
         });
-        before += usize::from(has_begun);
-        let is_in_step = has_begun && (is_awaited || before < all.len());
-        all.insert(
-            before,
-            (playhead, if is_in_step { PlayheadInStep } else { Playhead }),
-        );
-        all.extend((end != playhead).then_some((end, End)));
-        // After an undo, steps have a wrong number of events before them. Their order must stay.
-        let mut earliest = RunPosition::default();
-        let in_order = |(index, (at, action)): (usize, (RunPosition, _))| {
-            let at = if index < before && at.by_time() > playhead.by_time() {
-                playhead
-            } else {
-                at
-            };
-            earliest = std::cmp::max_by_key(earliest, at, |at| at.by_time());
-            Waypoint {
-                at: earliest,
-                action,
-            }
-        };
-        all.into_iter().enumerate().map(in_order).collect()
+        if has_begun {
+            playhead_index += 1;
+        }
+        let is_in_step = has_begun && (is_awaited || playhead_index < waypoints.len());
+        let action = if is_in_step { PlayheadInStep } else { Playhead };
+        waypoints.insert(playhead_index, Waypoint::new(playhead, action));
+        if self.timeline.end() != playhead {
+            waypoints.push(Waypoint::new(self.timeline.end(), End));
+        }
+
+        restore_order(&mut waypoints, playhead_index);
+        waypoints
     }
 
     /// Returns true if waypoints were left.
@@ -153,8 +170,11 @@ impl Laboratory {
 
     /// Goes on by one event or one step of the script. Returns false once the run is at the next waypoint.
     fn approach_waypoint(&mut self, plan: &mut ReloadPlan) -> bool {
-        let poll =
-            (self.runner.next() < plan.script_end).then(|| self.runner.poll(&mut self.timeline));
+        let poll = if self.runner.next() < plan.script_end {
+            Some(self.runner.poll(&mut self.timeline))
+        } else {
+            None
+        };
         let awaited = match poll {
             Some(RunnerPoll::StepDone(result)) => {
                 plan.story_problems
@@ -189,12 +209,17 @@ impl Laboratory {
     }
 
     fn pass_waypoint(&mut self, plan: &mut ReloadPlan) {
-        let (Waypoint { at, action }, here) =
-            (&plan.waypoints[plan.passed], self.timeline.position());
+        let Waypoint { at, action } = &plan.waypoints[plan.passed];
+        let here = self.timeline.position();
         plan.passed += 1;
         match action {
             WaypointAction::BeginStep(end) => plan.script_end = plan.script_end.max(*end),
-            WaypointAction::FinishStep => plan.anchor = (*at, here),
+            WaypointAction::FinishStep => {
+                plan.anchor = Anchor {
+                    old: *at,
+                    new: here,
+                }
+            }
             WaypointAction::Command(logged) => {
                 if let Err(why) = self.repeat_command(logged, &plan.translator) {
                     let command = logged.command.name();
@@ -204,11 +229,14 @@ impl Laboratory {
                         why,
                     });
                 }
-                // A command that the new run lacks is no step of it.
-                plan.anchor.0.step += u64::from(self.timeline.position() == here);
+                // A command that was not applied does not count as a step of the new run.
+                if self.timeline.position() == here {
+                    plan.anchor.old.step += 1;
+                }
             }
             WaypointAction::Playhead | WaypointAction::PlayheadInStep => {
-                plan.playhead = (here, self.performed_steps.len());
+                plan.playhead = here;
+                plan.steps_before_playhead = self.performed_steps.len();
             }
             WaypointAction::End => {}
         }
@@ -247,11 +275,28 @@ impl Laboratory {
             self.script = ScriptView::default();
         }
         self.continue_script_at(self.runner.position);
-        let (playhead, steps) = plan.playhead;
-        self.return_to(playhead, steps.min(self.performed_steps.len()));
+        self.return_to(
+            plan.playhead,
+            plan.steps_before_playhead.min(self.performed_steps.len()),
+        );
         self.notify(StatusMessage::Reloaded(self.timeline.position().at));
         self.take_over_controls(old, plan.script_end);
         self.reload_report = Some(Arc::new(old.report_reload(self, plan)));
+    }
+
+    /// Rewinds to `position`, which comes after `steps` performed steps, and shows the last of them.
+    fn return_to(&mut self, position: RunPosition, steps: usize) {
+        if position == self.timeline.position() && steps == self.performed_steps.len() {
+            return;
+        }
+        self.script.said = None;
+        if let Some(last) = steps.checked_sub(1) {
+            self.steps_before_playhead = last;
+            self.repeat_next_step();
+        }
+        self.seek(position);
+        self.steps_before_playhead = steps;
+        self.refresh_script_view();
     }
 
     /// The clock, the stops, the lane and the comparison are as the user left them in `old`.
@@ -259,15 +304,15 @@ impl Laboratory {
         self.speed = old.speed;
         self.chosen_clock = old.chosen_clock;
         self.script_advance = old.script_advance;
-        self.first_stale_read = old.first_stale_read;
+        self.stops.first_stale_read = old.stops.first_stale_read;
         self.step_result = None;
         let ledger = self.timeline.ledger();
         if ledger.tally.stale_reads == 0 {
-            self.stale_read_awaited = old.stale_read_awaited;
+            self.stops.stale_read_awaited = old.stops.stale_read_awaited;
         }
-        self.breakpoint = old.breakpoint.map(|it| Breakpoint {
+        self.stops.breakpoint = old.stops.breakpoint.map(|breakpoint| Breakpoint {
             count: ledger.anomalies().count(),
-            ..it
+            ..breakpoint
         });
         if old.lesson_comparison.is_none() && self.lesson_comparison.is_none() {
             self.compare_with(old.comparison.as_ref().and_then(ComparisonRun::difference));
@@ -294,23 +339,36 @@ impl Laboratory {
             problems.push(ReloadProblem::HasOwnCommands);
         }
         problems.extend(plan.skipped);
-        problems.extend(self.timeline.pruned().map(|_| ReloadProblem::TooLong));
-        problems.extend(
-            self.timeline
-                .branches()
-                .first()
-                .map(|_| ReloadProblem::BranchesGone),
-        );
+        if self.timeline.pruned().is_some() {
+            problems.push(ReloadProblem::TooLong);
+        }
+        if !self.timeline.branches().is_empty() {
+            problems.push(ReloadProblem::BranchesGone);
+        }
+
         let is_complete = !problems.iter().any(ReloadProblem::loses_commands);
         ReloadReport {
             problems,
             superseded_run: is_complete.then_some(self.run_number),
         }
     }
+}
 
-    /// The run that this one has played again without a loss.
-    pub(crate) fn superseded_run(&self) -> Option<u64> {
-        self.reload_report.as_ref()?.superseded_run
+/// Adjusts the positions of the waypoints so that they ascend, without moving the playhead back.
+///
+/// After an undo, the recorded positions of steps count events that no longer happen.
+fn restore_order(waypoints: &mut [Waypoint], playhead_index: usize) {
+    let playhead = waypoints[playhead_index].at;
+    for waypoint in &mut waypoints[..playhead_index] {
+        if waypoint.at.by_time() > playhead.by_time() {
+            waypoint.at = playhead;
+        }
+    }
+
+    let mut earliest = RunPosition::default();
+    for waypoint in waypoints {
+        earliest = std::cmp::max_by_key(earliest, waypoint.at, |at| at.by_time());
+        waypoint.at = earliest;
     }
 }
 
@@ -322,29 +380,30 @@ fn script_line(logged: &LoggedCommand) -> Option<usize> {
     }
 }
 
-fn problems_of(result: &StepResult, timeline: &Timeline) -> impl Iterator<Item = ReloadProblem> {
+/// Returns the failure of a step, and those of its claims that do not hold.
+fn problems_of(result: &StepResult, timeline: &Timeline) -> Vec<ReloadProblem> {
     let line = result.line;
-    let claims = result
-        .verdicts
-        .iter()
-        .filter_map(move |(what, verdict)| match verdict {
-            Verdict::Holds => None,
-            Verdict::Unknown(why) => Some(ReloadProblem::ClaimUnknown {
+    let mut problems = Vec::new();
+    if let Some(why) = describe_failure(result, timeline) {
+        problems.push(ReloadProblem::StepFails { line, why });
+    }
+    for (what, verdict) in &result.verdicts {
+        match verdict {
+            Verdict::Holds => {}
+            Verdict::Unknown(why) => problems.push(ReloadProblem::ClaimUnknown {
                 line,
                 what,
                 why: why.clone(),
             }),
             Verdict::Violated(evidence) => {
-                let why: Vec<&str> = evidence.iter().map(|evidence| &*evidence.text).collect();
-                Some(ReloadProblem::ClaimFails {
+                let texts: Vec<&str> = evidence.iter().map(|evidence| &*evidence.text).collect();
+                problems.push(ReloadProblem::ClaimFails {
                     line,
                     what,
-                    why: why.join("; "),
-                })
+                    why: texts.join("; "),
+                });
             }
-        });
-    describe_failure(result, timeline)
-        .map(|why| ReloadProblem::StepFails { line, why })
-        .into_iter()
-        .chain(claims)
+        }
+    }
+    problems
 }

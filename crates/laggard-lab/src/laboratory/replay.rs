@@ -23,7 +23,7 @@ impl Laboratory {
         }
     }
 
-    fn start_replay(&mut self, replay: PendingReplay) {
+    pub(super) fn start_replay(&mut self, replay: PendingReplay) {
         self.replay = Some(replay);
         let slice = self.slice.unwrap_or(usize::MAX);
         while self.advance_replay(slice) && self.slice.is_none() {}
@@ -61,7 +61,8 @@ impl Laboratory {
         match source {
             ReplaySource::Session(failure) => self.session_step(failure),
             ReplaySource::Journal(journal) => self.journal_step(journal),
-            ReplaySource::Reload(plan) => !cfg!(target_family = "wasm") && self.reload_step(plan),
+            #[cfg(feature = "reload")]
+            ReplaySource::Reload(plan) => self.reload_step(plan),
         }
     }
 
@@ -96,11 +97,8 @@ impl Laboratory {
             .performed
             .get(replay.steps)
             .filter(|(_, at)| at.by_time() <= end.by_time());
-        match (
-            self.timeline
-                .replay_step(commands, step.map_or(*end, |(_, at)| *at)),
-            step,
-        ) {
+        let target = step.map_or(*end, |(_, at)| *at);
+        match (self.timeline.replay_step(commands, target), step) {
             (Ok(true), _) => {}
             (Ok(false), Some((step, _))) => {
                 // The journal has given the command of the step already.
@@ -138,8 +136,8 @@ impl Laboratory {
                 );
                 fresh.refresh_script_view();
             }
-            ReplaySource::Journal(_) => fresh.first_stale_read = self.first_stale_read,
-            ReplaySource::Reload(_) if cfg!(target_family = "wasm") => return,
+            ReplaySource::Journal(_) => fresh.stops.first_stale_read = self.stops.first_stale_read,
+            #[cfg(feature = "reload")]
             ReplaySource::Reload(plan) => fresh.finish_reload(self, *plan),
         }
         self.replace_with(fresh);
@@ -231,6 +229,7 @@ impl Laboratory {
                     ReplaySource::Journal(journal) => {
                         ("as it ended", given, journal.run.commands.len())
                     }
+                    #[cfg(feature = "reload")]
                     ReplaySource::Reload(plan) => {
                         ("with the changed preset", plan.passed, plan.waypoints.len())
                     }
@@ -276,12 +275,9 @@ impl Laboratory {
             Command::Leave(client) => Some(*client),
             _ => None,
         };
-        match client
-            .and_then(|client| clients.get(client.index()))
-            .filter(|_| clients.len() > 1)
-        {
-            Some(client) => format!("{} by {}", command.name(), client.name),
-            None => command.name().to_owned(),
+        match client.and_then(|client| clients.get(client.index())) {
+            Some(client) if clients.len() > 1 => format!("{} by {}", command.name(), client.name),
+            _ => command.name().to_owned(),
         }
     }
 
@@ -301,6 +297,11 @@ impl Laboratory {
 
     pub(crate) fn is_replaying(&self) -> bool {
         self.replay.is_some()
+    }
+
+    /// Returns the number of the run that this one has replaced in a reload without losing commands.
+    pub(crate) fn superseded_run(&self) -> Option<u64> {
+        self.reload_report.as_ref()?.superseded_run
     }
 
     /// See [`Timeline::take_first_change`](laggard_run::Timeline::take_first_change).
@@ -324,12 +325,9 @@ impl Laboratory {
     pub(crate) fn resume(&mut self, run: Arc<SavedRun>) {
         let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
         let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
-        fresh.goal_attempt = run
-            .scenario
-            .goal
-            .clone()
-            .filter(|_| story.is_attempt)
-            .map(GoalAttempt::new);
+        if story.is_attempt {
+            fresh.begin_goal_attempt();
+        }
         let source = ReplaySource::Journal(JournalReplay {
             run,
             story,
@@ -338,31 +336,19 @@ impl Laboratory {
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
-    /// Plays the present run again with a changed preset.
-    pub(super) fn reload(&mut self, scenario: Arc<Scenario>, seed: Seed) {
-        let source = ReplaySource::Reload(Box::new(self.plan_reload(&scenario)));
-        let mut fresh = Self::for_replay(scenario, seed);
-        let is_attempt = self.goal_attempt.is_some() || fresh.scenario.allowed_actions.is_some();
-        fresh.goal_attempt = fresh
-            .scenario
-            .goal
-            .clone()
-            .filter(|_| is_attempt)
-            .map(GoalAttempt::new);
-        self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
+    /// Returns a paused laboratory that never stops for a stale read.
+    pub(super) fn for_replay(scenario: Arc<Scenario>, seed: Seed) -> Self {
+        let options = LaboratoryOptions {
+            seed,
+            first_stale_read: StaleReadAction::Ignore,
+            clock: ClockState::Stopped,
+        };
+        Self::new(scenario, options)
     }
 
-    fn for_replay(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let first_stale_read = StaleReadAction::Ignore;
-        let clock = ClockState::Stopped;
-        Self::new(
-            scenario,
-            LaboratoryOptions {
-                seed,
-                first_stale_read,
-                clock,
-            },
-        )
+    /// Starts to track the scenario's goal, if it has one.
+    pub(super) fn begin_goal_attempt(&mut self) {
+        self.goal_attempt = self.scenario.goal.clone().map(GoalAttempt::new);
     }
 
     /// Begins the preset again, so that the user can try to reach its goal.
@@ -370,15 +356,13 @@ impl Laboratory {
         let Some(goal) = self.scenario.goal.clone() else {
             return;
         };
-        let seed = self.timeline.seed();
-        let first_stale_read = self.first_stale_read;
         let start = LaboratoryOptions {
-            seed,
-            first_stale_read,
+            seed: self.timeline.seed(),
+            first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Stopped,
         };
         self.load(Arc::clone(&self.scenario), start);
-        self.stale_read_awaited = StaleReadAction::Ignore;
+        self.stops.stale_read_awaited = StaleReadAction::Ignore;
         self.goal_attempt = Some(GoalAttempt::new(goal));
     }
 }

@@ -72,6 +72,7 @@ pub enum LaboratoryRequest {
     /// Opens another scenario.
     Load(Arc<Scenario>, Seed),
     /// Plays the run again with a changed preset, up to the same step of its story or the same time.
+    #[cfg(feature = "reload")]
     Reload(Arc<Scenario>, Seed),
 }
 

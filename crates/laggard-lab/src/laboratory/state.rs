@@ -15,10 +15,9 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnoses::ActiveDiagnoses;
 use crate::{
-    ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport, SavedRun, ScriptView,
-    Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun,
-    diagnosis::RecurrenceSurvey, laboratory::reload_plan::ReloadPlan,
-    snapshot::cache::SnapshotCache,
+    BreakpointTarget, ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport,
+    SavedRun, ScriptView, Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun,
+    diagnosis::RecurrenceSurvey, snapshot::cache::SnapshotCache,
 };
 
 /// What the first stale read does to the clock. Unless it is ignored, a lost write stops the clock too.
@@ -56,6 +55,15 @@ pub(super) struct Breakpoint {
     pub(super) count: u64,
 }
 
+impl Breakpoint {
+    pub(super) fn target(self) -> BreakpointTarget {
+        match self.kind {
+            Some(kind) => BreakpointTarget::Kind(kind),
+            None => BreakpointTarget::AnyAnomaly,
+        }
+    }
+}
+
 /// How far one request advances the script.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ScriptAdvance {
@@ -66,7 +74,12 @@ pub(super) enum ScriptAdvance {
     To(usize),
 }
 
+/// A step that the script has performed, with what is needed to show it again after a rewind.
 #[derive(Debug, Clone)]
+#[cfg_attr(
+    not(feature = "reload"),
+    expect(dead_code, reason = "only a reload reads `began` and `has_failed`")
+)]
 pub(super) struct PerformedStep {
     pub(super) step: usize,
     /// See [`StepResult::began`].
@@ -91,7 +104,8 @@ pub(super) enum ReplaySource {
     Session(Option<String>),
     Journal(JournalReplay),
     /// The present run with a changed preset.
-    Reload(Box<ReloadPlan>),
+    #[cfg(feature = "reload")]
+    Reload(Box<super::reload::ReloadPlan>),
 }
 
 #[derive(Debug)]
@@ -112,61 +126,81 @@ pub(crate) struct StoryProgress {
     pub(super) is_attempt: bool,
 }
 
+/// A run that can be controlled interactively: played, paused, rewound, undone and compared.
+///
+/// Send it requests with [`Self::handle`], let time pass with [`Self::advance`] or
+/// [`Self::run_to_completion`], and read the result with [`Self::snapshot`].
 #[derive(Debug)]
 pub struct Laboratory {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
-    /// Counts the presets that were opened, and the attempts at a goal.
+    /// Increases whenever a preset is opened or an attempt at a goal begins.
     pub(crate) run_number: u64,
+    pub(super) goal_attempt: Option<GoalAttempt>,
+    pub(super) class_copy: ClassCopy,
+
+    // The clock.
     pub(super) clock: ClockState,
-    /// The last choice of the user. A stale read or the script can stop the clock without changing it.
+    /// The state that the user chose last. A stale read or the script can stop the clock without
+    /// changing this.
     pub(super) chosen_clock: ClockState,
     pub(super) speed: Speed,
-    /// The driver must map its clock to virtual time again.
+    /// True if the driver must map its wall clock to virtual time again.
     pub(super) clock_changed: bool,
-    /// The key that the script named last, and how often it has named one.
-    pub(super) focus: KeyId,
-    pub(super) focus_changes: u64,
+    /// A time that the run advances to as fast as possible, even while the clock is stopped.
+    pub(super) fast_forward_to: Option<SimTime>,
+    pub(super) run_until: Option<RunUntil>,
+    pub(super) stops: AutomaticStops,
+
+    // The script.
     pub(super) runner: ScriptRunner,
     pub(super) script: ScriptView,
     pub(super) script_advance: ScriptAdvance,
-    /// The steps that the script has performed on this line.
+    /// The steps that the script has performed on this branch.
     pub(super) performed_steps: Vec<PerformedStep>,
     pub(super) steps_before_playhead: usize,
-    /// Where the script said its last sentence: the screen shows it only there.
+    /// The position of the script's last prompt. The screen shows the prompt only there.
     pub(super) said_at: RunPosition,
-    /// The result of the last step, until [`Self::take_step_result`].
+    /// The result of the last step, until [`Self::take_step_result`] takes it.
     pub(super) step_result: Option<StepResult>,
-    pub(super) run_until: Option<RunUntil>,
-    pub(super) breakpoint: Option<Breakpoint>,
-    pub(super) goal_attempt: Option<GoalAttempt>,
-    pub(super) class_copy: ClassCopy,
-    pub(super) diagnoses: ActiveDiagnoses,
-    pub(super) survey: Option<RecurrenceSurvey>,
-    pub(super) notification: Notification,
-    pub(super) judge: ConsistencyChecker,
-    /// The number of operations that the run had when the judge last saw it.
-    pub(super) judged_operations: u64,
-    /// For this session and for the next one that is loaded.
-    pub(super) first_stale_read: StaleReadAction,
-    /// The same, until the first stale read has come.
-    pub(super) stale_read_awaited: StaleReadAction,
-    /// The number of lost writes when the laboratory last looked.
-    pub(super) seen_losses: u64,
-    /// The time at which the clock will wait for a stale read.
-    pub(super) invitation_at: Option<SimTime>,
-    pub(super) cache: SnapshotCache,
-    pub(super) comparison: Option<ComparisonRun>,
     /// The comparison that the script asked for.
     pub(super) lesson_comparison: Option<PresetChange>,
-    /// The clock stands, and the run goes to this time as fast as possible.
-    pub(super) fast_forward_to: Option<SimTime>,
-    /// Until it is done, time stands and requests wait.
+
+    // The contents of snapshots.
+    /// The key that the script named last.
+    pub(super) focus: KeyId,
+    /// The number of times that `focus` has been set.
+    pub(super) focus_changes: u64,
+    pub(super) notification: Notification,
+    pub(super) diagnoses: ActiveDiagnoses,
+    pub(super) survey: Option<RecurrenceSurvey>,
+    pub(super) comparison: Option<ComparisonRun>,
+    pub(super) judge: ConsistencyChecker,
+    /// The number of operations that the run had when `judge` last checked it.
+    pub(super) judged_operations: u64,
+    pub(super) cache: SnapshotCache,
+
+    // Replays.
+    /// The replay in progress. Until it is done, time stands still and requests are deferred.
     pub(super) replay: Option<PendingReplay>,
     pub(super) reload_report: Option<Arc<ReloadReport>>,
     pub(super) deferred_requests: Vec<LaboratoryRequest>,
-    /// A replay of more steps than this is done in slices. `None`: everything is done at once.
+    /// The number of steps in one slice of a replay. With `None`, replays run to their end at once.
     pub(super) slice: Option<usize>,
+}
+
+/// The reasons for which the laboratory stops its clock without a request.
+#[derive(Debug)]
+pub(super) struct AutomaticStops {
+    pub(super) breakpoint: Option<Breakpoint>,
+    /// The configured action, which also applies to the next scenario that is loaded.
+    pub(super) first_stale_read: StaleReadAction,
+    /// The action that is still pending. It becomes `Ignore` after the first stale read.
+    pub(super) stale_read_awaited: StaleReadAction,
+    /// The number of lost writes at the last check.
+    pub(super) seen_losses: u64,
+    /// The time at which the clock will stop to invite the user to make a stale read.
+    pub(super) invitation_at: Option<SimTime>,
 }
 
 /// Takes a few hundredths of a second.
@@ -191,7 +225,6 @@ impl Laboratory {
             said_at: RunPosition::default(),
             step_result: None,
             run_until: None,
-            breakpoint: None,
             goal_attempt: None,
             class_copy: ClassCopy::default(),
             diagnoses: ActiveDiagnoses::default(),
@@ -199,10 +232,13 @@ impl Laboratory {
             notification: Notification::default(),
             judge: ConsistencyChecker::default(),
             judged_operations: 0,
-            first_stale_read: start.first_stale_read,
-            stale_read_awaited: start.first_stale_read,
-            seen_losses: 0,
-            invitation_at: None,
+            stops: AutomaticStops {
+                breakpoint: None,
+                first_stale_read: start.first_stale_read,
+                stale_read_awaited: start.first_stale_read,
+                seen_losses: 0,
+                invitation_at: None,
+            },
             cache: SnapshotCache::default(),
             comparison: None,
             lesson_comparison: None,
@@ -241,6 +277,12 @@ impl Laboratory {
     pub(super) fn notify(&mut self, message: impl Into<StatusMessage>) {
         self.notification.number += 1;
         self.notification.message = Some(message.into());
+    }
+
+    /// Makes `key` the key that the screen shows.
+    pub(super) fn set_focus(&mut self, key: KeyId) {
+        self.focus = key;
+        self.focus_changes += 1;
     }
 
     pub(super) fn set_clock(&mut self, clock: ClockState) {

@@ -72,7 +72,7 @@ fn driven(laboratory: &mut Laboratory) -> usize {
     slices
 }
 
-fn picture(laboratory: &Laboratory) -> String {
+fn state_text(laboratory: &Laboratory) -> String {
     let timeline = laboratory.timeline();
     format!(
         "{:?} {:?} {:?}",
@@ -86,7 +86,7 @@ fn picture(laboratory: &Laboratory) -> String {
 fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done() {
     let mut sliced = busy(sliced());
     let mut whole = busy(Laboratory::new(scenario(), start()));
-    let before = picture(&sliced);
+    let before = state_text(&sliced);
     assert_eq!(
         sliced.handle(LaboratoryRequest::Undo),
         Ok(None),
@@ -103,7 +103,10 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
         sliced.handle(LaboratoryRequest::CancelReplay),
         Ok(Some(StatusMessage::ReplayCancelled))
     );
-    assert_eq!((driven(&mut sliced), picture(&sliced)), (0, before.clone()));
+    assert_eq!(
+        (driven(&mut sliced), state_text(&sliced)),
+        (0, before.clone())
+    );
 
     drop(sliced.handle(LaboratoryRequest::Undo));
     drop(sliced.handle(write("later")));
@@ -113,19 +116,19 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
         Err(CallError::Replaying),
         "the clock does not stand"
     );
-    assert_eq!(picture(&sliced), before);
+    assert_eq!(state_text(&sliced), before);
     assert!(driven(&mut sliced) > 10);
     assert_eq!(
         whole.handle(LaboratoryRequest::Undo),
         Ok(Some(StatusMessage::Undone("write".into())))
     );
     drop(whole.handle(write("later")));
-    assert_eq!(picture(&sliced), picture(&whole));
+    assert_eq!(state_text(&sliced), state_text(&whole));
     assert!(sliced.snapshot().replay_status.is_none());
 }
 
 #[test]
-fn another_run_is_shown_once_it_has_come_to_where_the_line_is() {
+fn the_other_run_is_shown_once_it_has_caught_up() {
     let mut laboratory = busy(sliced());
     let with = CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::Quorum));
     for stopped in [true, false] {
@@ -170,6 +173,7 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
 }
 
 #[test]
+#[cfg(feature = "reload")]
 fn a_long_reload_comes_to_the_same_in_slices_and_can_be_stopped() {
     let mut laboratory = busy(sliced());
     let before = laboratory.timeline().position();

@@ -49,9 +49,9 @@ impl Laboratory {
                 .rev()
                 .take_while(|performed| !is_prompt(step(performed)))
         };
-        let is_answer = |it: &&PerformedStep| {
+        let is_answer = |performed: &&PerformedStep| {
             matches!(
-                step(it).action,
+                step(performed).action,
                 StepAction::Request {
                     returns: Some(_),
                     ..
@@ -64,13 +64,11 @@ impl Laboratory {
                 .filter_map(|performed| step(performed).claim.as_ref());
             let judges_read = claims
                 .flat_map(simple_conditions)
-                .any(|it| matches!(it, Condition::LastRead(_)));
-            let last = self
-                .timeline
-                .ledger()
-                .last_read
-                .as_ref()
-                .filter(|_| judges_read)?;
+                .any(|condition| matches!(condition, Condition::LastRead(_)));
+            if !judges_read {
+                return None;
+            }
+            let last = self.timeline.ledger().last_read.as_ref()?;
             return ToldRead::of(&self.timeline, last.op);
         };
         let client = submitted(step(answer))?.client;

@@ -11,7 +11,9 @@ use laggard_sim::{KeyId, RunPosition, SimTime, action::Condition};
 
 use super::state::{Breakpoint, Laboratory, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
-    ANOMALY_SEARCH_LIMIT, ClockState, StatusMessage, explain::quiescence, sentences::condition_text,
+    ClockState, StatusMessage,
+    explain::quiescence,
+    sentences::{ANOMALY_SEARCH_LIMIT, condition_text},
 };
 
 /// A step to the next visible event gives up after this many steps.
@@ -56,12 +58,8 @@ impl Laboratory {
 
     pub(super) fn seek_end(&mut self) {
         // A saved session no longer plays by itself there.
-        if self
-            .notification
-            .message
-            .take_if(|message| *message == StatusMessage::SavedSession)
-            .is_some()
-        {
+        if self.notification.message == Some(StatusMessage::SavedSession) {
+            self.notification.message = None;
             self.notification.number += 1;
         }
         self.seek(self.timeline.end());
@@ -79,12 +77,8 @@ impl Laboratory {
 
     pub(super) fn next_anomaly(&mut self) {
         let here = self.timeline.position().step;
-        if let Some(at) = self
-            .timeline
-            .known_anomalies()
-            .after(here)
-            .map(|anomaly| anomaly.at)
-        {
+        if let Some(next) = self.timeline.known_anomalies().after(here) {
+            let at = next.at;
             return self.seek_anomaly(at);
         }
         self.seek(self.timeline.end());
@@ -110,13 +104,11 @@ impl Laboratory {
             count,
             deadline,
         };
-        let description = "the next anomaly".into();
-        let clock_after = ClockState::Stopped;
         self.run_until = Some(RunUntil {
             target,
-            description,
+            description: "the next anomaly".into(),
             by_script: false,
-            clock_after,
+            clock_after: ClockState::Stopped,
         });
         self.fast_forward_to = Some(deadline);
     }
@@ -146,7 +138,7 @@ impl Laboratory {
     fn report_anomalies_at(&mut self, at: RunPosition) {
         // The user knows of stale reads now: the clock need not stop for the first one.
         if self.timeline.ledger().tally.stale_reads > 0 {
-            self.stale_read_awaited = StaleReadAction::Ignore;
+            self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.notification.number += 1;
         self.notification.message =
@@ -154,7 +146,7 @@ impl Laboratory {
     }
 
     pub(super) fn set_breakpoint(&mut self, kind: Option<AnomalyKind>) {
-        self.breakpoint = Some(Breakpoint {
+        self.stops.breakpoint = Some(Breakpoint {
             kind,
             count: self.timeline.ledger().anomalies().count(),
         });
@@ -163,16 +155,16 @@ impl Laboratory {
     }
 
     pub(super) fn clear_breakpoint(&mut self) {
-        let breakpoint = self.breakpoint.take();
-        self.notify(breakpoint.map_or(StatusMessage::NoBreakpoint, |_| {
-            StatusMessage::BreakpointCleared
-        }));
+        match self.stops.breakpoint.take() {
+            Some(_) => self.notify(StatusMessage::BreakpointCleared),
+            None => self.notify(StatusMessage::NoBreakpoint),
+        }
     }
 
     /// Stops the clock and returns true if the anomaly of the breakpoint has come.
     fn check_breakpoint(&mut self) -> bool {
         let anomalies = self.timeline.ledger().anomalies();
-        let Some(Breakpoint { kind, count }) = &mut self.breakpoint else {
+        let Some(Breakpoint { kind, count }) = &mut self.stops.breakpoint else {
             return false;
         };
         // After a step back, later anomalies are new again.
@@ -180,7 +172,7 @@ impl Laboratory {
         let Some(at) = anomalies.since(*count, *kind).map(|anomaly| anomaly.at) else {
             return false;
         };
-        self.breakpoint = None;
+        self.stops.breakpoint = None;
         self.stop();
         self.chosen_clock = ClockState::Stopped;
         self.report_anomalies_at(at);
@@ -224,13 +216,11 @@ impl Laboratory {
                 count,
                 deadline,
             };
-            let description = goal.to_string();
-            let clock_after = ClockState::Stopped;
             self.run_until = Some(RunUntil {
                 target,
-                description,
+                description: goal.to_string(),
                 by_script: false,
-                clock_after,
+                clock_after: ClockState::Stopped,
             });
             self.set_clock(ClockState::Running);
         }
@@ -278,16 +268,16 @@ impl Laboratory {
         let losses = anomalies
             .of(AnomalyKind::LostWrite)
             .map_or(0, |losses| losses.count);
-        let seen = mem::replace(&mut self.seen_losses, losses);
+        let seen = mem::replace(&mut self.stops.seen_losses, losses);
         losses > seen
             && anomalies
                 .in_step(self.timeline.position().step)
-                .any(|it| it.kind == AnomalyKind::LostWrite)
+                .any(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
     }
 
     /// A story tells its own losses, and a workload may lose a write in every second.
     fn stops_at_loss(&self) -> bool {
-        self.first_stale_read != StaleReadAction::Ignore
+        self.stops.first_stale_read != StaleReadAction::Ignore
             && self.awaited_by_script().is_none()
             && !self.timeline.simulation().workload_running()
     }
@@ -305,7 +295,7 @@ impl Laboratory {
     /// True once, after the first stale read.
     fn take_first_stale_read(&mut self) -> bool {
         self.timeline.ledger().tally.stale_reads > 0
-            && mem::replace(&mut self.stale_read_awaited, StaleReadAction::Ignore)
+            && mem::replace(&mut self.stops.stale_read_awaited, StaleReadAction::Ignore)
                 != StaleReadAction::Ignore
     }
 
@@ -392,7 +382,7 @@ impl Laboratory {
     pub(super) fn is_search_futile(&self) -> bool {
         self.run_until
             .as_ref()
-            .is_some_and(|it| matches!(it.target, RunTarget::Anomaly { .. }))
+            .is_some_and(|awaited| matches!(awaited.target, RunTarget::Anomaly { .. }))
             && quiescence::is_quiescent(&self.timeline)
     }
 
@@ -415,10 +405,10 @@ impl Laboratory {
             if ends || !self.step(until) {
                 let now = self.timeline.position().at;
                 // After a fast-forward, a running clock goes on from here.
-                self.clock_changed |= self
-                    .fast_forward_to
-                    .take_if(|time| ends || now >= *time)
-                    .is_some();
+                if self.fast_forward_to.is_some_and(|time| ends || now >= time) {
+                    self.fast_forward_to = None;
+                    self.clock_changed = true;
+                }
                 return false;
             }
         }
@@ -428,15 +418,14 @@ impl Laboratory {
     /// Performs the next step if it is due. Else time passes until `due`, or until the exact moment that is awaited. The
     /// wall clock wakes the actor late, and a script's durations must not grow by that.
     fn step(&mut self, due: SimTime) -> bool {
-        let is_exact = |it: &&RunUntil| it.by_script || matches!(it.target, RunTarget::Moment(_));
-        let exact = self
-            .run_until
-            .as_ref()
-            .filter(is_exact)
-            .map(|it| &it.target);
-        exact
-            .unwrap_or(&RunTarget::Time(due))
-            .advance(&mut self.timeline, due)
+        match &self.run_until {
+            Some(RunUntil {
+                target, by_script, ..
+            }) if *by_script || matches!(target, RunTarget::Moment(_)) => {
+                target.advance(&mut self.timeline, due)
+            }
+            _ => RunTarget::Time(due).advance(&mut self.timeline, due),
+        }
     }
 }
 

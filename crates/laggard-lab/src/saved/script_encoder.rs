@@ -144,7 +144,9 @@ impl<'a> ScriptEncoder<'a> {
             route,
         } = &client.policy;
         // Presets have one level for reads and writes.
-        (client.read_level == client.write_level).then_some(())?;
+        if client.read_level != client.write_level {
+            return None;
+        }
         let has_guarantees = !guarantees.is_empty();
         Some(file::ClientConfig {
             name: client.name.to_string(),
@@ -170,10 +172,9 @@ impl<'a> ScriptEncoder<'a> {
                 context,
                 stamp,
             } => {
-                let precondition = if let CausalContext::Conditional(it) = context {
-                    Some(it)
-                } else {
-                    None
+                let precondition = match context {
+                    CausalContext::Conditional(precondition) => Some(precondition),
+                    _ => None,
                 };
                 let if_absent = (precondition == Some(WritePrecondition::Absent)).then_some(true);
                 let if_version = precondition.and_then(file::VersionPrecondition::of);

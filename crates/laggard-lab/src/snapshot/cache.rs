@@ -49,8 +49,11 @@ impl SnapshotCache {
             .copies
             .iter()
             .position(|copy| Arc::strong_count(copy) == 1);
-        let given_up = free.or((self.copies.len() == MAX_COPIES).then_some(0));
-        let earlier = given_up.and_then(|index| Arc::into_inner(self.copies.remove(index)));
+        let earlier = match free {
+            Some(index) => Arc::into_inner(self.copies.remove(index)),
+            None if self.copies.len() == MAX_COPIES => Arc::into_inner(self.copies.remove(0)),
+            None => None,
+        };
         let copy = Arc::new(timeline.copy(earlier));
         self.copies.push(Arc::clone(&copy));
         copy
@@ -154,7 +157,9 @@ mod tests {
             let copy = cache.copy_of(&timeline);
             let expected = contents(&timeline);
             assert!(contents(&copy) == expected, "round {round}");
-            in_use.extend((round % 7 < 2).then_some((copy, expected)));
+            if round % 7 < 2 {
+                in_use.push((copy, expected));
+            }
         }
         assert!(
             in_use

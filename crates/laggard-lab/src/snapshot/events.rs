@@ -14,27 +14,27 @@ use crate::{EventCategory, EventLine, Narrator};
 /// The largest number of event lines in a snapshot.
 pub const MAX_EVENTS: usize = 200;
 
-/// The newest lines, and the step up to which they are complete.
+/// The event lines of the previous snapshot, so that each event is put into words only once.
 #[derive(Debug, Default)]
-pub(crate) struct EventLineCache(Option<(u64, Arc<[EventLine]>)>);
+pub(crate) struct EventLineCache {
+    /// The newest lines, newest first.
+    lines: Arc<[EventLine]>,
+    /// The step up to which `lines` is complete.
+    step: u64,
+}
 
 impl EventLineCache {
-    /// Newest first.
+    /// Returns the newest lines of `timeline`, newest first.
     pub(crate) fn of(&mut self, timeline: &Timeline) -> Arc<[EventLine]> {
-        let before = self.0.take();
-        let new = events_since(timeline, before.as_ref().map_or(0, |(step, _)| *step));
-        let lines = match before {
-            Some((_, before)) if new.is_empty() => before,
-            Some((_, before)) => new
-                .iter()
-                .chain(&*before)
-                .take(MAX_EVENTS)
-                .cloned()
-                .collect(),
-            None => new,
-        };
-        self.0 = Some((timeline.position().step, Arc::clone(&lines)));
-        lines
+        let new = events_since(timeline, self.step);
+        if self.lines.is_empty() {
+            self.lines = new;
+        } else if !new.is_empty() {
+            let all = new.iter().chain(&*self.lines);
+            self.lines = all.take(MAX_EVENTS).cloned().collect();
+        }
+        self.step = timeline.position().step;
+        Arc::clone(&self.lines)
     }
 }
 
@@ -49,11 +49,14 @@ pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
     let mut step = u64::MAX;
     let lines = facts.flat_map(|fact| {
         let is_new_step = std::mem::replace(&mut step, fact.at.step) != fact.at.step;
-        let anomalies = is_new_step
-            .then(|| anomaly_lines(timeline, fact.at.step))
+        let anomalies = if is_new_step {
+            anomaly_lines(timeline, fact.at.step)
+        } else {
+            Vec::new()
+        };
+        anomalies
             .into_iter()
-            .flatten();
-        anomalies.chain(event_line(Narrator { timeline }, fact))
+            .chain(event_line(Narrator { timeline }, fact))
     });
     lines.take(MAX_EVENTS).collect()
 }

@@ -162,22 +162,34 @@ fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
     a.relation(b) == CausalOrder::Concurrent && !lost_against(a, b) && !lost_against(b, a)
 }
 
-/// The last forecast, with the settings, the network and the key that it was made for.
+/// Keeps the last forecast until one of its inputs changes.
 #[derive(Debug, Default)]
-pub(crate) struct ForecastCache(Option<(ClusterSettings, Network, KeyId, Arc<ForecastResult>)>);
+pub(crate) struct ForecastCache(Option<CachedForecast>);
+
+#[derive(Debug)]
+struct CachedForecast {
+    settings: ClusterSettings,
+    network: Network,
+    key: KeyId,
+    forecast: Arc<ForecastResult>,
+}
 
 impl ForecastCache {
     pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId) -> Arc<ForecastResult> {
         let simulation = timeline.simulation();
         let settings = simulation.settings();
         let network = simulation.network();
-        self.0.take_if(|(known, links, of, _)| {
-            *of != key || known != settings || !links.has_same_delays(network)
+        self.0.take_if(|cached| {
+            cached.key != key
+                || cached.settings != *settings
+                || !cached.network.has_same_delays(network)
         });
-        let (.., forecast) = self.0.get_or_insert_with(|| {
-            let forecast = StalenessForecast::of(simulation, key, timeline.seed());
-            (settings.clone(), network.clone(), key, Arc::new(forecast))
+        let cached = self.0.get_or_insert_with(|| CachedForecast {
+            settings: settings.clone(),
+            network: network.clone(),
+            key,
+            forecast: Arc::new(StalenessForecast::of(simulation, key, timeline.seed())),
         });
-        Arc::clone(forecast)
+        Arc::clone(&cached.forecast)
     }
 }

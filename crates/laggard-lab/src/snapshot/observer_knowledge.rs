@@ -141,7 +141,7 @@ fn report_from(
 }
 
 /// False if the client gave up without an answer from its replica.
-pub fn comes_from_replica(answer: &OperationOutcome) -> bool {
+fn comes_from_replica(answer: &OperationOutcome) -> bool {
     !matches!(
         answer,
         OperationOutcome::CoordinatorDown
@@ -274,7 +274,7 @@ mod tests {
             known(&timeline, 2),
             (Some(17), Some((17, "pink".to_owned())))
         );
-        assert_eq!(known(&timeline, 1), green, "nobody told it of that one");
+        assert_eq!(known(&timeline, 1), green, "nobody reported it of that one");
     }
 
     #[test]
@@ -282,12 +282,12 @@ mod tests {
         let mut timeline = timeline();
         write(&mut timeline, 1, "green");
         pass(&mut timeline, 2);
-        let told = (Some(2), Some((2, "green".to_owned())));
-        assert_eq!(known(&timeline, 1), told);
+        let reported = (Some(2), Some((2, "green".to_owned())));
+        assert_eq!(known(&timeline, 1), reported);
         timeline.seek_time(SimTime(SimDuration::secs(1).0));
         assert_eq!(known(&timeline, 1), (None, None));
         timeline.seek_time(SimTime(SimDuration::secs(2).0));
-        assert_eq!(known(&timeline, 1), told);
+        assert_eq!(known(&timeline, 1), reported);
         give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(0)));
         give(&mut timeline, Command::Fault(NodeFault::Restart, NodeId(0)));
         assert_eq!(known(&timeline, 1), (None, None));
@@ -329,7 +329,7 @@ mod tests {
         assert_eq!(
             known(&timeline),
             [took, blue, None],
-            "green is everywhere, and nobody told it"
+            "green is everywhere, and nobody reported it"
         );
     }
 }

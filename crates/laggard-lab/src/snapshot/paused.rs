@@ -21,18 +21,18 @@ impl SnapshotSeries {
 
 /// The run with this change at the playhead of `line`; `None` if the change makes no valid preset.
 pub fn paused_comparison(
-    line: &Timeline,
+    main_run: &Timeline,
     change: PresetChange,
     focus: KeyId,
 ) -> Option<Comparison> {
     let mut other = ComparisonRun::new(
-        line,
-        line.simulation().scenario(),
+        main_run,
+        main_run.simulation().scenario(),
         CompareWith::Change(change),
     )
     .ok()?;
-    other.follow(line, usize::MAX);
-    Some(other.snapshot(line, focus, ClockState::Stopped))
+    other.follow(main_run, usize::MAX);
+    Some(other.snapshot(main_run, focus, ClockState::Stopped))
 }
 
 /// The instant at the playhead, with the clock stopped. `said` is the sentence that the preset's script says there.

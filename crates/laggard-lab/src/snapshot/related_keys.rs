@@ -19,7 +19,7 @@ pub(crate) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
     let recent: Vec<&RunOperation> = operations.take(RECENT_OPERATIONS).collect();
     for (index, write) in recent.iter().enumerate() {
         let mut earlier = recent[index + 1..].iter();
-        let Some(cause) = earlier.find(|it| it.client == write.client) else {
+        let Some(cause) = earlier.find(|operation| operation.client == write.client) else {
             continue;
         };
         let involves_key = (write.key == key) != (cause.key == key);
@@ -41,8 +41,9 @@ fn was_spreading(timeline: &Timeline, cause: &RunOperation, write: &RunOperation
         _ => cause.write(),
     };
     let record = version.and_then(|version| timeline.ledger().record(cause.key, version));
-    record.is_some_and(|it| {
-        it.consistent
+    record.is_some_and(|record| {
+        record
+            .consistent
             .is_none_or(|since| since > write.invoked.at.at)
     })
 }

@@ -75,12 +75,9 @@ impl StepFocus {
                 _ => None,
             });
         }
-        let key_of = |it: &Condition| {
-            if let Condition::Replica { key, .. } = it {
-                Some(*key)
-            } else {
-                None
-            }
+        let key_of = |condition: &Condition| match condition {
+            Condition::Replica { key, .. } => Some(*key),
+            _ => None,
         };
         let named = this
             .claim
@@ -115,7 +112,7 @@ fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
         _ => step,
     };
     judges(script.get(judge))
-        .is_some_and(|mut all| all.any(|it| matches!(it, Condition::History(_))))
+        .is_some_and(|mut all| all.any(|condition| matches!(condition, Condition::History(_))))
 }
 
 /// The key of a step's read or write, its client, and the replica that is asked.

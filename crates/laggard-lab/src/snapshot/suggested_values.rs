@@ -22,14 +22,19 @@ const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"
 /// largest.
 pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     let shown = shown(snapshot, key);
-    let more = more(&shown);
-    if let [number @ Value::Number(_)] = &*more {
+    let similar_values = similar_values(&shown);
+    if let [number @ Value::Number(_)] = &*similar_values {
         return number.clone();
     }
-    let mut fresh = scripted(&snapshot.scenario, key).chain(more.iter().cloned());
+    let mut fresh = scripted(&snapshot.scenario, key).chain(similar_values.iter().cloned());
     // If every value is shown, a number makes the next one new.
     let turn = snapshot.view.next_write.0 as usize;
-    let numbered = || Value::text(&format!("{}{turn}", more[turn % more.len()]));
+    let numbered = || {
+        Value::text(&format!(
+            "{}{turn}",
+            similar_values[turn % similar_values.len()]
+        ))
+    };
     fresh
         .find(|value| !shown.contains(&value))
         .unwrap_or_else(numbered)
@@ -41,7 +46,7 @@ pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let values = initial(scenario, key)
         .cloned()
         .chain(scripted(scenario, key));
-    distinct(values.chain(more(&shown(snapshot, key))))
+    distinct(values.chain(similar_values(&shown(snapshot, key))))
         .into_iter()
         .take(limit)
         .collect()
@@ -69,7 +74,7 @@ fn shown(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
 }
 
 /// More values of the same kind: one number, or some words.
-fn more(shown: &[&Value]) -> Vec<Value> {
+fn similar_values(shown: &[&Value]) -> Vec<Value> {
     let number = |value: &&Value| {
         if let Value::Number(number) = value {
             Some(*number)

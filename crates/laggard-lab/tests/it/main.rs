@@ -6,6 +6,7 @@ mod cost;
 mod headless;
 mod laws;
 mod narration;
+#[cfg(feature = "reload")]
 mod reload;
 mod scenarios;
 mod sql;

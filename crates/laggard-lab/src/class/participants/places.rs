@@ -38,6 +38,8 @@ pub fn count_by_address<'a>(
     places: impl Iterator<Item = ClassPlace<'a>>,
 ) -> BTreeMap<Option<IpAddr>, usize> {
     let mut counts = BTreeMap::new();
-    places.for_each(|place| *counts.entry(place.address).or_default() += 1);
+    for place in places {
+        *counts.entry(place.address).or_default() += 1;
+    }
     counts
 }

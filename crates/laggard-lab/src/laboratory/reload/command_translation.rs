@@ -115,12 +115,12 @@ impl CommandTranslator {
             new.partitions()
                 .active()
                 .iter()
-                .filter(|it| it.name == name && it.shape == shape)
+                .filter(|active| active.name == name && active.shape == shape)
         };
         same()
-            .find(|it| it.id == id)
+            .find(|active| active.id == id)
             .or_else(|| same().next())
-            .map(|it| it.id)
+            .map(|active| active.id)
     }
 }
 

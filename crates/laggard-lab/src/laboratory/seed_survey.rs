@@ -8,19 +8,19 @@ const SURVEY_SLICE: usize = 10_000;
 impl Laboratory {
     /// Completes the curve.
     pub fn finish_lanes(&mut self) {
-        self.advance_lanes();
-        while self.has_unfinished_lane() {
-            self.advance_lanes();
+        self.advance_survey();
+        while self.has_unfinished_survey() {
+            self.advance_survey();
         }
     }
 
     /// Starts the curve of the explained anomaly, else of the last one. Ends a curve, unless another anomaly is explained.
     pub(super) fn toggle_recurrence_survey(&mut self) {
         let explained = self.diagnoses.explained_anomaly(&self.timeline);
-        if self
-            .survey
-            .take()
-            .is_some_and(|survey| explained.as_ref().is_none_or(|it| survey.is_about(it)))
+        if let Some(survey) = self.survey.take()
+            && explained
+                .as_ref()
+                .is_none_or(|anomaly| survey.is_about(anomaly))
         {
             return;
         }
@@ -41,13 +41,13 @@ impl Laboratory {
         }
     }
 
-    pub(super) fn advance_lanes(&mut self) {
+    pub(super) fn advance_survey(&mut self) {
         if let Some(survey) = &mut self.survey {
             survey.advance(SURVEY_SLICE);
         }
     }
 
-    pub(super) fn has_unfinished_lane(&self) -> bool {
+    pub(super) fn has_unfinished_survey(&self) -> bool {
         self.survey.as_ref().is_some_and(|survey| !survey.is_over())
     }
 }

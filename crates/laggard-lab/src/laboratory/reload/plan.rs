@@ -9,15 +9,14 @@
 use laggard_run::LoggedCommand;
 use laggard_sim::RunPosition;
 
-use crate::{comparison::command_translation::CommandTranslator, sentences::ReloadProblem};
+use super::command_translation::CommandTranslator;
+use crate::sentences::ReloadProblem;
 
-/// What became of the old run.
-#[derive(Debug, Default)]
-pub struct ReloadReport {
-    /// Empty if all claims hold and the new run has all commands of the user.
-    pub problems: Vec<ReloadProblem>,
-    /// The number of the old run, if its journal has no command of the user that the new one lacks.
-    pub(crate) superseded_run: Option<u64>,
+/// Two corresponding positions in the old run and in the new run.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Anchor {
+    pub(crate) old: RunPosition,
+    pub(crate) new: RunPosition,
 }
 
 /// A moment of the old run.
@@ -25,6 +24,12 @@ pub struct ReloadReport {
 pub(crate) struct Waypoint {
     pub(crate) at: RunPosition,
     pub(crate) action: WaypointAction,
+}
+
+impl Waypoint {
+    pub(crate) fn new(at: RunPosition, action: WaypointAction) -> Self {
+        Self { at, action }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -50,10 +55,11 @@ pub(crate) struct ReloadPlan {
     pub(crate) passed: usize,
     /// The script may go on until this step comes next.
     pub(crate) script_end: usize,
-    /// The end of the last step in the old run, and in the new one.
-    pub(crate) anchor: (RunPosition, RunPosition),
-    /// The playhead in the new run, and the number of performed steps before it.
-    pub(crate) playhead: (RunPosition, usize),
+    /// The end of the last finished step.
+    pub(crate) anchor: Anchor,
+    /// The position of the playhead in the new run.
+    pub(crate) playhead: RunPosition,
+    pub(crate) steps_before_playhead: usize,
     pub(crate) story_problems: Vec<ReloadProblem>,
     pub(crate) skipped: Vec<ReloadProblem>,
 }
@@ -61,7 +67,7 @@ pub(crate) struct ReloadPlan {
 impl ReloadPlan {
     /// The moment of the new run that stands for one of the old run.
     pub(crate) fn shifted(&self, moment: RunPosition) -> RunPosition {
-        let (old, new) = self.anchor;
+        let Anchor { old, new } = self.anchor;
         let steps = moment.step.saturating_sub(old.step);
         let time = moment.at.since(old.at);
         RunPosition {

@@ -1,0 +1,12 @@
+//! The outcome of replaying a run with a changed preset.
+
+use crate::sentences::ReloadProblem;
+
+/// Reports what was lost or went wrong when a run was replayed with a changed preset.
+#[derive(Debug, Default)]
+pub struct ReloadReport {
+    /// The problems. There are none if all claims hold and all of the user's commands were repeated.
+    pub problems: Vec<ReloadProblem>,
+    /// The number of the old run, if the new run has all of the user's commands from it.
+    pub(crate) superseded_run: Option<u64>,
+}
