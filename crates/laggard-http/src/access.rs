@@ -1,4 +1,5 @@
-//! Who may ask what: anybody, a student or the teacher. An address that is not listed here is for the teacher only.
+//! Decides which paths anybody, a student or the teacher may request. A path that is not listed
+//! here is for the teacher only.
 
 use std::{net::IpAddr, sync::Arc};
 
@@ -21,18 +22,20 @@ use crate::{
     problem::{HttpError, HttpResult},
 };
 
-/// Each role may do everything that the one before it may.
+/// The role of a sender. Each role has all the rights of the roles before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum AccessRole {
-    /// Without a code: sees the page that asks for one.
+    /// A sender without a code, who only sees the page that asks for one.
     Anonymous,
-    /// With the code of the class, or as its participant: reads and writes.
+    /// A participant, or a sender with the join code. Students may read and write.
     Student,
-    /// With the admin code, or on a server that only this machine reaches: sees everything and changes the cluster.
+    /// A sender with the admin code, or any sender on a loopback server. The teacher sees
+    /// everything and may change the cluster.
     Teacher,
 }
 
-/// The address of a request; `None` for the teacher. [`authorize`] puts it into the request's extensions.
+/// The IP address of a student, or `None` for the teacher. [`authorize`] puts it into the
+/// extensions of each request.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct StudentAddress(pub(crate) Option<IpAddr>);
 
@@ -41,13 +44,14 @@ pub(crate) struct StudentAddress(pub(crate) Option<IpAddr>);
 pub(crate) struct AccessControl {
     pub(crate) server: Arc<ServerInfo>,
     pub(crate) class: Arc<Classroom>,
-    /// A secret for every sender of a right code. It gives no role, but its owner never waits behind guessers.
+    /// A secret cookie that every sender of a correct code receives. It grants no role, but its
+    /// owner does not have to queue behind senders who guess codes.
     pub(crate) pass: String,
 }
 
-/// The page for phones needs these before it has a code.
+/// The paths that need no code, because the page for phones loads them before it has one.
 const PUBLIC_PATHS: [&str; 2] = ["/", "/favicon.ico"];
-/// None of these may tell which replica is stale.
+/// The paths that students may request. None of them may reveal which replica is stale.
 const STUDENT_PATHS: [&str; 6] = [
     "/users/",
     "/kv/",
@@ -57,15 +61,15 @@ const STUDENT_PATHS: [&str; 6] = [
     "/openapi.json",
 ];
 
-/// The code's name in a cookie and in a query.
+/// The name of the cookie and of the query parameter that carry a code.
 const CODE: &str = "code";
 const PASS_COOKIE: &str = "laggard-pass";
 /// The cookie that identifies a participant. Scripts cannot read it.
 pub(crate) const TOKEN_COOKIE: &str = "laggard";
-/// Longer texts are no codes and do not count as guesses.
+/// A longer code is ignored, and does not count as a guess.
 const MAX_CODE_LENGTH: usize = 32;
 
-/// New codes for this run of the program. The speaker may have chosen the code of the class.
+/// Generates the access codes. The join code is `chosen` if the teacher has chosen one.
 pub(crate) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
     let join = match chosen {
         Some(chosen) => chosen.to_owned(),
@@ -95,8 +99,8 @@ pub fn parse_join_code(text: &str) -> Result<String, InvalidJoinCode> {
     }
 }
 
-/// Without vowels, so that no code is a word. Students read the code from far away and type it on phones, so no letter looks or
-/// sounds like another.
+/// The characters of a random code. There are no vowels, so that no code is a word. Students read
+/// the code from far away, so no character looks or sounds like another.
 const LETTERS: &[u8] = b"CDFGHJKMNPQRTVWXY34679";
 
 fn random_code(length: usize) -> Result<String, getrandom::Error> {
@@ -108,7 +112,7 @@ fn random_code(length: usize) -> Result<String, getrandom::Error> {
     (0..length).map(letter).collect()
 }
 
-/// 128 random bits in hexadecimal.
+/// Returns 128 random bits in hexadecimal.
 pub(crate) fn random_token() -> HttpResult<String> {
     let random = || {
         getrandom::u64().map_err(|_| {
@@ -120,7 +124,8 @@ pub(crate) fn random_token() -> HttpResult<String> {
     Ok(format!("{:016x}{:016x}", random()?, random()?))
 }
 
-/// Finds the role of a request and refuses it if the address needs a higher one.
+/// Middleware that determines the sender's role, and refuses the request if its path needs a higher
+/// one.
 pub(crate) async fn authorize(
     State(control): State<Arc<AccessControl>>,
     Extension(peer): Extension<Arc<PeerLimits>>,
@@ -136,17 +141,20 @@ pub(crate) async fn authorize(
         Ok(role) => role,
         Err(refusal) => return refusal.into_response(),
     };
+
     let has_pass = control.has_pass(&request.headers);
     request.extensions.insert(StudentAddress(
         (role < AccessRole::Teacher).then_some(peer.ip),
     ));
     let mut response = next.run(Request::from_parts(request, body)).await;
+
     if role == AccessRole::Student {
-        // The class is to find out by itself.
+        // Students should find out for themselves whether a read was stale.
         for name in [STALE, STALE_FOR] {
             response.headers_mut().remove(name);
         }
     }
+
     if role > AccessRole::Anonymous
         && let Some(codes) = &control.server.codes
     {
@@ -172,9 +180,10 @@ impl AccessControl {
         let headers = &request.headers;
         let sent_codes = request_codes(query_code, headers);
         let role = codes.map_or(AccessRole::Teacher, |codes| best_role(codes, &sent_codes));
+
         let class = self.class.state();
         let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| class.by_token(token));
-        // After `:resume` the phones of the restored class still have the code of the earlier program.
+        // After `:resume`, restored participants still send the join code of the previous process.
         let has_joined =
             participant.is_some_and(|participant| participant.status == ParticipantStatus::Here);
         let role = if has_joined {
@@ -182,6 +191,7 @@ impl AccessControl {
         } else {
             role
         };
+
         let is_admitted = role == AccessRole::Teacher || has_joined || self.has_pass(headers);
         let sender = if is_admitted {
             SenderKind::Admitted
@@ -195,6 +205,7 @@ impl AccessControl {
             );
             return Err(HttpError::too_many_requests(1, &detail));
         }
+
         check_origin(request, &self.server)?;
         if !is_admitted && let Some(codes) = codes {
             let checked = peer.wait_for_code_check(&sent_codes, &codes.join).await;
@@ -203,6 +214,7 @@ impl AccessControl {
                 HttpError::too_many_requests(GUESS_DELAY.as_secs(), detail)
             })?;
         }
+
         let required = required_role(&request.method, request.uri.path());
         if role < required {
             Err(access_denied(role))
@@ -224,7 +236,7 @@ fn set_cookie(response: &mut Response, name: &str, value: &str) {
     }
 }
 
-/// Removes the code from a query. The handlers refuse options that they do not know.
+/// Removes the code from the query and returns it, because handlers reject unknown parameters.
 fn take_code(uri: &mut Uri) -> Option<String> {
     let query = uri.query()?;
     let code = pair_value(query.split('&'), CODE)?.to_owned();
@@ -261,7 +273,7 @@ fn access_denied(role: AccessRole) -> HttpError {
     )
 }
 
-/// The codes in the query, in a header and in a cookie.
+/// Returns the codes that were sent in the query, in the `Authorization` header and in a cookie.
 fn request_codes<'a>(query_code: Option<&'a str>, headers: &'a HeaderMap) -> Vec<&'a str> {
     let credentials = headers
         .get(header::AUTHORIZATION)
@@ -292,7 +304,7 @@ fn role_of_code(codes: &AccessCodes, code: &str) -> AccessRole {
     }
 }
 
-/// The value of a cookie.
+/// Returns the value of the cookie called `name`.
 pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     let lines = headers
         .get_all(header::COOKIE)
@@ -317,8 +329,8 @@ mod tests {
             .collect()
     }
 
-    #[test]
-    fn each_code_gives_its_right_wherever_it_stands() {
+#[test]
+fn a_code_grants_its_role_in_the_query_a_header_or_a_cookie() {
         let codes = AccessCodes {
             join: "K7QM".into(),
             admin: "WXRTCDFGHJKM".into(),
@@ -368,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn the_code_is_taken_out_of_the_address() {
+fn the_code_is_removed_from_the_query() {
         for (from, to, code) in [
             ("/kv/a?code=X", "/kv/a", Some("X")),
             (

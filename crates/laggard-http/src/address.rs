@@ -1,4 +1,4 @@
-//! Where the server listens, and under which addresses other machines reach it.
+//! Opens the server's port, and finds the addresses at which other machines can reach it.
 
 use std::{
     io,
@@ -10,7 +10,7 @@ use laggard_sim::SharedSort;
 
 use crate::access::generate_codes;
 
-/// The first choice for a server in a network without a given port: easy to type, and the same every day.
+/// The port that is tried first for a network address without a port. It is easy to type.
 const DEFAULT_PORT: u16 = 8080;
 
 /// The error for a text that is neither an IP address nor a port.
@@ -128,7 +128,8 @@ pub fn listen(
     Ok((listener, server))
 }
 
-/// A host keeps a port of its own: a container's port may have another number outside.
+/// Appends `port` to a host name that has none. A given port is kept, because a container's port
+/// may have another number outside.
 fn with_port(host: &str, port: u16) -> String {
     let has_port = host
         .rsplit_once(':')
@@ -157,8 +158,8 @@ fn bind_advice(error: &io::Error) -> String {
     }
 }
 
-/// This machine's addresses of the same IP version as `like`, in the networks that it shares with others. The likeliest is
-/// first.
+/// Returns the addresses of this machine that other machines can reach, most likely first. They
+/// have the same IP version as `like`.
 fn reachable_addresses(like: IpAddr) -> Vec<IpAddr> {
     let mut interfaces = if_addrs::get_if_addrs().unwrap_or_default();
     interfaces.retain(|interface| {
@@ -204,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_may_leave_out_what_is_usual() {
+fn host_and_port_have_defaults() {
         for (text, means) in [
             ("", "127.0.0.1:0"),
             ("8080", "127.0.0.1:8080"),
@@ -229,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn this_machine_alone_needs_no_code_and_gets_the_port_that_is_free() {
+fn a_loopback_server_needs_no_code_and_takes_a_free_port() {
         let (_listener, served) =
             listen(parse_address("").expect("an address"), None, &[]).expect("a free port");
         assert_eq!((served.addresses.len(), served.codes), (1, None));

@@ -1,4 +1,6 @@
-//! Gives places to participants and sessions, and ends them as [`PlaceLimits`](crate::place_limits::PlaceLimits) decides.
+//! Admits participants and sessions, and ends them when
+//! [`PlaceLimits`](crate::place_limits::PlaceLimits) says so. Each of them occupies one *place*,
+//! which is a slot for a client in the cluster.
 
 use std::{sync::Arc, time::Duration};
 
@@ -29,7 +31,7 @@ use crate::{
 /// This word in the header [`SESSION`] begins a session.
 const NEW_SESSION: &str = "new";
 
-/// Adds a participant, if there is a place.
+/// Adds a participant if a place is available, and returns the participant's name.
 pub(crate) async fn join(
     service: &ClusterService,
     address: StudentAddress,
@@ -42,7 +44,8 @@ pub(crate) async fn join(
     Ok(name)
 }
 
-/// Keeps a participant's place busy during a request, and as long as the stream of its page is open.
+/// Middleware that marks a participant's place as busy during a request, or while the event stream
+/// of the participant's page is open.
 pub(crate) async fn track_participant(
     service: ServiceState,
     request: Request,
@@ -55,12 +58,13 @@ pub(crate) async fn track_participant(
     if guard.is_none() || response.body().size_hint().exact().is_some() {
         return response;
     }
-    // The closure owns the guard, so the guard ends with the stream.
+    // The closure owns the guard, so the guard is dropped with the stream.
     response
         .map(|body| Body::from_stream(body.into_data_stream().inspect(move |_| _ = guard.as_ref())))
 }
 
-/// Puts the [`HttpSession`] of a request into its extensions, and the secret into the response.
+/// Middleware that puts the [`HttpSession`] of a request into its extensions, and the session's
+/// secret into the response.
 pub(crate) async fn attach_session(
     service: ServiceState,
     Extension(address): Extension<StudentAddress>,
@@ -71,11 +75,12 @@ pub(crate) async fn attach_session(
         .headers()
         .get(SESSION)
         .map(|header| header.to_str().unwrap_or_default().to_owned());
-    // A phone speaks only for its participant.
+    // A phone always acts as its participant, so its session header is ignored.
     let (Some(header), None) = (header, find_participant(&service.class, request.headers())?)
     else {
         return Ok(next.run(request).await);
     };
+
     if service.snapshot().is_in_past() {
         return Err(CallError::InPast.into());
     }
@@ -84,6 +89,7 @@ pub(crate) async fn attach_session(
     } else {
         resume_session(&service, &header)?
     };
+
     request.extensions_mut().insert(session.clone());
     let mut response = next.run(request).await;
     if header == NEW_SESSION && client_named(&service.snapshot().view, &session.name).is_none() {
@@ -102,7 +108,8 @@ pub(crate) async fn expire_places(service: Arc<ClusterService>) {
         let _turn = service.admission_lock.lock().await;
         let class = service.class.state();
         let expired = service.place_limits().advance(&class);
-        // With `--when-asked` the wall clock must change no answer. In the past no client can leave.
+        // With `--when-asked`, responses must not depend on the wall clock. A client also cannot
+        // leave while the playhead is in the past.
         if service.clock_mode == ClockMode::WallClock && !service.snapshot().is_in_past() {
             for place in expired {
                 end_place(&service, place).await;
@@ -139,7 +146,8 @@ fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSes
     Ok((session, service.place_limits().visit(secret)))
 }
 
-/// Ends another place if necessary. The free place is the caller's while it holds the guard.
+/// Frees a place, by ending another one if necessary. The place is reserved for the caller as long
+/// as it holds the returned guard.
 async fn make_room(
     service: &ClusterService,
     address: StudentAddress,
@@ -155,6 +163,7 @@ async fn make_room(
     } else {
         ClusterRoom::Free
     };
+
     let displaced = service
         .place_limits()
         .make_room(&class, address.0, kind, room)?;
@@ -175,7 +184,8 @@ async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
         }
         PlaceKind::Session => {
             service.class.end_session(place.name);
-            // Its first request may still be on its way to the cluster.
+            // The session's first request may not have reached the cluster yet, so ask for a fresh
+            // snapshot.
             if let Some(client) =
                 client_named(&service.handle.fresh_snapshot().await.view, place.name)
             {
@@ -229,6 +239,7 @@ mod tests {
                 clock: ClockState::Running,
             },
         );
+
         let service = Arc::new(ClusterService::new(
             handle,
             ClockMode::WallClock,
@@ -249,6 +260,7 @@ mod tests {
             .layer(from_fn_with_state(Arc::clone(&service), track_participant))
             .with_state(Arc::clone(&service));
         let routes = TowerToHyperService::new(routes);
+
         let address = StudentAddress(Some([10, 0, 0, 1].into()));
         let ask = async |path: &str, name: &str, value: &str| {
             let request = Request::get(path)
@@ -269,6 +281,7 @@ mod tests {
                 .map(|place| place.name.to_owned())
                 .collect::<Vec<_>>()
         };
+
         for name in ["ada", "ben"] {
             join(&service, address, name, name).await.expect("a place");
         }

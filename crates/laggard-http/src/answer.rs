@@ -1,4 +1,4 @@
-//! The answer to a client as HTTP headers, or an error with its status.
+//! Converts the outcome of an operation into response headers, or into an error with a status.
 
 use std::time::Duration;
 
@@ -19,24 +19,26 @@ const VERSION: HeaderName = HeaderName::from_static("laggard-version");
 pub(crate) const STALE: HeaderName = HeaderName::from_static("laggard-stale");
 pub(crate) const STALE_FOR: HeaderName = HeaderName::from_static("laggard-stale-for");
 const TOOK: HeaderName = HeaderName::from_static("laggard-took");
-/// The secret of a session, in and out.
+/// The header that carries the secret of a session, in requests and in responses.
 pub(crate) const SESSION: HeaderName = HeaderName::from_static("laggard-session");
 
-/// What there is to say of an operation that succeeded, or why it failed.
+/// Returns the response headers of a successful operation, or the error of a failed one.
 pub(crate) fn headers(
     operation: &RunOperation,
     snapshot: &Snapshot,
 ) -> Result<HeaderMap, HttpError> {
     let mut headers = HeaderMap::new();
     let mut add_header = |name: HeaderName, text: &str| {
-        // Names may have letters that no header can hold.
+        // A name with characters that a header cannot hold is omitted.
         if let Ok(value) = HeaderValue::from_str(text) {
             headers.insert(name, value);
         }
     };
+
     if let Some(outcome) = operation.answer.as_ref().filter(|outcome| !outcome.is_ok()) {
         return Err(operation_error(operation, outcome, snapshot));
     }
+
     add_header(REPLICA, &replica_name(operation, snapshot));
     let client = snapshot
         .view
@@ -51,7 +53,7 @@ pub(crate) fn headers(
     if let Some(context) = context::context_header(operation, snapshot) {
         add_header(CONTEXT, &context);
     }
-    // Participants have to guess whether a read was stale, so they are not told.
+    // Participants have to guess whether a read was stale, so they do not get these headers.
     if !client.starts_with(NAME_PREFIX)
         && let Some(staleness) = &operation.staleness
     {
@@ -70,7 +72,8 @@ pub(crate) fn headers(
     Ok(headers)
 }
 
-/// As [`headers`], for an operation in a copy of the run. Its client and its writes mean nothing to a later request.
+/// Like [`headers`], for an operation in a copy of the run. The client and the versions are
+/// omitted, because a later request cannot refer to them.
 pub(crate) fn copy_headers(
     operation: &RunOperation,
     snapshot: &Snapshot,
@@ -80,7 +83,7 @@ pub(crate) fn copy_headers(
     Ok([REPLICA, TOOK].into_iter().filter_map(with_value).collect())
 }
 
-/// The writes that were made or found, by their ids, as JSON and ETags have them.
+/// Returns the ids of the versions that were written or read, in the form used by JSON and ETags.
 fn version(operation: &RunOperation) -> Option<String> {
     let names: Vec<String> = operation
         .versions()
@@ -90,7 +93,7 @@ fn version(operation: &RunOperation) -> Option<String> {
     (!names.is_empty()).then(|| names.join("+"))
 }
 
-/// The name of the replica that a client was last sent to.
+/// Returns the name of the replica that the client contacted last.
 pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> String {
     let view = operation
         .contacts
@@ -99,7 +102,7 @@ pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> Str
     view.map_or_else(String::new, |replica| replica.name.to_string())
 }
 
-/// Why an operation failed, and what may help.
+/// Returns an error that says why an operation failed and what may help.
 fn operation_error(
     operation: &RunOperation,
     outcome: &OperationOutcome,
@@ -121,6 +124,7 @@ fn operation_error(
         (&replica, operation.act.kind()),
         &snapshot.view.names,
     );
+
     if !outcome.is_refusal() {
         return HttpError::new(StatusCode::GATEWAY_TIMEOUT, format!("{reason}."), advice);
     }
@@ -133,7 +137,7 @@ fn operation_error(
     HttpError::new(status, detail, advice)
 }
 
-/// The client said how long it waits, and that time is over.
+/// Returns the error for a request that has exceeded the timeout which its client chose.
 pub(crate) fn timeout_error(after: Duration, operation: OperationKind) -> HttpError {
     let detail = format!(
         "No answer came within {} s, and you wait no longer.",

@@ -1,4 +1,5 @@
-//! The cluster itself: `GET /state`, `POST /wait`, and a POST for each fault and setting, in the words of presets.
+//! Endpoints for the cluster itself: `GET /state`, `POST /wait`, and a POST for each fault and
+//! setting. Request bodies use the syntax of presets.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -115,19 +116,21 @@ fn summarize_replica<'a>(replica: &'a ReplicaView, keys: &'a [Arc<str>]) -> Repl
     }
 }
 
-/// Runs a step of a preset: the path is its name, the body what a preset has behind the colon.
+/// Performs one script step. The path is the name of the step, and the body is its argument.
 pub(crate) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) -> HttpResult {
     let step_name = uri.path().trim_start_matches('/');
     let body = body.map_err(|error| body_error(error.status()))?;
-    // JSON has escapes that the YAML of presets does not know.
+    // Normalize JSON, because it has escapes that the YAML parser of presets does not accept.
     let json = serde_json::from_str::<Json>(&body).ok();
     let name = json.as_ref().and_then(Json::as_str).unwrap_or(body.trim());
     let body = json
         .as_ref()
         .map_or_else(|| body.trim().to_owned(), Json::to_string);
+
     let snapshot = service.snapshot();
     let view = &snapshot.view;
-    // A preset knows neither partitions nor clients that appeared later, and a name with @ is no plain YAML.
+    // Partitions and clients that appeared during the run are looked up here. The preset does not
+    // know them, and a name with `@` is not a plain YAML scalar.
     let partition = view
         .partitions
         .iter()
@@ -140,6 +143,7 @@ pub(crate) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) 
         ("leave", _, Some((client, _))) => vec![Command::Leave(client)],
         _ => parse_step(&snapshot, step_name, &body)?,
     };
+
     service
         .handle
         .command(commands, CommandSource::Key("POST".into()))
@@ -158,6 +162,7 @@ pub(crate) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
         .filter(|span| *span <= MAX_WAIT);
     let advice = format!("Send a number with its unit, at most {MAX_WAIT}: 500ms, 5s, 2min.");
     let span = span.ok_or_else(|| HttpError::bad_request("That is no span of time.", advice))?;
+
     if service.clock_mode == ClockMode::WallClock {
         let advice = "Wait, or serve the cluster with --when-asked.";
         return Err(HttpError::new(
@@ -170,10 +175,10 @@ pub(crate) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
     Ok("OK\n".into_response())
 }
 
-/// Other requests wait meanwhile.
+/// The longest duration for `POST /wait`. It is limited because other requests wait meanwhile.
 const MAX_WAIT: SimDuration = SimDuration::secs(3_600);
 
-/// The body of a request, or why it is no text.
+/// The body of a request, or the reason why it could not be read as text.
 type TextBody = Result<String, StringRejection>;
 
 /// Returns the script steps that make clients join and leave as they did in the run so far.
@@ -203,12 +208,14 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
             "set" => "{latency: 100ms, loss: 1%}",
             _ => "the name of a replica",
         };
-        // The position in our own script means nothing to the caller.
+        // Remove the position in the generated script, which means nothing to the caller.
         let why = why.split(" in `script").next().unwrap_or(why);
         let advice = format!("Send what a preset has behind the colon: {example}.");
         HttpError::bad_request(format!("That is no {step_name}: {why}."), advice)
     };
-    // A `set` may name a client. So the script first repeats all joins and leaves, and each client gets its id.
+
+    // A `set` may name a client. The script first repeats all joins and leaves, so that each client
+    // gets the same id as in the run.
     let before = if step_name == "set" {
         joins_and_leaves(snapshot)
     } else {
@@ -224,6 +231,7 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
                 .and_then(|why| why.split_once("`: "));
             refused(in_script.map_or(why.as_str(), |(_, why)| why))
         })?;
+
     let is_alone = step_name == "set" || changed.script.len() == 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {
         (StepAction::Do(command), StepTiming::Next, None) if is_alone => Ok(command),

@@ -1,5 +1,5 @@
-//! Accepts connections. No client can slow the others down: not by being slow, not by many connections, and not by a body
-//! without an end.
+//! Accepts connections. A client cannot slow down the others by being slow, by opening many
+//! connections or by sending an endless body.
 //!
 //! ```text
 //!   accept ──► a permit, or "too many" ──► requests, one after the other ──► close
@@ -39,18 +39,19 @@ use crate::{
     sockets,
 };
 
-/// Enough for a class of 1,000, each with a page and its stream of changes, and as many again.
+/// The limit for all connections. It is twice what 1,000 phones need for a page and an event
+/// stream.
 const MAX_CONNECTIONS: u64 = 4_000;
-/// Connections that only get the answer "too many".
+/// The limit for connections that are accepted only to be told that there are too many.
 const MAX_REJECTED: usize = 64;
-/// Files that the program needs for other things.
+/// The number of file descriptors that are left for the rest of the program.
 const RESERVED_FILES: u64 = 128;
-/// Time for the head of a request to arrive, and for the next request of a connection.
+/// The time that a client has to send the head of its next request.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(20);
-/// A phone that sleeps or has left the network acknowledges nothing.
+/// A connection is closed if data stays unacknowledged for this long, as when a phone sleeps.
 const TCP_TIMEOUT_MS: u32 = 30_000;
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
-/// Bytes of a head, and of each buffer.
+/// The maximum size of a request head and of each buffer, in bytes.
 const MAX_BUFFER: usize = 16 * 1_024;
 /// A client that is still sending may miss the last response if the server closes at once. So the
 /// server keeps reading for this long.
@@ -76,12 +77,13 @@ pub(crate) async fn accept(listener: TcpListener, routes: Router) {
         let (stream, address) = match accepted {
             Ok(connection) => connection,
             Err(error) => {
-                // The client has gone again, or the system has no more files.
+                // The client has already disconnected, or the system is out of file descriptors.
                 warn!(%error, "connection failed");
                 sleep(Duration::from_millis(50)).await;
                 continue;
             }
         };
+
         let ip = address.ip().to_canonical();
         let peer = Arc::clone(
             peers
@@ -111,7 +113,7 @@ pub(crate) async fn accept(listener: TcpListener, routes: Router) {
     }
 }
 
-/// [`MAX_CONNECTIONS`], or fewer if the system allows fewer open files.
+/// Returns [`MAX_CONNECTIONS`], or less if the system allows fewer open files.
 fn max_connections() -> usize {
     let files = sockets::raise_file_limit(MAX_CONNECTIONS + RESERVED_FILES);
     usize::try_from(files.saturating_sub(RESERVED_FILES))
@@ -119,7 +121,8 @@ fn max_connections() -> usize {
         .max(MAX_REJECTED)
 }
 
-/// Without `routes` the only response is "too many connections".
+/// Serves the requests of one connection. Without `routes`, it only responds that there are too
+/// many connections.
 async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Option<Router>) {
     drop(stream.set_nodelay(true));
     sockets::set_tcp_user_timeout(&stream, TCP_TIMEOUT_MS);
@@ -128,6 +131,7 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
     } else {
         LINGER_TIME
     };
+
     let routes = routes.map(TowerToHyperService::new);
     let handler = service_fn(|mut request: Request<Incoming>| {
         request.extensions_mut().insert(Arc::clone(&peer));
@@ -139,6 +143,7 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
             }
         })
     });
+
     let mut connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(idle)
@@ -146,6 +151,7 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
         .serve_connection(TokioIo::new(stream), handler);
     // An error concerns only this client.
     drop(poll_fn(|context| connection.poll_without_shutdown(context)).await);
+
     let mut stream = connection.into_parts().io.into_inner();
     let linger = async {
         stream.shutdown().await?;
@@ -163,7 +169,7 @@ fn too_many_connections() -> Response {
 /// Reads the whole body before the handler runs.
 pub(crate) async fn read_body(request: Request, next: Next) -> Response {
     let (head, body) = request.into_parts();
-    // A client that announces too long a body need not send it.
+    // Reject an announced body that is too long before the client sends it.
     if body.size_hint().lower() > MAX_BODY as u64 {
         return body_error(StatusCode::PAYLOAD_TOO_LARGE).into_response();
     }
@@ -190,7 +196,7 @@ mod tests {
 
     use super::*;
 
-    /// What a body is answered with.
+    /// Returns the status of the response to a request with this body.
     async fn status(body: Body) -> u16 {
         let routes = Router::new()
             .route("/", put(async |body: Bytes| body))
@@ -205,7 +211,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_body_comes_whole_and_soon_or_not_at_all() {
+async fn a_body_that_is_too_long_or_too_slow_is_rejected() {
         let chunks = iter::repeat_with(|| Ok::<_, Infallible>("x"));
         assert_eq!(status("blue".into()).await, 200);
         assert_eq!(status(vec![b'x'; MAX_BODY].into()).await, 200);

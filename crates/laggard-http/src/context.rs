@@ -1,5 +1,7 @@
-//! The header `laggard-context`: which writes led to a response, as a version vector. A write that sends it back overwrites
-//! those versions and no others. So any client can settle a conflict, and a late write causes a conflict instead of a loss.
+//! The header `laggard-context`, which lists the writes behind a response as a version vector.
+//!
+//! A write that sends the header back overwrites exactly those versions. Any client can therefore
+//! resolve a conflict, and a late write causes a conflict instead of a lost update.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +13,10 @@ use serde_json::Value as Json;
 
 use crate::problem::{HttpError, HttpResult};
 
-/// As presets write a version vector: `{"oslo": 2, "lima": 1}`.
+/// The name of the header. Its value is a version vector such as `{"oslo": 2, "lima": 1}`.
 pub(crate) const CONTEXT: HeaderName = HeaderName::from_static("laggard-context");
 
-/// The header of a response. None if no write led to it.
+/// Returns the header value for a response, or `None` if the operation involved no write.
 pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
     let mut vector = VersionVector::EMPTY;
     for version in operation.versions() {
@@ -27,7 +29,8 @@ pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> O
     (!entries.is_empty()).then(|| Json::from_iter(entries).to_string())
 }
 
-/// The header of a write. The replicas must know all of it: a context from an undone future would hide writes still to come.
+/// Parses the header of a write. The replicas must have every write that it names, because a
+/// context from before an undo would overwrite writes that are still to come.
 pub(crate) fn parse_context(
     text: &HeaderValue,
     key: &str,
@@ -36,6 +39,7 @@ pub(crate) fn parse_context(
     let advice = "Send the header of an answer as it stands, or none.";
     let entries = serde_json::from_slice::<BTreeMap<String, u32>>(text.as_bytes())
         .map_err(|error| HttpError::bad_request(format!("That is no context: {error}."), advice))?;
+
     let mut known = VersionVector::EMPTY;
     let index = snapshot.view.keys.iter().position(|name| **name == *key);
     for replica in &snapshot.view.replicas {

@@ -1,5 +1,7 @@
-//! `GET /events`: the sentences of the log, as they happen (server-sent events). Each event has the name of its kind and the
-//! number of its step as id. After a lost connection the browser sends the last id and misses nothing.
+//! `GET /events` streams the event log as server-sent events.
+//!
+//! The name of an event is its category, and its id is the step number. After a lost connection the
+//! browser sends the last id, and receives the events that it missed.
 
 use std::{convert::Infallible, time::Duration};
 
@@ -54,6 +56,7 @@ pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
             }
         }
     });
+
     let first = if missed.is_empty() {
         Bytes::from_static(KEEP_ALIVE)
     } else {

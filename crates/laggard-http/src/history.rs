@@ -1,5 +1,5 @@
-//! `GET /history`: every operation and fault up to now, in the formats of `laggard export`. The server replays the session for
-//! it, beside the running one.
+//! `GET /history` exports all operations and faults so far, in the formats of `laggard export`. The
+//! server replays the session for this on another thread.
 
 use axum::{
     extract::{Query, rejection::QueryRejection},
@@ -20,7 +20,7 @@ use crate::{
 pub(crate) struct HistoryQuery {
     #[serde(default)]
     format: ExportFormat,
-    /// Only operations of this key.
+    /// Limits the history to the operations on this key.
     key: Option<String>,
 }
 
@@ -32,7 +32,8 @@ pub(crate) async fn history(
         let advice = "There are format=json, csv, edn or shiviz, and key=NAME, joined by &.";
         HttpError::bad_request("That is no history.", advice)
     })?;
-    // A long session takes time and memory.
+
+    // Replays run one at a time, because a long session takes much time and memory.
     let _turn = service.replay_lock.lock().await;
     let snapshot = service.handle.fresh_snapshot().await;
     let replay =
@@ -41,6 +42,7 @@ pub(crate) async fn history(
         let detail = "The session could not be run again.";
         HttpError::new(StatusCode::INTERNAL_SERVER_ERROR, detail, "Report this.")
     })??;
+
     let content_type = match format {
         ExportFormat::Json => "application/json",
         ExportFormat::Csv => "text/csv; charset=utf-8",

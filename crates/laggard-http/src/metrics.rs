@@ -1,4 +1,5 @@
-//! `GET /metrics`: the run in numbers for Prometheus (text format 0.0.4). An undo takes counts back, which looks like a restart.
+//! `GET /metrics` reports counters in the Prometheus text format 0.0.4. An undo decreases the
+//! counters, which Prometheus takes for a restart.
 
 use std::fmt::Write as _;
 
@@ -28,6 +29,7 @@ fn metrics_text(snapshot: &Snapshot) -> String {
         ("down", tally.down),
     ];
     let dropped = dropped.map(|(reason, count)| (format!("{{reason=\"{reason}\"}}"), count));
+
     let by_replica = |is: fn(&Snapshot, NodeId) -> bool| {
         let replicas = snapshot.node_ids().map(|node| {
             let name = snapshot
@@ -43,6 +45,7 @@ fn metrics_text(snapshot: &Snapshot) -> String {
     };
     let up = by_replica(Snapshot::is_up);
     let stale = by_replica(Snapshot::is_stale);
+
     let metrics = [
         (
             "reads_total",
@@ -96,6 +99,7 @@ fn metrics_text(snapshot: &Snapshot) -> String {
             stale,
         ),
     ];
+
     let seconds = SimDuration(view.position.at.0).as_secs_f64();
     let mut text = format!(
         "# HELP laggard_simulated_seconds The clock of the simulation.\n# TYPE laggard_simulated_seconds gauge\n\

@@ -1,4 +1,4 @@
-//! The text of new events, written once for all listeners of `GET /events`.
+//! Formats new events once for all listeners of `GET /events`.
 
 use std::{sync::Arc, time::Duration};
 
@@ -22,7 +22,7 @@ pub(crate) struct EventBatch {
     pub(crate) since: EventCursor,
     pub(crate) until: EventCursor,
     pub(crate) text: Bytes,
-    /// For the other listeners.
+    /// The snapshot from which listeners with another cursor format their own text.
     pub(crate) snapshot: Option<Arc<Snapshot>>,
 }
 
@@ -49,7 +49,7 @@ pub(crate) async fn publish_events(
     }
 }
 
-/// The events after the cursor, oldest first, and the new cursor.
+/// Returns the text of the events after `cursor`, oldest first, and the new cursor.
 pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, EventCursor) {
     let EventCursor { step, generation } = cursor;
     let now = snapshot.view.position;
@@ -61,6 +61,7 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, 
         text += &format_event("rewind", now, sentence);
         since = step.min(now.step);
     }
+
     let new: Vec<&EventLine> = snapshot
         .events
         .iter()
@@ -73,6 +74,7 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, 
         let category = serde_json::to_value(line.category).unwrap_or_default();
         text += &format_event(category.as_str().unwrap_or_default(), line.at, &line.text);
     }
+
     let until = EventCursor {
         step: now.step,
         generation: snapshot.run.generation(),

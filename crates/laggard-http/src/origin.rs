@@ -12,7 +12,7 @@ use crate::problem::{HttpError, HttpResult};
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 const FETCH_DESTINATION: HeaderName = HeaderName::from_static("sec-fetch-dest");
 
-/// A link on another site may open these: none of them runs an operation or takes a place.
+/// The paths that another site may link to. None of them runs an operation or takes a place.
 const LINKABLE_PATHS: [&str; 3] = ["/", "/notes", "/openapi.json"];
 
 pub(crate) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<()> {
@@ -64,15 +64,15 @@ fn parse_host(headers: &HeaderMap) -> Option<Authority> {
     parse_authority(first.to_str().ok()?)
 }
 
-/// A host and perhaps a port, without a user.
+/// Parses a host with an optional port. A user name is not allowed.
 fn parse_authority(text: &str) -> Option<Authority> {
     let authority = text.parse::<Authority>().ok()?;
     let is_plain = authority.port_u16().is_some() || authority.host() == text;
     (is_plain && !text.contains('@') && !authority.host().is_empty()).then_some(authority)
 }
 
-/// Another site may let its domain resolve to this machine (DNS rebinding). So only IP addresses, `localhost` and the names of
-/// `--host` are accepted.
+/// Returns true if `host` is an IP address, `localhost` or a name given with `--host`. Other names
+/// are refused, because another site could make its domain resolve to this machine (DNS rebinding).
 fn is_own_host(host: &Authority, server: &ServerInfo) -> bool {
     let name = host.host();
     let mut own = server
@@ -85,8 +85,10 @@ fn is_own_host(host: &Authority, server: &ServerInfo) -> bool {
         || own.any(|own| own.host().eq_ignore_ascii_case(name))
 }
 
-/// A browser sends `Origin` with a write, but not with the GET of an image or a link. It sends `Sec-Fetch-Site` only to this
-/// machine and over HTTPS; elsewhere `Referer` remains.
+/// Returns true if a page of another site has caused the request.
+///
+/// A browser sends `Origin` with a write, but not with the GET of an image or a link. It sends
+/// `Sec-Fetch-Site` only to localhost and over HTTPS. Otherwise only `Referer` is available.
 fn is_cross_site(headers: &HeaderMap, host: &Authority) -> bool {
     let names_other_site = |name| {
         headers.get(name).is_some_and(|url| {

@@ -13,18 +13,20 @@ use tokio::{
     time::sleep,
 };
 
-/// A browser has a few, and many phones may share one address.
+/// The connections that one address may have. A browser opens several, and phones may share an
+/// address.
 const MAX_CONNECTIONS: usize = 256;
-/// Per second. A whole class behind one address needs fewer.
+/// The requests per second that one address may send. This is enough for a class behind one router.
 pub(crate) const MAX_REQUESTS: u32 = 200;
-/// Per second: a participant may send this many, however many its neighbours send.
+/// The requests per second that each participant may send after the address has reached its limit.
 const RESERVED_REQUESTS: u32 = 5;
-/// Each wrong code adds this to the time until an address has none left.
+/// The number of seconds after which one wrong code is forgiven.
 const GUESS_COOLDOWN_SECS: u32 = 10;
 /// After this many wrong codes each further one delays the next check.
 const MAX_GUESSES: u32 = 20;
 pub(crate) const GUESS_DELAY: Duration = Duration::from_secs(2);
-/// Requests that wait for the check of their code. They must leave connections for the others.
+/// The number of requests that may wait for the check of their code. The limit leaves connections
+/// for other senders.
 const MAX_WAITING: usize = 100;
 const MAX_REMEMBERED_CODES: usize = 1_000;
 
@@ -38,12 +40,12 @@ pub(crate) struct PeerLimits {
     waiting: Semaphore,
 }
 
-/// Each kind has [`MAX_REQUESTS`] of its own.
+/// The kind of a sender. Each kind has its own budget of [`MAX_REQUESTS`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SenderKind {
-    /// It may be guessing.
+    /// A sender that may be guessing codes.
     Stranger,
-    /// It has a secret that nobody can guess: the pass or the admin code.
+    /// A sender with a secret that cannot be guessed, such as the pass or the admin code.
     Admitted,
 }
 
@@ -52,13 +54,13 @@ pub(crate) struct TooManyGuesses;
 
 #[derive(Debug, Default)]
 struct PeerUsage {
-    /// In this second, by [`SenderKind`].
+    /// The number of requests in the current second, indexed by [`SenderKind`].
     requests: [u32; 2],
-    /// In this second, by the number of a participant: its requests above the limit of the address.
+    /// For each participant, the requests in the current second beyond the limit of the address.
     reserved_requests: BTreeMap<u32, u32>,
     /// Seconds until all wrong codes are forgotten.
     guess_cooldown: u32,
-    /// Phones that repeat yesterday's code make one guess in all.
+    /// The wrong codes seen so far. A repeated code, such as yesterday's, counts as one guess.
     wrong_codes: BTreeSet<String>,
 }
 
@@ -78,12 +80,13 @@ impl PeerLimits {
         }
     }
 
-    /// The permit for one connection, if the address has one left.
+    /// Returns a permit for one connection, unless the address has too many.
     pub(crate) fn connect(&self) -> Option<OwnedSemaphorePermit> {
         Arc::clone(&self.connections).try_acquire_owned().ok()
     }
 
-    /// Counts a request. True if it is one too many. Programs on this machine may send as many as it can answer.
+    /// Counts a request, and returns true if it exceeds the limit. Loopback addresses have no
+    /// limit.
     pub(crate) fn exceeds_rate_limit(
         &self,
         sender: SenderKind,
@@ -101,8 +104,8 @@ impl PeerLimits {
         })
     }
 
-    /// Waits until the server may tell a stranger whether one of its `codes` is right. A right code waits like a wrong one:
-    /// otherwise a guesser would need no answer.
+    /// Waits until the server may tell a stranger whether one of `codes` is correct. A correct code
+    /// waits as long as a wrong one, or else the delay alone would reveal the result.
     pub(crate) async fn wait_for_code_check(
         &self,
         codes: &[&str],
@@ -119,7 +122,7 @@ impl PeerLimits {
         if !codes.iter().any(|code| code.eq_ignore_ascii_case(right)) {
             let delay: Duration = codes.iter().map(|code| self.record_wrong_code(code)).sum();
             if !delay.is_zero() {
-                // The delay outlasts a guesser who hangs up.
+                // The delay runs in its own task, so that it continues if the guesser disconnects.
                 tokio::spawn(async move {
                     sleep(delay).await;
                     drop(turn);
@@ -129,7 +132,7 @@ impl PeerLimits {
         Ok(())
     }
 
-    /// Returns the time until the next check.
+    /// Records a wrong code, and returns the delay before the next check.
     fn record_wrong_code(&self, code: &str) -> Duration {
         let mut usage = self.usage();
         if usage.wrong_codes.len() >= MAX_REMEMBERED_CODES {
@@ -148,7 +151,7 @@ impl PeerLimits {
         }
     }
 
-    /// Called once a second. False if there is nothing left to remember.
+    /// Starts a new second. Returns false if this address can be forgotten.
     pub(crate) fn tick(&self) -> bool {
         let mut usage = self.usage();
         usage.requests = [0; 2];
@@ -178,7 +181,7 @@ mod tests {
     const FAR: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 5));
     const RIGHT: &str = "K7QM";
 
-    /// True if the code is checked without waiting. If not, its sender hangs up.
+    /// Returns true if the code is checked without waiting. Otherwise the check is abandoned.
     fn is_checked(peer: &PeerLimits, code: &str) -> bool {
         tokio::task::unconstrained(peer.wait_for_code_check(&[code], RIGHT)).now_or_never()
             == Some(Ok(()))

@@ -1,4 +1,5 @@
-//! Students take part by phone. `src/serve/server.rs` gives each endpoint its address.
+//! The page through which students take part by phone. [`crate::server`] maps paths to the
+//! endpoints.
 //!
 //! ```text
 //! endpoints        the page; join and leave, read and write, vote, a stream of changes; the speaker's notes

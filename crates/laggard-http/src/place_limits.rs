@@ -1,7 +1,9 @@
-//! Decides who gets a place, and which places end. It reads no clock: [`PlaceLimits::advance`] tells it the time.
+//! Decides who gets a place (a slot for a client in the cluster), and which places end. This module
+//! reads no clock. Time passes through [`PlaceLimits::advance`].
 //!
-//! Nothing tells sixty phones behind one router from one program that drops its cookies. But a phone comes back with its
-//! secret at once, and a flood does not. So an address may take many places, and keeps only a few that it does not use.
+//! Sixty phones behind one router look like one program that discards its cookies. However, a phone
+//! returns with its secret at once, and a flood does not. An address may therefore take many
+//! places, but keeps only a few that it does not use.
 
 use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
 
@@ -13,14 +15,14 @@ use laggard_sim::scenario::limits::MAX_CLIENTS;
 
 use crate::problem::HttpError;
 
-/// Of each kind, for one address: a class behind one router.
+/// The places of each kind that one address may have. This is enough for a class behind one router.
 const MAX_PLACES: usize = 100;
 /// After this time an unused place ends, unless it is among the newest [`FEW_PLACES`] of its address.
 const UNUSED_SECS: u64 = 2 * 60;
 /// After this time without a request a newcomer may take the place, if there is no other.
 const IDLE_SECS: u64 = 10 * 60;
 const SESSION_SECS: u64 = 30 * 60;
-/// A phone may sleep through a whole lecture.
+/// The idle time after which a participant's place ends. A phone may sleep through a whole lecture.
 const PARTICIPANT_SECS: u64 = 3 * 60 * 60;
 /// An address that has used up a [`RunResource`] gets one more after this time.
 pub(crate) const REFILL_SECS: u64 = 10;
@@ -29,12 +31,12 @@ pub(crate) const REFILL_SECS: u64 = 10;
 pub(crate) struct PlaceLimits {
     /// Seconds since the server began.
     now: u64,
-    /// By secret.
+    /// The activity of each place, keyed by its secret.
     activity: BTreeMap<String, PlaceActivity>,
     spent: BTreeMap<(IpAddr, RunResource), u32>,
 }
 
-/// A run never gets these back, and has 10,000 of each.
+/// A resource that a run never gets back once it is spent. A run has 10,000 of each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum RunResource {
     /// A client that has left stays in the history.
@@ -57,19 +59,19 @@ pub(crate) enum ClusterRoom {
     Full,
 }
 
-/// A place is busy while a request or an open page holds this.
+/// Marks a place as busy while a request or an open page holds it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct BusyGuard(Arc<()>);
 
 #[derive(Debug)]
 struct PlaceActivity {
     last_seen: u64,
-    /// True once its secret has come back.
+    /// True once a request has sent the place's secret.
     is_used: bool,
     guard: BusyGuard,
 }
 
-/// The first gives way first.
+/// How much a place is used. Places are displaced in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum PlaceUsage {
     Unused,
@@ -78,7 +80,7 @@ enum PlaceUsage {
 }
 
 impl PlaceLimits {
-    /// Notes a new place.
+    /// Records a new place.
     pub(crate) fn begin(&mut self, secret: &str) -> BusyGuard {
         let guard = BusyGuard::default();
         let activity = PlaceActivity {
@@ -90,7 +92,7 @@ impl PlaceLimits {
         guard
     }
 
-    /// Notes a request with the secret of a place.
+    /// Records a request that has sent the secret of a place.
     pub(crate) fn visit(&mut self, secret: &str) -> BusyGuard {
         let guard = self
             .activity
@@ -106,7 +108,7 @@ impl PlaceLimits {
         guard
     }
 
-    /// The place that must end before a newcomer gets one, if any must.
+    /// Returns the place that must end before a newcomer can get one, or `None` if one is free.
     pub(crate) fn make_room<'a>(
         &self,
         class: &'a ClassState,
@@ -120,14 +122,17 @@ impl PlaceLimits {
                 .places()
                 .filter(|place| place.address == address && place.kind == kind)
         };
+
         let is_spare = |place: &ClassPlace<'_>| self.usage(place).0 != PlaceUsage::Active;
         if address.is_some() && own().count() >= MAX_PLACES {
             let spare = own().filter(is_spare).min_by_key(|place| self.usage(place));
             return spare.map(Some).ok_or(PlaceRefusal::AddressFull);
         }
+
         if room == ClusterRoom::Free {
             return Ok(None);
         }
+
         // The address with the most places gives one up.
         let counts = count_by_address(class.places());
         let fair_share = FEW_PLACES.max(counts.get(&address).map_or(1, |count| count + 1));
@@ -139,7 +144,7 @@ impl PlaceLimits {
         first.map(Some).ok_or(PlaceRefusal::ClassFull)
     }
 
-    /// An error if the address has used up its share of the resource.
+    /// Fails if the address has used up its share of the resource.
     pub(crate) fn check(
         &self,
         address: Option<IpAddr>,
@@ -172,6 +177,7 @@ impl PlaceLimits {
             *spent -= 1;
             *spent > 0
         });
+
         let mut before = std::mem::take(&mut self.activity);
         let mut unused: BTreeMap<IpAddr, usize> = BTreeMap::new();
         let mut places: Vec<ClassPlace<'a>> = class.places().collect();
@@ -187,6 +193,7 @@ impl PlaceLimits {
             if activity.is_busy() {
                 activity.last_seen = self.now;
             }
+
             let mut lifetime = if place.kind == PlaceKind::Session {
                 SESSION_SECS
             } else {
@@ -201,6 +208,7 @@ impl PlaceLimits {
                 }
                 *newer += 1;
             }
+
             let has_expired = self.now - activity.last_seen > lifetime;
             self.activity.insert(place.secret.to_owned(), activity);
             has_expired
@@ -208,7 +216,7 @@ impl PlaceLimits {
         places
     }
 
-    /// Also the time of the last request.
+    /// Returns how much a place is used and the time of its last request, as a key for sorting.
     fn usage(&self, place: &ClassPlace<'_>) -> (PlaceUsage, u64) {
         match self
             .activity
@@ -263,7 +271,7 @@ mod tests {
 
     use super::*;
 
-    /// Phones are numbers, and so are their names and secrets.
+    /// A class in which each phone has a number, which is also its name and its secret.
     #[derive(Default)]
     struct TestClass {
         class: Classroom,

@@ -1,4 +1,5 @@
-//! The last operations of each phone that a copy of the run has answered. The history of the run lacks them.
+//! Remembers the last operations of each phone that ran in a copy of the run, because the history
+//! of the run itself does not contain them.
 
 use std::{
     collections::BTreeMap,
@@ -12,7 +13,7 @@ use laggard_sim::SimTime;
 /// A phone lists this many operations.
 pub(super) const MAX_OPERATIONS: usize = 5;
 
-/// By the number of the participant, newest first.
+/// The operations of each participant, keyed by the participant's number, newest first.
 #[derive(Debug, Default)]
 pub(crate) struct CopyOperations(Mutex<BTreeMap<u32, Vec<ListedOperation>>>);
 
@@ -21,14 +22,15 @@ pub(crate) struct CopyOperations(Mutex<BTreeMap<u32, Vec<ListedOperation>>>);
 pub(super) struct ListedOperation {
     pub(super) operation: RunOperation,
     pub(super) is_own_key: bool,
-    /// The time on the screen. The copy with the own keys has a clock of its own.
+    /// The virtual time of the main run. The copy that holds participants' own keys has another
+    /// clock.
     pub(super) at: SimTime,
-    /// As in [`ClassState`].
+    /// The value of [`ClassState::run_version`] when the operation ran.
     pub(super) run_version: u64,
 }
 
 impl CopyOperations {
-    /// Also forgets the participants who have left.
+    /// Remembers an operation, and forgets the participants who have left.
     pub(super) fn add(&self, participant: u32, operation: ListedOperation, class: &ClassState) {
         let mut all = self.lock();
         if !all.contains_key(&participant) {
@@ -39,7 +41,7 @@ impl CopyOperations {
         own.truncate(MAX_OPERATIONS);
     }
 
-    /// Without the operations from before an undo or another preset.
+    /// Returns a participant's operations since the last undo or change of preset.
     pub(super) fn of(&self, participant: u32, class: &ClassState) -> Vec<ListedOperation> {
         let all = self.lock();
         let own = all.get(&participant).into_iter().flatten();

@@ -1,5 +1,5 @@
-//! The page on a phone and what it asks: join and leave, read and write, vote, and a stream of changes. The speaker's notes
-//! have a page, too.
+//! The endpoints for phones: the page itself, join and leave, read and write, vote, and a stream of
+//! changes. The page with the speaker's notes is here too.
 
 use axum::{
     Extension,
@@ -29,19 +29,20 @@ use crate::{
     service::ServiceState,
 };
 
-/// One file that fetches nothing else.
+/// The page for phones, which loads no other files.
 const PAGE: &str = include_str!("phone.html");
 
-/// The notes run no script; they reload themselves.
+/// The head of the page with the speaker's notes. It has no script, and reloads every two seconds.
 const NOTES_HEAD: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\
     <meta name=\"viewport\" content=\"width=device-width\"><meta http-equiv=\"refresh\" content=\"2\">\
     <style>body{font:1.3em/1.4 system-ui;margin:1em;color-scheme:light dark}h1{font-size:1em}dt{opacity:.6;font-size:.7em}\
     dd{margin:0 0 .8em}</style>";
 
-/// Characters of a value that a phone writes.
+/// The maximum length of a value that a phone writes, in characters.
 const MAX_VALUE_LENGTH: usize = 60;
 
-/// The browser runs only the page's own script and style, which carry a new nonce each time.
+/// Serves the page for phones. A fresh nonce lets the browser run only the page's own script and
+/// style.
 pub(crate) async fn page() -> HttpResult {
     let nonce = random_token()?;
     let policy = format!(
@@ -51,7 +52,7 @@ pub(crate) async fn page() -> HttpResult {
     Ok(html_response(&policy, PAGE.replace("NONCE", &nonce)))
 }
 
-/// Only the teacher's code opens this page.
+/// Serves the speaker's notes, which need the admin code.
 pub(crate) async fn notes(service: ServiceState) -> Response {
     let snapshot = service.snapshot();
     let title = escape_xml(&snapshot.scenario.title);
@@ -73,7 +74,7 @@ fn html_response(content_security_policy: &str, page: String) -> Response {
         (header::CONTENT_TYPE, "text/html; charset=utf-8"),
         (header::CONTENT_SECURITY_POLICY, content_security_policy),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        // The URL has the code in it.
+        // The URL contains the access code, which must not leak to other sites.
         (header::REFERRER_POLICY, "no-referrer"),
         (header::CACHE_CONTROL, "no-store"),
     ];
@@ -108,6 +109,7 @@ pub(crate) async fn join(
             name: &participant.name,
         }));
     }
+
     let token = random_token()?;
     let name = admission::join(&service, address, &name, &token).await?;
     let cookie =
@@ -119,7 +121,7 @@ pub(crate) async fn join(
         .into_response())
 }
 
-/// Removes the participant and its client: name and place are free again.
+/// Removes the participant and its client, which frees the name and the place.
 pub(crate) async fn leave(service: ServiceState, headers: HeaderMap) -> HttpResult {
     let participant = require_participant(&service.class, &headers)?;
     service.class.leave(&participant.token);
@@ -175,6 +177,7 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
     let OperationRequest { write, own } =
         parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
     let participant = require_participant(&service.class, &parts.headers)?;
+
     let snapshot = service.snapshot();
     let class = service.class.state();
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
@@ -190,6 +193,7 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
     } else {
         snapshot.key_name(shown)
     };
+
     let done = service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
     let at = if is_own_key {

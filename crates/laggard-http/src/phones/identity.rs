@@ -1,4 +1,5 @@
-//! Finds the participant who sent a request. A cookie with a secret token identifies a phone, also after a lost connection.
+//! Finds the participant who sent a request. A cookie with a secret token identifies a phone, even
+//! after a lost connection.
 
 use axum::http::{HeaderMap, StatusCode};
 use laggard_lab::class::participants::{Classroom, Participant, ParticipantStatus};
@@ -8,7 +9,8 @@ use crate::{
     problem::{HttpError, HttpResult},
 };
 
-/// The participant with the request's cookie, if it has one. An error if the speaker has removed this participant.
+/// Returns the participant whose cookie the request has, if any. Fails if the teacher has removed
+/// that participant.
 pub(crate) fn find_participant(
     class: &Classroom,
     headers: &HeaderMap,

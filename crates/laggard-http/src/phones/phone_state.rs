@@ -1,4 +1,5 @@
-//! What a phone may show. Which replica is stale, and how others vote, stays hidden until the screen reveals it.
+//! The state that a phone may show. Which replica is stale and how others voted stay hidden until
+//! the screen reveals them.
 
 use std::{borrow::Cow, cmp::Reverse};
 
@@ -23,7 +24,7 @@ use crate::{answer, service::ClusterService};
 
 const MAX_SUGGESTIONS: usize = 6;
 const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "lilac"];
-/// The participant's operations are looked for among this many.
+/// The number of recent operations that are searched for those of a participant.
 const MAX_SEARCHED: usize = 2_000;
 
 /// Everything that the page on one phone shows.
@@ -38,7 +39,7 @@ pub(super) struct PhoneState<'a> {
     is_removed: bool,
     /// The key that the screen shows.
     key: String,
-    /// Whether a story runs, in which participants write only their own keys.
+    /// Whether a script plays, during which participants write only their own keys.
     #[serde(rename = "story")]
     is_story: bool,
     /// The values that the phone suggests for a write.
@@ -119,6 +120,7 @@ pub(super) fn phone_state<'a>(
                 .collect()
         }
     };
+
     let question = class.question.as_ref().map(|question| {
         let choices = question
             .choices
@@ -147,6 +149,7 @@ pub(super) fn phone_state<'a>(
             outcome,
         }
     });
+
     let number = match participant {
         Some(participant) if class.names == NameVisibility::Hidden => Some(participant.number),
         _ => None,
@@ -174,7 +177,7 @@ fn short_text(value: &Value) -> String {
     compact_value(&value.to_string()).into()
 }
 
-/// A participant's last operations, newest first.
+/// Returns a participant's last operations, newest first.
 fn latest_operations(
     participant: &Participant,
     class: &ClassState,
@@ -198,6 +201,7 @@ fn latest_operations(
         )
     });
     let mut all: Vec<(SimTime, OperationJson)> = own.collect();
+
     let copied = copied.of(participant.number, class);
     all.extend(
         copied
@@ -211,7 +215,8 @@ fn latest_operations(
         .collect()
 }
 
-/// As [`operation_json`]. The run knows nothing true of a participant's own key.
+/// Like [`operation_json`], but without `truth` for a participant's own key, which the main run
+/// does not have.
 pub(super) fn listed_json(
     listed: &ListedOperation,
     snapshot: &Snapshot,
@@ -227,8 +232,8 @@ pub(super) fn listed_json(
     }
 }
 
-/// Returns the names of the versions that an operation wrote or read: `v2`, or `v2 + v3`.
-/// It is empty until the client has its OK.
+/// Returns the names of the versions that an operation wrote or read, such as `v2` or `v2 + v3`.
+/// The text is empty until the operation is acknowledged.
 fn version_names(operation: &RunOperation, snapshot: &Snapshot) -> String {
     if !operation
         .answer
@@ -244,7 +249,8 @@ fn version_names(operation: &RunOperation, snapshot: &Snapshot) -> String {
     names.join(" + ")
 }
 
-/// One operation as its client knows it. `truth` is the newest value; only operations up to `revealed` have it.
+/// Describes an operation as its client sees it. Only operations up to the time `revealed` include
+/// the newest value.
 fn operation_json(
     operation: &RunOperation,
     snapshot: &Snapshot,
@@ -272,6 +278,7 @@ fn operation_json(
             }
         }
     };
+
     let truth = || match operation.standing() {
         Standing::Fresh => Some(value.clone()),
         Standing::Stale(staleness) => {
@@ -285,6 +292,7 @@ fn operation_json(
     };
     let is_revealed = revealed.is_some_and(|revealed| operation.invoked.at.at <= revealed);
     let truth = if is_revealed { truth() } else { None };
+
     OperationJson {
         did: operation.act.verb(),
         value,
