@@ -1,4 +1,4 @@
-//! Every error has the same shape (RFC 9457): what went wrong, and what to try.
+//! The format of every error response (RFC 9457), which says what went wrong and what to try.
 
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -12,11 +12,11 @@ pub(crate) type HttpResult<T = Response> = Result<T, HttpError>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct HttpError {
     status: StatusCode,
-    /// A sentence: what went wrong.
+    /// A sentence that says what went wrong.
     pub(crate) detail: String,
-    /// A sentence: what to try.
+    /// A sentence that says what to try.
     advice: String,
-    /// The same request may succeed after this many seconds.
+    /// The number of seconds after which the same request may succeed.
     retry_after: Option<u64>,
 }
 
@@ -34,7 +34,7 @@ impl HttpError {
         }
     }
 
-    /// The cluster has done nothing, and the same request may succeed a second later.
+    /// Returns a 503 error, for a request that had no effect and may succeed a second later.
     pub(crate) fn temporary(detail: impl Into<String>, advice: impl Into<String>) -> Self {
         Self {
             retry_after: Some(1),
@@ -90,6 +90,7 @@ impl IntoResponse for HttpError {
             r#try: advice,
         };
         let body = serde_json::to_string(&details).unwrap_or_default();
+
         let mut response = (status, format!("{body}\n")).into_response();
         let content_type = HeaderValue::from_static("application/problem+json");
         response

@@ -1,4 +1,5 @@
-//! The key that an address names, and its value over HTTP: a profile is a JSON object, any other key is text or a number.
+//! Maps a path to a key, and converts the key's value to and from an HTTP body. A profile is a JSON
+//! object, and any other value is text or a number.
 
 use std::sync::Arc;
 
@@ -27,7 +28,7 @@ pub(crate) struct Resource {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ValueFormat {
-    /// A JSON object. The cluster holds its text.
+    /// A JSON object, which the cluster stores as text.
     Object,
     /// Text or a number.
     Plain,
@@ -55,7 +56,8 @@ pub(crate) enum PatchOperation {
 }
 
 impl PatchOperation {
-    /// Refuses what no preset can say, because the session could not be saved.
+    /// Converts the patch. Values that a preset cannot express are rejected, because the session
+    /// could not be saved with them.
     fn into_update(self) -> HttpResult<CrdtUpdate> {
         let amount = |by| {
             if (1..=MAX_AMOUNT).contains(&by) {
@@ -89,10 +91,10 @@ fn single_line(text: &str) -> HttpResult<&str> {
     Ok(text)
 }
 
-/// Bytes of a body.
+/// The maximum size of a request body, in bytes.
 pub(crate) const MAX_BODY: usize = 4_096;
 
-/// Profiles have addresses below this path.
+/// The prefix of the paths of profiles.
 const USERS_PATH: &str = "/users/";
 
 impl Resource {
@@ -119,7 +121,7 @@ impl Resource {
         })
     }
 
-    /// The value in the body of a PUT.
+    /// Parses the value in the body of a PUT.
     pub(crate) fn parse_value(&self, body: &[u8]) -> HttpResult<Value> {
         match self.format {
             ValueFormat::Object => object_to_value(parse_object(body)?),
@@ -130,7 +132,8 @@ impl Resource {
         }
     }
 
-    /// The change in the body of a PATCH. None for an object: the server must read it first.
+    /// Parses the update in the body of a PATCH. Returns `None` for an object, which has to be read
+    /// before it can be patched.
     pub(crate) fn parse_update(&self, patch: &[u8]) -> HttpResult<Option<CrdtUpdate>> {
         if self.format == ValueFormat::Object {
             return Ok(None);
@@ -161,7 +164,8 @@ impl Resource {
         object_to_value(held)
     }
 
-    /// The response to a GET. Status 300 has several versions that conflict.
+    /// Returns the response to a GET. If several versions conflict, it lists them all with status
+    /// 300.
     pub(crate) fn to_response(&self, versions: &[Arc<Version>]) -> HttpResult {
         let json = |value: &Value| match self.format {
             ValueFormat::Object => value_to_object(value).map(Json::Object),
@@ -206,8 +210,8 @@ fn live_values(versions: &[Arc<Version>]) -> Vec<&Value> {
         .collect()
 }
 
-/// The position of a syntax error, as the end of a sentence. Empty for valid JSON of another shape, for which serde's message
-/// names Rust types.
+/// Describes a syntax error, as the end of a sentence. For valid JSON of the wrong shape the text
+/// is empty, because serde's message would name Rust types.
 pub(crate) fn json_error_text(error: &serde_json::Error) -> String {
     if error.is_data() {
         String::new()
@@ -242,7 +246,7 @@ fn value_to_object(value: &Value) -> HttpResult<JsonObject> {
     })
 }
 
-/// The text of an object. Equal objects have equal texts.
+/// Serializes an object. Equal objects give equal texts.
 fn object_to_value(object: JsonObject) -> HttpResult<Value> {
     let text = Json::Object(object).to_string();
     if text.len() > MAX_BODY {

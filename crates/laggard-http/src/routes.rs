@@ -1,4 +1,5 @@
-//! GET, PUT, PATCH and DELETE of a key: one or two operations of a client.
+//! The handlers for GET, PUT, PATCH and DELETE of a key. Each performs one or two client
+//! operations.
 
 use std::sync::Arc;
 
@@ -53,7 +54,7 @@ pub(crate) async fn get(request: KeyRequest) -> HttpResult {
     let CompletedOperation {
         operation, headers, ..
     } = request.run(KeyOperation::Read).await?;
-    // A 404 has the headers, too: the empty answer may be a stale one.
+    // A 404 gets the headers too, because the absence of a value may be stale.
     let response = request
         .resource
         .to_response(operation.versions())
@@ -89,14 +90,15 @@ pub(crate) async fn delete(request: KeyRequest) -> HttpResult {
         .await
 }
 
-/// Counters and sets change at the replica. An object is read, merged, and written at the same replica. Without `If-Match`,
-/// another client may write in between.
+/// Updates a counter or a set at the replica. An object is instead read, merged and written back to
+/// the same replica, so without `If-Match` another client may write in between.
 pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
     let headers = &request.headers;
     if headers.contains_key(CONTEXT) {
         let advice = "Leave out Laggard-Context, or send the whole value with PUT.";
         return Err(HttpError::bad_request("A PATCH takes no context.", advice));
     }
+
     if let Some(update) = request.resource.parse_update(&patch)? {
         if headers.contains_key(header::IF_MATCH) || headers.contains_key(header::IF_NONE_MATCH) {
             let advice = "Leave out If-Match and If-None-Match.";
@@ -110,6 +112,7 @@ pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
             .await
             .map(write_response);
     }
+
     let precondition = request.precondition().await?;
     let (held, at) = match precondition {
         None => request.read_versions(&request.context).await?,
@@ -119,7 +122,8 @@ pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
                 .clone()
                 .at_leader(&request.service.snapshot().view);
             let (held, at) = request.read_versions(&read).await?;
-            // The patch must merge into the named version. The leader judges again when it writes.
+            // The patch must be merged into the expected version. The leader checks it again on
+            // writing.
             if !held.iter().map(|version| version.id).eq([expected]) {
                 return Err(version_mismatch(expected));
             }
@@ -127,6 +131,7 @@ pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
         }
         Some(_) => (Vec::new(), None),
     };
+
     request.context.at = at.or(request.context.at);
     let value = Resource::apply_patch(&held, &patch)?;
     let context = precondition.map_or(CausalContext::Last, CausalContext::Conditional);
@@ -150,7 +155,8 @@ impl KeyRequest {
         .map(write_response)
     }
 
-    /// The versions that a read returns, and the replica that it asked. Neither for a key that does not exist.
+    /// Reads the key, and returns its versions and the replica that was asked. Both are empty for a
+    /// key that does not exist.
     async fn read_versions(
         &self,
         read: &RequestContext,
@@ -169,7 +175,7 @@ impl KeyRequest {
         }
     }
 
-    /// The condition of a write, or else its causal context.
+    /// Returns the precondition of a write if it has one, and otherwise its causal context.
     async fn write_context(&self) -> HttpResult<CausalContext> {
         if let Some(precondition) = self.precondition().await? {
             return Ok(CausalContext::Conditional(precondition));
@@ -185,7 +191,8 @@ impl KeyRequest {
         )
     }
 
-    /// The condition in `If-Match` or `If-None-Match`. An error if no leader can judge it.
+    /// Parses the condition in `If-Match` or `If-None-Match`. Fails if the protocol has no
+    /// conditional writes.
     async fn precondition(&self) -> HttpResult<Option<WritePrecondition>> {
         let lines = |name| self.headers.get_all(name).iter().collect::<Vec<_>>();
         let precondition = match (&*lines(header::IF_NONE_MATCH), &*lines(header::IF_MATCH)) {
@@ -211,16 +218,11 @@ impl KeyRequest {
                 ));
             }
         };
-        if !self
-            .service
-            .snapshot()
-            .view
-            .settings
-            .protocol
-            .has_conditional_writes()
-        {
+let protocol_supports_it = self.service.snapshot().view.settings.protocol.has_conditional_writes();
+if !protocol_supports_it {
             return Err(CallError::from(CommandError::NoConditionalWrites).into());
         }
+
         match precondition {
             // The write would create the key before the leader refuses it.
             WritePrecondition::Version(expected)

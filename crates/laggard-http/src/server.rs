@@ -1,4 +1,4 @@
-//! Every address with its handlers.
+//! Maps paths to handlers, and runs the server.
 
 use std::{io, net::TcpListener, sync::Arc};
 
@@ -26,7 +26,7 @@ use crate::{
     service::{ClusterService, ServiceState},
 };
 
-/// Every address with its handlers. `openapi.yaml` describes them.
+/// Returns every path with its handlers. `openapi.yaml` describes them.
 pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<ClusterService>>)> {
     let key = || {
         get(routes::get)
@@ -34,7 +34,8 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
             .delete(routes::delete)
             .patch(routes::patch)
     };
-    // These do what a step of a preset with this name does.
+
+    // Each of these paths performs the script step of the same name.
     let steps = [
         "partition",
         "isolate",
@@ -49,6 +50,7 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
     let steps = steps
         .into_iter()
         .chain(NodeFault::ALL.into_iter().map(|fault| fault.info().name));
+
     let others = [
         ("users/{id}/profile", key()),
         ("kv/{key}", key()),
@@ -63,6 +65,7 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
         ("class", get(phones::follow).post(phones::read_or_write)),
         ("vote", post(phones::vote)),
     ];
+
     let all = steps
         .map(|step| (step, post(cluster::apply_step)))
         .chain(others);
@@ -88,6 +91,7 @@ pub async fn run(
     let listener = tokio::net::TcpListener::from_std(listener)?;
     let address = listener.local_addr()?;
     tracing::info!(%address, "server listening");
+
     let service = Arc::new(ClusterService::new(
         handle,
         server.clock,
@@ -153,7 +157,7 @@ fn method_not_allowed() -> HttpError {
     )
 }
 
-/// A name, a vote or a session is in the journal before its answer goes out.
+/// Middleware that writes a new participant, vote or session to the journal before responding.
 async fn keep_class(service: ServiceState, request: Request, next: Next) -> Response {
     let before = service.class.state();
     let response = next.run(request).await;

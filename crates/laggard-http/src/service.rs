@@ -1,4 +1,4 @@
-//! Runs the operations of HTTP requests in the laboratory. [`RequestContext`] has a request's client, replica and level.
+//! Performs the operations of HTTP requests in the laboratory.
 
 use std::{
     net::IpAddr,
@@ -43,20 +43,21 @@ use crate::{
     story::Caller,
 };
 
+/// The state that all handlers share.
 #[derive(Debug)]
 pub(crate) struct ClusterService {
     pub(crate) handle: ActorHandle,
     pub(crate) clock_mode: ClockMode,
     pub(crate) class: Arc<Classroom>,
     pub(crate) copy_operations: CopyOperations,
-    /// For `GET /events`.
+    /// The latest batch of events, for the listeners of `GET /events`.
     pub(crate) events: watch::Sender<EventBatch>,
     place_limits: std::sync::Mutex<PlaceLimits>,
-    /// Places begin and expire one at a time.
+    /// Held while a place begins or expires, so that this happens one at a time.
     pub(crate) admission_lock: Mutex<()>,
     /// `GET /history` replays the session for one request at a time.
     pub(crate) replay_lock: Mutex<()>,
-    /// Shared texts, because the log has each of them thousands of times.
+    /// The usual sources of commands. They are shared, because the log has thousands of each.
     command_sources: [CommandSource; 5],
 }
 
@@ -69,20 +70,21 @@ pub(crate) type ServiceState = State<Arc<ClusterService>>;
 pub(crate) struct RequestOptions {
     /// A client of the preset, or the name of a new one.
     client: Option<String>,
-    /// The replica.
+    /// The name of the replica to contact.
     at: Option<String>,
     level: Option<String>,
 }
 
+/// The client, replica, consistency level and timeout of a request.
 #[derive(Debug, Clone)]
 pub(crate) struct RequestContext {
     client: ClientSpec,
     participant: Option<Arc<ParticipantClients>>,
-    /// As in [`StudentAddress`].
+    /// The IP address of a student, or `None` for the teacher.
     address: Option<IpAddr>,
     pub(crate) at: Option<NodeId>,
     level: Option<ConsistencyLevel>,
-    /// Real time that the caller waits, also for a paused clock.
+    /// The wall-clock time that the caller is willing to wait, even for a paused clock.
     max_wait: Option<Duration>,
     cause: CommandSource,
     caller: Caller,
@@ -93,13 +95,14 @@ pub(crate) struct RequestContext {
 pub(crate) struct CompletedOperation {
     pub(crate) operation: RunOperation,
     pub(crate) headers: HeaderMap,
-    /// A copy of the run has answered, so the history lacks the operation.
+    /// True if the operation ran in a copy of the run, so that the history does not contain it.
     pub(crate) is_from_copy: bool,
 }
 
-/// The client of requests without a name. It sends no causal context: its callers do not know what others have read.
+/// The client of requests that name none. It sends no causal context, because it is shared by
+/// callers who do not know what the others have read.
 const ANYONE: &str = "anyone";
-/// `wait=SECONDS` (RFC 7240).
+/// The header in which a client sets its timeout, as `wait=SECONDS` (RFC 7240).
 const PREFER: HeaderName = HeaderName::from_static("prefer");
 
 impl ClusterService {
@@ -127,7 +130,8 @@ impl ClusterService {
             .unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The snapshot on the screen. It may lack the last operations and keys, but has all clients.
+    /// Returns the last published snapshot. It may lack the latest operations and keys, but it has
+    /// all clients.
     pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
         Arc::clone(&self.handle.snapshots.borrow())
     }
@@ -149,6 +153,7 @@ impl ClusterService {
             );
             return Err(HttpError::bad_request(detail, "Take another name."));
         }
+
         let RequestContext {
             client,
             participant,
@@ -198,7 +203,7 @@ impl ClusterService {
             ClockMode::WallClock if max_wait.is_none() && participant.is_none() => {
                 PausedClockPolicy::Reject
             }
-            // The owner of a phone sees that the clock is paused.
+            // A phone shows that the clock is paused, so its request may wait.
             ClockMode::WallClock => PausedClockPolicy::Wait,
         };
         let call = ExternalCall {
@@ -257,8 +262,8 @@ impl ClusterService {
         })
     }
 
-    /// Removes a former participant's client. While the screen shows the past the client stays, until another
-    /// participant takes its name.
+    /// Removes a former participant's client. If the playhead is in the past, the client stays
+    /// until another participant takes its name.
     pub(crate) async fn remove_client(&self, participant: &Participant) {
         if let Some(client) = participant.client(&self.snapshot().view) {
             self.dismiss(client, participant.address, PlaceKind::Participant)
@@ -266,7 +271,7 @@ impl ClusterService {
         }
     }
 
-    /// Lets the client of a former place leave, unless the screen shows the past.
+    /// Removes the client of a place that has ended, unless the playhead is in the past.
     pub(crate) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: PlaceKind) {
         self.place_limits()
             .spend(address, RunResource::FormerClient(kind));
@@ -292,6 +297,7 @@ impl ClusterService {
                 advice,
             ));
         };
+
         let snapshot = self.snapshot();
         let replicas = || snapshot.view.replicas.iter().map(|replica| &*replica.name);
         let phone = find_participant(&self.class, &parts.headers)?;
@@ -301,9 +307,10 @@ impl ClusterService {
             parts.method.as_str()
         };
         if snapshot.is_in_past() {
-            // A client of the present may not exist there.
+            // The client may not have existed yet at that time.
             return Err(CallError::InPast.into());
         }
+
         let named = || {
             options
                 .client
@@ -314,7 +321,7 @@ impl ClusterService {
             .get::<StudentAddress>()
             .and_then(|address| address.0);
         let client = match (&phone, parts.extensions.get::<HttpSession>()) {
-            // A phone speaks only for its participant.
+            // A phone always acts as its participant.
             (Some(phone), _) => new_client(&phone.name, next_replica(&snapshot)),
             (None, Some(session)) => session_client(&session.name, next_replica(&snapshot)),
             (None, None) => match named() {
@@ -327,6 +334,7 @@ impl ClusterService {
                 None => new_client(ANYONE, NodeId(0)),
             },
         };
+
         let is_class = phone.is_some() || address.is_some();
         let kind = if is_class {
             CallerKind::Class
@@ -363,7 +371,7 @@ impl ClusterService {
 }
 
 impl RequestContext {
-    /// The same request as a read of the leader's version, unless it names a replica or a level of its own.
+    /// Directs this request to the leader, unless it names a replica or a level of its own.
     pub(crate) fn at_leader(self, view: &ClusterView) -> Self {
         let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
         if view
@@ -376,6 +384,7 @@ impl RequestContext {
                 ..self
             };
         }
+
         let mut roles = view.replicas.iter().map(|replica| replica.role);
         let leader = roles.position(|role| role.is_some_and(ReplicaRole::is_leader));
         Self {
@@ -384,7 +393,7 @@ impl RequestContext {
         }
     }
 
-    /// The context of a write that names none.
+    /// Returns the causal context for a write that has no `laggard-context` header.
     pub(crate) fn causal_context(&self) -> CausalContext {
         if *self.client.name == *ANYONE {
             CausalContext::None
@@ -398,14 +407,15 @@ fn contains_key(snapshot: &Snapshot, key: &str) -> bool {
     snapshot.view.keys.iter().any(|known| **known == *key)
 }
 
-/// A client behind a load balancer without sticky sessions: each request goes to the next replica.
+/// Returns a client behind a load balancer without sticky sessions, so that each request goes to
+/// the next replica.
 fn new_client(name: &str, at: NodeId) -> ClientSpec {
     let mut client = ClientSpec::new(name, at);
     client.policy.route = RoutingPolicy::RoundRobin;
     client
 }
 
-/// The client of a session reads its own writes and never reads backwards.
+/// Returns a client with the guarantees read-your-writes and monotonic reads.
 fn session_client(name: &str, at: NodeId) -> ClientSpec {
     let mut client = new_client(name, at);
     client.policy.guarantees = vec![
@@ -416,7 +426,7 @@ fn session_client(name: &str, at: NodeId) -> ClientSpec {
     client
 }
 
-/// Spreads new clients over the replicas.
+/// Returns the first replica for a new client. New clients are spread over all replicas.
 fn next_replica(snapshot: &Snapshot) -> NodeId {
     NodeId::at(snapshot.view.clients.len() % snapshot.view.replicas.len())
 }
@@ -448,7 +458,7 @@ fn parse_level(name: &str) -> HttpResult<ConsistencyLevel> {
     })
 }
 
-/// The seconds of `Prefer: wait=60`. The server ignores preferences that it does not know.
+/// Returns the timeout from a header such as `Prefer: wait=60`. Other preferences are ignored.
 fn wait_preference(headers: &HeaderMap) -> Option<Duration> {
     let lines = headers
         .get_all(PREFER)

@@ -1,5 +1,7 @@
-//! Keeps a class out of a story. While the screen tells one, the class reads in a copy of the run, and each participant
-//! writes only their own key. That key has the participant's name, and is never part of the run.
+//! Keeps a class from changing a run while its script plays.
+//!
+//! During a script, the class reads from a copy of the run, and each participant writes only their
+//! own key. That key has the participant's name, and is never part of the run.
 
 use std::sync::Arc;
 
@@ -23,7 +25,8 @@ pub(crate) struct Caller {
     pub(crate) participant: Option<u32>,
 }
 
-/// The operation for a copy of the run; `None` if the run itself performs it. `access` is that of the present moment.
+/// Returns the operation to perform in a copy of the run, or `None` if the run itself performs it.
+/// `access` says what phones may do at the moment.
 pub(crate) fn operation_for_copy(
     caller: Caller,
     key: &str,
@@ -77,7 +80,7 @@ pub(crate) fn operation_for_copy(
     }
 }
 
-/// Keeps an acknowledged write in the state of the class, which outlives every copy.
+/// Stores an acknowledged write in the state of the class, which outlives every copy of the run.
 pub(crate) fn keep_write(operation: CopyOperation, class: &Classroom) {
     if let CopyOperation::OwnKey {
         owner,

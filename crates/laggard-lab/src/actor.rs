@@ -1,5 +1,5 @@
-//! The actor drives a laboratory by the wall clock, which it alone reads. It takes requests from a channel, maps wall
-//! time to virtual time and publishes snapshots.
+//! The actor drives a laboratory in real time. It takes requests from a channel, maps wall time to
+//! virtual time and publishes snapshots. No other part of the crate reads the wall clock.
 //!
 //! ```text
 //!   requests ──► advance to now ──► execute ──► publish ──► sleep until the next event is due
@@ -7,9 +7,9 @@
 //!                     └────────────────────────────────────────────┘
 //! ```
 //!
-//! If nothing is due, it sleeps until the next request. A message keeps the delay that it had when it was sent, so a
-//! change of the settings concerns only later messages. The journal has every command before a snapshot or an answer shows
-//! its effect.
+//! If no event is due, the actor sleeps until the next request. A message keeps the delay that it
+//! had when it was sent, so a change of settings affects only later messages. Every command is
+//! written to the journal before a snapshot or an answer shows its effect.
 //!
 //! The `tracing` events of the actor name the kind of each request. They leave out its contents, which may be secret.
 
@@ -36,13 +36,15 @@ use crate::{
     laboratory::PendingCall,
 };
 
-/// The other ends of the actor's channels.
+/// A handle for sending requests to the actor and receiving its snapshots. The actor stops when all
+/// handles are dropped.
 #[derive(Debug, Clone)]
 pub struct ActorHandle {
+    /// The channel for requests. The result of a request appears in the next snapshot.
     pub requests: mpsc::UnboundedSender<LaboratoryRequest>,
     messages: mpsc::UnboundedSender<ActorMessage>,
-    /// Shows the effect of a call after [`PUBLISH_INTERVAL`] at the latest; [`Self::fresh_snapshot`] does not wait for
-    /// that.
+    /// The latest snapshot. During a burst of calls it may be about 80 ms old. Use
+    /// [`Self::fresh_snapshot`] to get the current state.
     pub snapshots: watch::Receiver<Arc<Snapshot>>,
 }
 
@@ -72,7 +74,7 @@ enum ActorMessage {
 }
 
 impl ActorMessage {
-    /// Logs the message, unless it is one of those that come with every frame or request.
+    /// Logs the message, unless it is of a kind that comes with every frame or HTTP request.
     fn log(&self) {
         match self {
             Self::Call(call, _) => debug!(action = %call.action.verb(), "call received"),
@@ -103,19 +105,24 @@ impl ActorHandle {
         result.await.unwrap_or(Err(CallError::Closed))
     }
 
-    /// Performs one operation of a client and waits for its answer, as long as that takes at the speed of the clock.
+    /// Performs one client operation, and waits for its answer at the speed of the clock.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the operation cannot be submitted or its answer cannot arrive. An operation that
+    /// the cluster refuses is not an error, but has that outcome.
     pub async fn call(&self, call: ExternalCall) -> Result<RunOperation, CallError> {
         self.ask(|responder| ActorMessage::Call(call, responder))
             .await
     }
 
-    /// Performs one operation in a copy of the run. The answer comes at once.
+    /// Performs one operation in a copy of the run, which answers at once.
     pub async fn call_copy(&self, call: CopyCall) -> Result<RunOperation, CallError> {
         self.ask(|responder| ActorMessage::CopyCall(call, responder))
             .await
     }
 
-    /// Gives commands, also while the clock stands.
+    /// Applies commands, even while the clock is paused.
     pub async fn command(
         &self,
         commands: Vec<Command>,
@@ -125,7 +132,7 @@ impl ActorHandle {
             .await
     }
 
-    /// Lets this much time pass, as fast as possible, and stops the clock there.
+    /// Lets `span` of virtual time pass as fast as possible, and then pauses the clock.
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
         let end = self.fresh_snapshot().await.view.position.at + span;
         self.requests
@@ -141,18 +148,19 @@ impl ActorHandle {
         Ok(())
     }
 
-    /// Returns when the journal has every change of the class so far, unless the disk refuses it.
+    /// Waits until all changes of the class so far are in the journal, or writing has failed.
     pub async fn append_journal(&self) {
         drop(self.ask(ActorMessage::AppendJournal).await);
     }
 
-    /// Puts the state of the screen or the server into the journal of this run and of later ones.
+    /// Stores the state of the screen or the server in the journal of this run and of later runs.
     pub fn keep_state(&self, part: StatePart, state: &impl Serialize) {
         let state = serde_json::to_value(state).unwrap_or_default();
         drop(self.messages.send(ActorMessage::KeepState(part, state)));
     }
 
-    /// Replays a journal in place of the present run, and continues its file. Snapshots show the progress.
+    /// Replaces the current run by replaying a journal, and continues to write to its file.
+    /// Snapshots show the progress.
     pub fn resume(&self, run: Arc<SavedRun>, file: JournalFile) {
         drop(self.messages.send(ActorMessage::Resume(run, file)));
     }
@@ -166,18 +174,21 @@ impl ActorHandle {
         );
     }
 
-    /// The present state, with the effect of every earlier request and answered call. Once the actor has ended, it is the last state.
+    /// Returns the current state, which includes the effect of every earlier request and answered
+    /// call. If the actor has stopped, it returns the last state.
     pub async fn fresh_snapshot(&self) -> Arc<Snapshot> {
         drop(self.ask(ActorMessage::FreshSnapshot).await);
         Arc::clone(&self.snapshots.borrow())
     }
 }
 
-/// Starts the actor on the present runtime, without a journal. It ends when every handle is gone.
+/// Starts the actor on the current tokio runtime, without a journal. It stops when all handles are
+/// dropped.
 pub fn spawn(scenario: Arc<Scenario>, start: LaboratoryOptions) -> (ActorHandle, JoinHandle<()>) {
     spawn_with_journal(scenario, start, JournalWriter::default())
 }
 
+/// Like [`spawn`], but records the session with `journal` so that it can be resumed.
 pub fn spawn_with_journal(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
@@ -214,19 +225,20 @@ struct Actor {
     laboratory: Laboratory,
     journal: JournalWriter,
     clock: VirtualClock,
-    /// When it last woke by itself.
+    /// The time at which the actor's timer last woke it.
     woke: Instant,
-    /// There is more work than fits into a slice, so virtual time lags behind the wall clock.
+    /// True if there is more work than fits into a slice, so that virtual time lags behind wall
+    /// time.
     behind: bool,
-    /// The beginning of the present measurement of the speed, on both clocks.
+    /// The wall time and the virtual time at which the current measurement of the speed began.
     speed_measured_from: (Instant, SimTime),
     actual_speed: Option<f64>,
     pending_calls: Vec<(PendingCall, Responder<RunOperation>)>,
-    /// Results are sent after the snapshot, because another thread may look there at once.
+    /// Results wait here until the snapshot is published, because a caller may read it at once.
     answers: Vec<CallAnswer>,
     command_results: Vec<(Responder<()>, Result<(), CallError>)>,
     published: Instant,
-    /// When the next snapshot must show the effect of calls.
+    /// The deadline for the next snapshot, if calls have changed the run since the last one.
     publish_due: Option<Instant>,
     /// The time between two snapshots during a burst of calls.
     publish_interval: Duration,
@@ -235,18 +247,20 @@ struct Actor {
     next_frame_by: Option<Instant>,
 }
 
-/// Between two requests the actor performs at most this many chunks of steps, for about this long.
+/// The maximum number of chunks that the actor performs between two requests.
 const SLICE: usize = 78;
+/// The wall time after which a slice ends early.
 const SLICE_TIME: Duration = Duration::from_millis(20);
-/// The number of steps between two looks at the clock.
+/// The number of steps between two readings of the wall clock.
 const CHUNK: usize = 256;
 /// The shortest sleep, however many events are due.
 const MIN_WAIT: Duration = Duration::from_millis(4);
-/// A class sends thousands of requests a second, and a snapshot takes as long as many answers. So during a burst, a
-/// snapshot may be this old, or four times as old as it takes to make.
+/// The minimum time between two snapshots during a burst of calls. A class sends thousands of
+/// requests a second, and one snapshot costs as much as many answers.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(80);
-/// How late a screen may ask for its next frame before the actor goes on by itself.
+/// How late a screen may be with its next frame before the actor continues on its own.
 const FRAME_GRACE: Duration = Duration::from_millis(20);
+/// The period over which the actual speed is measured.
 const SPEED_WINDOW: Duration = Duration::from_millis(500);
 /// The longest time that a request waits until the actor has caught up on idle gossip.
 const MAX_WAIT: Duration = Duration::from_millis(500);
@@ -327,6 +341,7 @@ impl Actor {
                     is_due && !(self.behind && self.expects_frame())
                 }
             };
+
             self.run_for_callers();
             let failure = self.journal.failure.clone();
             self.journal.append(&mut self.laboratory);
@@ -343,7 +358,8 @@ impl Actor {
         }
     }
 
-    /// Returns true if the next snapshot must come at once.
+    /// Handles `first` and all waiting messages. Returns true if a snapshot must be published at
+    /// once.
     fn receive_all(
         &mut self,
         first: ActorMessage,
@@ -387,6 +403,7 @@ impl Actor {
         if burst_end.is_none() {
             self.laboratory.advance_diagnoses();
         }
+
         let began = wall();
         self.measure_speed();
         let actual_speed = self.actual_speed;
@@ -398,13 +415,15 @@ impl Actor {
         };
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
+
         self.published = wall();
         self.publish_due = burst_end;
-        // Most of the time must go into answers. Drawing the snapshot takes about as long as making it.
+        // Leave most of the time for answers. Drawing a snapshot takes about as long as making it.
         self.publish_interval = PUBLISH_INTERVAL.max((self.published - began) * 4);
     }
 
-    /// Returns true if the next snapshot must come at once. The answer to the request is in that snapshot.
+    /// Handles a request. Returns true if a snapshot, which carries the result, must be published
+    /// at once.
     fn handle(&mut self, request: LaboratoryRequest) -> bool {
         let is_frame = matches!(request, LaboratoryRequest::Frame);
         if !is_frame {
@@ -428,15 +447,15 @@ impl Actor {
         self.laboratory.is_running() && self.next_frame_by.is_some_and(|at| wall() < at)
     }
 
-    /// During a burst of calls: when it is over if no other call comes.
+    /// Returns the time at which the current burst of calls ends if no further call arrives.
     fn burst_ends_at(&self) -> Option<Instant> {
         self.last_call
             .map(|at| at + self.publish_interval)
             .filter(|end| *end > wall())
     }
 
-    /// Returns true if the next snapshot must come at once. That includes a new client, because the next request looks
-    /// for it there.
+    /// Handles a message. Returns true if a snapshot must be published at once. A new client
+    /// requires one, because the next HTTP request looks for the client in the snapshot.
     fn receive(&mut self, message: ActorMessage) -> bool {
         message.log();
         let clients = self.client_count();
@@ -526,7 +545,7 @@ impl Actor {
         self.laboratory.timeline().simulation().clients().len()
     }
 
-    /// Lets time pass for calls that do not wait for the clock, for at most a slice.
+    /// Advances virtual time for the calls that drive the clock themselves, for at most one slice.
     fn run_for_callers(&mut self) {
         let end = wall() + SLICE_TIME;
         while self.has_clock_advancing_call() && wall() < end {
@@ -572,7 +591,7 @@ impl Actor {
         }
     }
 
-    /// Measures how fast time really passes while it lags behind.
+    /// Measures the actual speed while the simulation lags behind the wall clock.
     fn measure_speed(&mut self) {
         let (since, from) = self.speed_measured_from;
         let now = wall();
@@ -596,13 +615,14 @@ impl Actor {
         }
     }
 
-    /// When there is something to do; `None` until the next request.
+    /// Returns the time at which there is work to do, or `None` to sleep until the next request.
     fn wake_at(&self) -> Option<Instant> {
         let is_diagnosing = self.publish_due.is_none() && self.laboratory.is_diagnosing();
         let is_travelling = self.laboratory.fast_forward_to().is_some();
         if is_travelling || self.behind || is_diagnosing || self.has_clock_advancing_call() {
             return Some(wall());
         }
+
         let next = match self.publish_due {
             Some(_) => self.laboratory.next_at(),
             None => self.laboratory.next_visible_at(),
@@ -614,6 +634,7 @@ impl Actor {
         {
             earliest = earliest.max(frame);
         }
+
         let VirtualClock { wall, at, speed } = self.clock;
         let next = next.map(|next| (wall + speed.wall_duration(next.since(at))).max(earliest));
         match (next, self.publish_due) {
@@ -651,8 +672,9 @@ impl Actor {
         }
     }
 
-    /// Catches up before a request. After a sleep of hours only idle gossip is due, and it is performed completely, so
-    /// that the command comes at the right time. If more than that is due, the request has priority.
+    /// Catches up with the wall clock before a request. After a long sleep only idle gossip is due,
+    /// and all of it is performed, so that the command gets the right time. If other events are
+    /// due, the request has priority.
     fn catch_up_fully(&mut self) {
         let deadline = wall() + MAX_WAIT;
         // During a burst the actor has not slept, and the check would take longer than the answer.

@@ -1,4 +1,5 @@
-//! The state of a class: its participants, the speaker's notes, and what the server tells their phones.
+//! The state of a class: its participants, the speaker's notes, and the server's addresses and
+//! codes.
 
 pub(crate) mod copy;
 pub mod participants;

@@ -1,9 +1,10 @@
-//! A second run beside the line, on the same clock: a branch, or the same seed and commands with one setting or one
-//! change of the preset. It follows the playhead, forwards and backwards.
+//! Runs a second timeline beside the main run, on the same clock. It is either another branch, or
+//! the same seed and commands with a changed setting or preset. It follows the playhead in both
+//! directions.
 //!
 //! ```text
-//! line     ──c────c──────c──●        c: the commands of the line, each given to the other run too: `command_timing` says when
-//! other    s─c────c──────c──●        s: the setting that differs. The other run refuses what it cannot do.
+//! main     ──c────c──────c──●     c: a command, which the other run repeats (see `command_timing`)
+//! other    s─c────c──────c──●     s: the setting that differs
 //! ```
 
 pub(crate) mod command_replay;
@@ -33,7 +34,7 @@ use crate::{
     snapshot::{Comparison, ComparisonKind, cache::SnapshotCache},
 };
 
-/// The run to compare the line with.
+/// The run with which the main run is compared.
 #[derive(Debug, Clone, PartialEq)]
 pub enum CompareWith {
     /// A branch, by its index.
@@ -46,7 +47,8 @@ pub enum CompareWith {
 }
 
 impl CompareWith {
-    /// A command of the line as the other run receives it; `None` if it would undo the difference.
+    /// Adapts a command of the main run for the other run. Returns `None` if the command would undo
+    /// the difference between them.
     fn applied_to(&self, command: &Command, scenario: &Scenario) -> Option<Command> {
         match (self, command) {
             (Self::Setting(own), Command::Set(other))
@@ -88,11 +90,12 @@ pub(crate) struct ComparisonRun {
     with: CompareWith,
     /// The end of the other run when the comparison began.
     end: RunPosition,
-    /// The next command of the line waits in the other run, until this time at the latest.
+    /// The latest time until which the next command is delayed in the other run, if it is delayed.
     waits_until: Option<SimTime>,
-    /// The beginning of the line at that time. If the line forgets it, the runs have no common past.
+    /// The beginning of the main run when the comparison began. If it is pruned, the runs have no
+    /// common past.
     beginning: RunPosition,
-    /// True while the other run is on its way to the playhead of the line. Meanwhile the time of the line stands still.
+    /// True while the other run is catching up with the playhead. The main run waits meanwhile.
     pub(crate) lags: bool,
     followed: Option<FollowedState>,
     cache: SnapshotCache,
@@ -112,7 +115,7 @@ fn refusal(repeated: &RepeatedCommand) -> Option<String> {
 }
 
 impl ComparisonRun {
-    /// Starts the run that `with` describes. `main_run` is the main run.
+    /// Starts the run that `with` describes.
     pub(crate) fn new(
         main_run: &Timeline,
         scenario: &Arc<Scenario>,
@@ -153,7 +156,7 @@ impl ComparisonRun {
         })
     }
 
-    /// The setting or the change in which the other run differs; `None` for a branch.
+    /// Returns the setting or the change in which the other run differs, or `None` for a branch.
     #[cfg(feature = "reload")]
     pub(crate) fn difference(&self) -> Option<CompareWith> {
         match self.with {
@@ -162,12 +165,13 @@ impl ComparisonRun {
         }
     }
 
-    /// True if the line has forgotten the common past.
+    /// Returns true if the main run has pruned the common past.
     pub(crate) fn is_over(&self, main_run: &Timeline) -> bool {
         self.beginning != main_run.beginning()
     }
 
-    /// The time of the next event of the other run; `None` if no event will change the picture.
+    /// Returns the time of the other run's next event, or `None` if no event will change what is
+    /// shown.
     pub(crate) fn wakes_at(&self) -> Option<SimTime> {
         let run = &self.replay.run;
         let is_idle = !run.is_in_past() && quiescence::is_quiescent(run);
@@ -178,7 +182,8 @@ impl ComparisonRun {
         }
     }
 
-    /// Brings the other run towards the playhead of the line, by at most `steps` steps. Returns true once it is there.
+    /// Moves the other run towards the main run's playhead by at most `steps` steps. Returns true
+    /// once it has arrived.
     pub(crate) fn follow(&mut self, main_run: &Timeline, mut steps: usize) -> bool {
         let now = FollowedState {
             position: main_run.position(),
@@ -219,7 +224,7 @@ impl ComparisonRun {
         self.differences.look(main_run, &self.replay.run)
     }
 
-    /// The progress on the way to the playhead, in percent.
+    /// Returns how far the other run has come towards the playhead, in percent.
     pub(crate) fn progress(&self, main_run: &Timeline) -> u64 {
         let there = self.replay.run.position().at.0;
         let here = main_run.position().at.0;
@@ -271,7 +276,7 @@ impl ComparisonRun {
         main_run.fork_point(self.replay.run.log(), self.replay.run.end())
     }
 
-    /// Up to the fork point both runs stand at the same step, beyond it at the same time.
+    /// Moves a branch to the same step as the main run, or to the same time after the fork point.
     fn follow_branch(&mut self, main_run: &Timeline, steps: &mut usize) -> bool {
         let here = main_run.position();
         if here <= self.fork_point(main_run) {

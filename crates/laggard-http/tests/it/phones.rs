@@ -1,4 +1,5 @@
-//! A class cannot change a story: phones read and write at every address and at every sentence, and the run stays the same.
+//! Tests that a class cannot change a scripted run. Phones read and write through every endpoint at
+//! every prompt, and the run stays the same.
 
 use std::{
     io::{BufRead as _, BufReader, Read as _, Write as _},
@@ -20,7 +21,7 @@ use laggard_sim::{
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 
-/// A laboratory with a server that asks for the code of the class. Its clock runs only for the script.
+/// A laboratory with a server that requires the join code. Its clock runs only for the script.
 struct Class {
     runtime: Runtime,
     handle: ActorHandle,
@@ -30,7 +31,7 @@ struct Class {
     phones: Vec<(String, String)>,
 }
 
-/// The status of an answer, and its body.
+/// The status and the body of a response.
 type Answer = (u16, String);
 
 impl Class {
@@ -74,7 +75,7 @@ impl Class {
         class
     }
 
-    /// Gives the phone's cookie.
+    /// Joins the class, and returns the phone's cookie.
     fn join(&self, name: &str) -> String {
         let answer = self.send("POST /join", "", &format!(r#"{{"name": "{name}"}}"#));
         let (_, cookie) = answer
@@ -93,7 +94,7 @@ impl Class {
         let exchange = self.runtime.spawn_blocking(move || {
             let mut stream = TcpStream::connect(address)?;
             let mut answer = String::new();
-            // An answer that waits for the paused clock fails the test.
+            // The timeout fails the test if a request waits for the paused clock.
             stream.set_read_timeout(Some(Duration::from_secs(60)))?;
             stream.write_all(text.as_bytes())?;
             stream.read_to_string(&mut answer).map(|_| answer)
@@ -104,7 +105,7 @@ impl Class {
             .expect("an answer")
     }
 
-    /// Opens a phone's stream. Each call of the result waits for the next state.
+    /// Opens a phone's event stream, and returns a function that waits for the next state.
     fn follow(&self, cookie: &str) -> impl FnMut() -> Value {
         let mut stream = TcpStream::connect(self.address).expect("a server");
         stream
@@ -149,7 +150,7 @@ impl Class {
         self.runtime.block_on(self.handle.fresh_snapshot())
     }
 
-    /// Tells the story until this step comes next.
+    /// Plays the script until `step` is the next step.
     fn run_to(&self, step: usize) -> Arc<Snapshot> {
         self.request(LaboratoryRequest::RunScriptTo(step));
         let mut snapshots = self.handle.snapshots.clone();
@@ -164,7 +165,8 @@ impl Class {
         )
     }
 
-    /// Each phone reads and writes at each address, and so does somebody who has only the code.
+    /// Lets each phone read and write through every endpoint. A sender who has the code but has not
+    /// joined does the same.
     fn use_every_address(&self, key: &str) {
         let key = key.replace(' ', "%20");
         for (name, cookie) in &self.phones {
@@ -208,7 +210,7 @@ struct StepState {
     /// The right answer to the last question, once the run has given it.
     answer: Option<AnswerState>,
     claim: Option<bool>,
-    /// The sentence, the tallies, the replicas and the log.
+    /// The prompt, the counters, the replicas and the event log, as debug text.
     rest: String,
 }
 
@@ -241,7 +243,8 @@ fn step_state(snapshot: &Snapshot) -> StepState {
     }
 }
 
-/// The pictures of a whole story, with all these phones at work at each sentence, and one after each other step.
+/// Plays the whole script and returns the state after each step. All phones send requests at each
+/// prompt, and the first phone does so after every other step.
 fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState> {
     let class = Class::open(scenario, seed, names);
     if scenario.lesson.is_some() {
@@ -309,7 +312,8 @@ fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
     }
 }
 
-/// Messages take 100 ms. The story writes green in Oslo, and later Lima crashes.
+/// Returns a scenario whose script writes green in Oslo and later crashes Lima. Messages take 100
+/// ms.
 fn story(phones: &str) -> Scenario {
     let text = format!(
         "{{title: T, phones: {phones}, cluster: {{replicas: [oslo, lima]}}, network: {{latency: 100ms}}, \
@@ -323,7 +327,8 @@ fn ok(body: &str) -> Answer {
     (200, body.to_owned())
 }
 
-/// A state from before the vote can reach a phone after the answer to its vote. So a newer state must follow.
+/// A state from before the vote can reach a phone after the response to its vote, so a newer state
+/// must follow.
 #[test]
 fn the_stream_of_a_phone_repeats_its_own_vote_and_no_other() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);

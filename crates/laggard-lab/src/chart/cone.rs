@@ -9,7 +9,7 @@ use laggard_sim::{ClientId, EventKind, NodeId, OperationId, RunPosition};
 /// Everything that may have caused an event, as far back as the journal reaches.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CausalPast {
-    /// The last position of each replica that belongs to it.
+    /// The last position of each replica that lies in the causal past.
     last: BTreeMap<NodeId, RunPosition>,
     /// Causes before this position are unknown.
     pub known_since: RunPosition,

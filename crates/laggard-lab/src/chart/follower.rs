@@ -16,9 +16,9 @@ use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, Wi
 
 /// A follower that is further behind than this skips the older steps.
 const MAX_STEPS: u64 = 300_000;
-/// The same for [`Detail::Samples`].
+/// The same limit for [`Detail::Samples`].
 const MAX_STEPS_WHEN_SAMPLING: u64 = 2_000;
-/// A skipped period is invisible if the run is this many times as long.
+/// A skipped period is too short to be seen if the run is this many times longer.
 const COLUMNS: u64 = 256;
 /// The number of recent versions that messages may name.
 const MAX_VERSIONS: usize = 1_024;
@@ -27,11 +27,11 @@ const MAX_VERSIONS: usize = 1_024;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Detail {
     EveryStep,
-    /// One state for each frame, because the machine has no time to run everything twice.
+    /// Records one state for each frame, because there is no time to simulate everything twice.
     Samples,
 }
 
-/// The chart that was asked for last, with the means to extend it.
+/// The most recently requested chart, with the follower that extends it.
 #[derive(Debug, Default)]
 pub(crate) struct ChartCache(Option<(Follower, Arc<KeyChart>)>);
 
@@ -61,7 +61,7 @@ struct Follower {
     generation: u64,
     /// The index of the next command in the log.
     cursor: usize,
-    /// The command before it, by which the follower recognises its branch.
+    /// The command before `cursor`, by which the follower recognizes its branch.
     last_command: Option<LoggedCommand>,
     flights: BTreeMap<MessageId, Flight>,
     /// The unanswered operations on the key.
@@ -102,7 +102,7 @@ impl Flight {
 }
 
 impl Follower {
-    /// Returns a follower of `line` that stands at the playhead of `start`.
+    /// Returns a follower of `timeline` that begins at the playhead of `start`.
     fn new(start: &Timeline, timeline: &Timeline, key: KeyId) -> Self {
         let cursor = start.applied_commands();
         Self {
@@ -118,7 +118,7 @@ impl Follower {
         }
     }
 
-    /// Returns true if the steps so far are those of `line`.
+    /// Returns true if this follower charts `key`, and its steps so far are those of `timeline`.
     fn is_on(&self, timeline: &Timeline, key: KeyId) -> bool {
         let shared_log = timeline.log().get(..self.cursor);
         self.key == key
@@ -137,6 +137,7 @@ impl Follower {
         } else if behind > MAX_STEPS {
             self.skip_to(&shortly_before_end(timeline), timeline, chart);
         }
+
         let mut facts = Vec::new();
         for step in self.simulation.position().step..end.step {
             facts.clear();
@@ -153,6 +154,7 @@ impl Follower {
             }
             self.record_step(&facts, chart);
         }
+
         self.last_command = timeline.log()[..self.cursor].last().cloned();
         if chart.wires.is_none() {
             self.flights.clear();
@@ -163,13 +165,14 @@ impl Follower {
             .collect();
     }
 
-    /// Continues at the playhead of `start`. The steps in between leave no details.
+    /// Jumps to the playhead of `start`. The chart has no details for the skipped steps.
     fn skip_to(&mut self, start: &Timeline, timeline: &Timeline, chart: &mut KeyChart) {
         let from = self.simulation.position();
         let to = start.position();
         if to.step <= from.step {
             return;
         }
+
         if to.at.since(from.at).0 > to.at.0 / COLUMNS {
             for node in self.simulation.node_ids() {
                 let unknown = Holding {
@@ -180,6 +183,7 @@ impl Follower {
                 chart.add_holding(node, unknown);
             }
         }
+
         chart.add_busy_period(from.at..to.at);
         chart.disagreements.clear();
         chart.events.clear();
@@ -223,9 +227,11 @@ impl Follower {
                 changed.push(node);
             }
         }
+
         if !changed.is_empty() {
             chart.set_disagreement(self.replicas_differ(), Some(now));
         }
+
         for fact in facts {
             self.record_operation(fact, chart);
             if chart.wires.is_some() {
@@ -347,7 +353,8 @@ impl Follower {
         });
     }
 
-    /// `step` has all facts of this step, and `changed` the replicas that it has changed.
+    /// Records a fact about a message. `step` has all facts of the same step, and `changed` has the
+    /// replicas that the step changed.
     fn record_message(
         &mut self,
         fact: &Fact,
@@ -410,7 +417,8 @@ impl Follower {
         }
     }
 
-    /// Records a message whose new data was not stored. Its repetitions would say nothing more.
+    /// Records a message whose new data was not stored, unless an earlier attempt ended in the same
+    /// way.
     fn record_first_attempt(
         &self,
         flight: &Flight,
@@ -460,7 +468,7 @@ impl Follower {
     }
 }
 
-/// Returns a copy of `line` whose playhead is at most [`MAX_STEPS`] before the end.
+/// Returns a copy of `timeline` whose playhead is at most [`MAX_STEPS`] before the end.
 fn shortly_before_end(timeline: &Timeline) -> Timeline {
     let end = timeline.end();
     let time_per_step = end.at.0 / end.step;

@@ -18,9 +18,9 @@ const MAX_HOLDINGS: usize = 1_024;
 /// The history of one key, from the beginning of a branch to its end.
 #[derive(Debug, Clone, Default)]
 pub struct KeyChart {
-    /// By replica, oldest first. No list is empty.
+    /// The states of each replica, oldest first. No list is empty.
     pub holdings: Vec<Vec<Holding>>,
-    /// The messages that brought data, or were stopped on their way. `None` if there were too many.
+    /// The messages that delivered data or were dropped, or `None` if there were too many.
     pub wires: Option<Vec<Wire>>,
     /// The messages with new data that are still in flight at the end.
     pub in_flight: Vec<Wire>,
@@ -34,56 +34,72 @@ pub struct KeyChart {
     pub events: VecDeque<ChartEvent>,
     /// The periods in which something happened, sorted and disjoint. Each includes its end.
     pub busy: Vec<Range<SimTime>>,
-    /// Of the holdings that begin within the same period of this many nanoseconds, the last is kept.
+    /// A period in nanoseconds. Of the holdings that begin in the same period, only the last is
+    /// kept.
     resolution: u64,
 }
 
 /// The state of one replica from a position on.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Holding {
+    /// The position at which the state began.
     pub from: RunPosition,
-    /// `None` for a part of a long run that the chart has skipped.
+    /// The versions that the replica held, or `None` if the chart has skipped this part of a long
+    /// run.
     pub held: Option<KeyState>,
+    /// Whether the replica was up, crashed or otherwise impaired.
     pub status: NodeStatus,
 }
 
 /// A message with data.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Wire {
+    /// The sender.
     pub from: NodeId,
+    /// The receiver.
     pub to: NodeId,
+    /// The position at which the message was sent.
     pub sent: RunPosition,
     /// The planned time of its arrival.
     pub due: SimTime,
-    /// The newest version that it carries or brings about.
+    /// The newest version that the message carries, or that results from it.
     pub version: Arc<Version>,
-    /// `None` while it is in flight.
+    /// How the message ended, or `None` while it is in flight.
     pub end: Option<WireEnd>,
 }
 
+/// The delivery or the loss of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WireEnd {
+    /// The position at which the message was delivered or dropped.
     pub at: RunPosition,
-    /// `None` if the message arrived.
+    /// The reason why the message was dropped, or `None` if it arrived.
     pub dropped: Option<DropReason>,
-    /// True if the receiver showed another state afterwards.
+    /// True if the message changed the receiver's state.
     pub has_effect: bool,
 }
 
 /// What a client did at a replica.
 #[derive(Debug, Clone, PartialEq)]
 pub struct OperationMark {
+    /// The position at which a write was accepted, or another operation was answered.
     pub at: RunPosition,
+    /// The operation.
     pub op: OperationId,
+    /// The client that submitted the operation.
     pub client: ClientId,
+    /// The replica that handled the operation.
     pub node: NodeId,
+    /// The outcome of the operation.
     pub kind: MarkKind,
 }
 
+/// The outcome of an operation, as a chart shows it.
 #[derive(Debug, Clone, PartialEq)]
 pub enum MarkKind {
     /// The replica accepted this value or update.
     Wrote(Value),
+    /// The client read the key.
     Read,
     /// The operation certainly did not happen.
     Refused(OperationKind),
@@ -94,25 +110,32 @@ pub enum MarkKind {
 /// A partition with its period.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cut {
+    /// The id of the partition.
     pub id: PartitionId,
+    /// The links that the partition cuts.
     pub shape: PartitionShape,
+    /// The position at which the partition began.
     pub from: RunPosition,
+    /// The position at which the partition was healed, or `None` if it is still active.
     pub to: Option<RunPosition>,
 }
 
 /// A period in which the replicas of the key held different states.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Disagreement {
-    /// `None` if it began in a part of the run that the chart has skipped.
+    /// The start of the period, or `None` if it lies in a part of the run that the chart has
+    /// skipped.
     pub from: Option<RunPosition>,
+    /// The end of the period, or `None` if the replicas still differ.
     pub to: Option<RunPosition>,
 }
 
 /// A step that left a trace in the chart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChartEvent {
+    /// The position of the step.
     pub at: RunPosition,
-    /// `None` for a partition.
+    /// The replica that was affected, or `None` for a partition.
     pub node: Option<NodeId>,
 }
 
@@ -240,7 +263,7 @@ fn share_period(one: &Holding, other: &Holding, resolution: u64) -> bool {
     resolution > 0 && one.from.at.0 / resolution == other.from.at.0 / resolution
 }
 
-/// Appends an item, or drops the whole list if nobody could tell its items apart any more.
+/// Appends an item, or drops the whole list if it has too many items to draw.
 fn push_or_give_up<T>(list: &mut Option<Vec<T>>, item: T) {
     match list {
         Some(items) if items.len() < MAX_DETAILS => items.push(item),

@@ -1,5 +1,5 @@
-//! A chart tells what happened, wherever the playhead is. A causal past agrees with following every
-//! path.
+//! Tests that a chart does not depend on the playhead, and that a causal past agrees with a forward
+//! search along every path.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -16,7 +16,8 @@ use super::*;
 
 const KEY: KeyId = KeyId(0);
 
-/// Three replicas a second apart: green at the first, a partition, red beyond it, healed; what follows.
+/// Returns a run of three replicas. One writes green, another is isolated and writes red, the third
+/// crashes, and then everything recovers.
 fn timeline() -> Timeline {
     let mut scenario = Scenario::with_replicas(3);
     scenario.keys = vec!["colour".into()];

@@ -1,4 +1,4 @@
-//! Answers a class from copies of the run, so that nothing a phone does can change a story.
+//! Answers a class from copies of the run, so that phones cannot change a run whose script plays.
 //!
 //! ```text
 //!   the run on the screen ── fork at this instant ──► a read of the story's key; then the fork is dropped
@@ -6,7 +6,7 @@
 //!             └─ faults, settings, time ────────────► a second cluster that holds each participant's own key
 //! ```
 //!
-//! In a copy, time passes at once until the answer is there. So no phone waits for a paused clock.
+//! A copy simulates ahead until it has the answer, so a phone never waits for a paused clock.
 
 use std::sync::Arc;
 
@@ -26,36 +26,43 @@ use crate::{
 /// An operation that leaves no trace in the run. The ids in its answer are those of a copy.
 #[derive(Debug, Clone)]
 pub struct CopyCall {
+    /// The operation to perform.
     pub operation: CopyOperation,
-    /// `None`: the replica that the load balancer picks.
+    /// The replica to contact, or `None` to let the load balancer pick one.
     pub at: Option<NodeId>,
+    /// The consistency level, or `None` for the cluster's default.
     pub level: Option<ConsistencyLevel>,
 }
 
+/// An operation that is performed in a copy of the run.
 #[derive(Debug, Clone)]
 pub enum CopyOperation {
     /// Reads a key of the run.
     Read(Arc<str>),
-    /// Reads or writes a participant's own key. `class` has the values with which a new second cluster begins.
+    /// Reads or writes a participant's own key, which lives in a second cluster.
     OwnKey {
+        /// The participant whose key it is.
         owner: Box<Participant>,
+        /// The read or the write.
         action: KeyOperation,
+        /// The class, which has the initial values in case the second cluster must be rebuilt.
         class: Arc<ClassState>,
     },
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct ClassCopy {
-    /// Counts the reads of the run's keys: each goes to the next replica.
+    /// The number of reads of the run's keys so far. Each read goes to the next replica.
     reads: usize,
     cluster: Option<OwnKeyCluster>,
 }
 
-/// The preset's cluster once more. Its clock is its own: it also runs while a request waits.
+/// A second instance of the preset's cluster. It has its own clock, which also advances while a
+/// request waits.
 #[derive(Debug)]
 struct OwnKeyCluster {
     timeline: Timeline,
-    /// The line of the run that it follows.
+    /// The generation of the run that this cluster follows.
     generation: u64,
     /// The number of the run's commands that this cluster has processed.
     followed_commands: usize,
@@ -65,15 +72,16 @@ struct OwnKeyCluster {
 
 /// One wait in a copy ends after this many steps, which take a few hundredths of a second.
 const MAX_STEPS: usize = 50_000;
-/// A longer pause of the run passes as this in the second cluster. Replication and failovers end within it.
+/// The longest time that the second cluster simulates between two commands. Replication and
+/// failovers finish within it.
 const MAX_PAUSE: SimDuration = SimDuration::secs(120);
-/// After this many commands the second cluster begins anew, which limits its memory.
+/// The second cluster is rebuilt after this many commands, which limits its memory.
 const MAX_COMMANDS: usize = 10_000;
-/// The client that reads in a fork. No participant has a name with a dot.
+/// The client that reads in a fork. The dot keeps its name distinct from those of participants.
 const READER: &str = "@class.reader";
 
 impl ClassCopy {
-    /// `run` stands at its end.
+    /// Performs `call` in a copy of `run`, whose playhead must be at its end.
     pub(crate) fn answer(
         &mut self,
         run: &Timeline,
@@ -134,7 +142,8 @@ impl ClassCopy {
 }
 
 impl OwnKeyCluster {
-    /// Every replica begins with the last acknowledged write of each participant.
+    /// Builds a cluster in which every replica holds the last acknowledged write of each
+    /// participant.
     fn new(run: &Timeline, class: &ClassState) -> Self {
         let preset = Scenario::clone(run.simulation().scenario());
         let mut scenario = Scenario {
@@ -159,7 +168,7 @@ impl OwnKeyCluster {
         }
     }
 
-    /// False if the past of the run has changed, or if this cluster is full.
+    /// Returns false if the past of the run has changed, or if this cluster is full.
     fn can_follow(&self, run: &Timeline) -> bool {
         self.generation == run.generation()
             && self.timeline.log().len() < MAX_COMMANDS
@@ -171,7 +180,8 @@ impl OwnKeyCluster {
         let new = run.log().iter().skip(self.followed_commands);
         for logged in new.filter(|logged| changes_cluster(&logged.command)) {
             self.pass_time_until(logged.at.at);
-            // A refusal is harmless: after a failover of its own this cluster may have another primary.
+            // A refusal is harmless. After a failover of its own, this cluster may have another
+            // primary.
             let _ = self
                 .timeline
                 .apply(logged.command.clone(), CommandSource::Program);
@@ -180,7 +190,7 @@ impl OwnKeyCluster {
         self.followed_commands = run.log().len();
     }
 
-    /// `time` is a time of the run.
+    /// Lets as much time pass as the main run needed to reach `time`.
     fn pass_time_until(&mut self, time: SimTime) {
         let end = self.timeline.position().at + time.since(self.followed_until).min(MAX_PAUSE);
         for _ in 0..MAX_STEPS {
@@ -193,7 +203,7 @@ impl OwnKeyCluster {
     }
 }
 
-/// False for commands about the clients, keys and messages of the run.
+/// Returns true for faults and settings, and false for commands about clients, keys and messages.
 fn changes_cluster(command: &Command) -> bool {
     match command {
         Command::Partition { .. }
@@ -239,7 +249,8 @@ fn find_or_add_key(timeline: &mut Timeline, name: Arc<str>) -> Result<KeyId, Com
         .map(|()| key)
 }
 
-/// A new client stands behind a load balancer. Its first request goes to replica number `turn`, counted around.
+/// Returns the client called `name`, and adds it if necessary. A new client uses the replicas in
+/// rotation, starting at index `turn`.
 fn find_or_join(
     timeline: &mut Timeline,
     name: &str,

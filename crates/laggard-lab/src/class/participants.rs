@@ -1,7 +1,8 @@
 //! The students who take part by phone, and what the screen has asked and shown them.
 //!
-//! The screen and the HTTP server share one [`Classroom`]. The simulation does not know it: a participant who reads or writes
-//! is a client of the cluster like any other. Only in a story does a copy of the run answer (`src/lab/class_copy.rs`).
+//! The screen and the HTTP server share one [`Classroom`]. The simulation does not know about it,
+//! because a participant who reads or writes is an ordinary client. While a script plays, a copy of
+//! the run answers instead (see [`CopyCall`](crate::CopyCall)).
 //!
 //! ```text
 //! phone  ── join, vote ──────────▶ Classroom ── names, votes ─────────────────▶ screen
@@ -27,29 +28,33 @@ pub use places::{ClassPlace, FEW_PLACES, HttpSession, PlaceKind, count_by_addres
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-/// The class, shared between the screen and the server. Followers get every change.
+/// The class, shared between the screen and the server. [`Self::follow`] reports its changes.
 #[derive(Debug, Default)]
 pub struct Classroom(watch::Sender<Arc<ClassState>>);
 
 /// The class at one moment.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct ClassState {
-    /// All participants who ever joined, also those who left.
+    /// The number of participants who have ever joined, including those who left.
     joined: u32,
-    /// In the order in which they joined. Removed ones stay in the list, because their phones must learn of it.
+    /// The participants in the order of joining. Removed ones stay, so that their phones can be
+    /// told.
     participants: Vec<Participant>,
     /// The number in the name of the last session. No name is used twice, even after an undo.
     last_session: u32,
-    /// In the order in which they began.
+    /// The sessions, oldest first.
     sessions: Vec<HttpSession>,
+    /// Whether the screen shows the names of participants.
     pub names: NameVisibility,
+    /// The current question, if there is one.
     pub question: Option<ClassQuestion>,
     /// Phones may show which reads were stale up to this time.
     pub revealed: Option<SimTime>,
+    /// The parts of the screen that phones show too.
     pub screen: ScreenSummary,
-    /// Grows when the past that phones have seen is no longer valid: after an undo or with another preset.
+    /// Increases after an undo or a change of preset, which invalidate what phones have seen.
     pub run_version: u64,
-    /// Grows with every change that phones must show.
+    /// Increases with every change that phones must show.
     pub phone_version: u64,
 }
 
@@ -58,42 +63,51 @@ pub struct ClassState {
 pub struct ScreenSummary {
     /// The key that phones read and write. It is empty without a screen.
     pub key: Arc<str>,
-    /// The sentence of the lesson.
+    /// The lesson's current prompt.
     pub said: Option<Arc<str>>,
+    /// True if the clock is paused.
     pub is_paused: bool,
+    /// The keys that phones may write at the moment.
     pub phones: PhoneAccess,
     /// The timeline's generation.
     pub generation: u64,
 }
 
+/// A student who has joined the class.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Participant {
-    /// Begins with [`NAME_PREFIX`]. The participant's client in the cluster has the same name.
+    /// The name, which begins with [`NAME_PREFIX`]. The participant's client has the same name.
     pub name: Arc<str>,
+    /// The clients of the cluster that belong to this participant.
     pub clients: Arc<ParticipantClients>,
-    /// Shown while names are hidden. The first to join is 1.
+    /// The number that is shown while names are hidden. The first participant has number 1.
     pub number: u32,
+    /// Whether the teacher has removed the participant.
     pub status: ParticipantStatus,
-    /// Index of the chosen answer.
+    /// The index of the answer that the participant voted for.
     pub vote: Option<usize>,
     /// The last acknowledged write to the participant's own key. The run does not hold that key.
     pub own_value: Option<String>,
-    /// Secret from the participant's cookie.
+    /// The secret in the participant's cookie.
     pub token: Arc<str>,
-    /// As [`ClassPlace::address`].
+    /// The IP address from which the participant joined, or `None` for the teacher.
     pub address: Option<IpAddr>,
 }
 
-/// The clients of the cluster that belong to one participant. An undo to before the participant joined makes another one
-/// necessary. The name alone does not identify them: an earlier participant may have had it.
+/// The clients of the cluster that belong to one participant.
+///
+/// There can be several, because an undo to before the participant joined requires a new client.
+/// The name does not identify them, because an earlier participant may have had the same name.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct ParticipantClients(Mutex<BTreeSet<ClientId>>);
 
 impl ParticipantClients {
+    /// Returns true if `client` belongs to the participant.
     pub fn contains(&self, client: ClientId) -> bool {
         self.lock().contains(&client)
     }
 
+    /// Records that `client` belongs to the participant.
     pub fn insert(&self, client: ClientId) {
         self.lock().insert(client);
     }
@@ -103,29 +117,39 @@ impl ParticipantClients {
     }
 }
 
+/// Whether a participant still belongs to the class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ParticipantStatus {
+    /// The participant takes part.
     Here,
+    /// The teacher has removed the participant.
     Removed,
 }
 
 /// Whether the screen shows the names of participants.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NameVisibility {
+    /// The screen shows names.
     #[default]
     Shown,
+    /// The screen shows numbers instead of names.
     Hidden,
 }
 
+/// A question on which the class votes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClassQuestion {
+    /// The question.
     pub text: Arc<str>,
+    /// The answers to choose from.
     pub choices: Arc<[PredictionChoice]>,
+    /// The state of the vote and of the right answer.
     pub answer: AnswerState,
-    /// Votes for each choice, fixed when the vote ends: a participant who leaves later takes no vote back.
+    /// The votes for each choice when the vote ended. They still count if a voter leaves later.
     counted: Option<Vec<u32>>,
 }
 
+/// The state of a question's vote and of its right answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AnswerState {
     /// Participants can vote.
@@ -138,26 +162,37 @@ pub enum AnswerState {
     Unspecified,
 }
 
-/// Why nobody can join under this name.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The reason why a participant cannot join.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum JoinError {
-    /// It has no visible letter or digit.
+    /// The name has no visible letter or digit.
+    #[error("the name has no letter or digit")]
     NoName,
-    /// Another participant has it, or one that looks like it. The field is a similar name that is free.
+    /// Another participant has the name, or one that looks like it. The field suggests a free name.
+    #[error("the name is taken, but {0} is free")]
     Taken(String),
+    /// The class has as many participants as the cluster can have clients.
+    #[error("the class is full")]
     Full,
 }
 
 impl Classroom {
+    /// Returns the current state of the class.
     pub fn state(&self) -> Arc<ClassState> {
         Arc::clone(&self.0.borrow())
     }
 
+    /// Returns a receiver that is notified of every change.
     pub fn follow(&self) -> watch::Receiver<Arc<ClassState>> {
         self.0.subscribe()
     }
 
-    /// Adds a participant at this address, identified by a secret `token` from then on. Returns the full name.
+    /// Adds a participant, whom the secret `token` identifies from now on. Returns the normalized
+    /// name with its prefix.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the name is empty or taken, or if the class is full.
     pub fn join(
         &self,
         address: Option<IpAddr>,
@@ -196,7 +231,7 @@ impl Classroom {
         joined
     }
 
-    /// Removes a participant. The phone shows it.
+    /// Marks the participant called `name` as removed, which the participant's phone then shows.
     pub fn take_out(&self, name: &str) {
         self.change_for_phones(|class| {
             let mut participants = class.participants.iter_mut();
@@ -210,7 +245,7 @@ impl Classroom {
         });
     }
 
-    /// The participant with this token leaves, and the class forgets the token.
+    /// Removes the participant with this token, and forgets the token.
     pub fn leave(&self, token: &str) {
         self.change_for_phones(|class| {
             let before = class.participants.len();
@@ -244,6 +279,7 @@ impl Classroom {
         session
     }
 
+    /// Ends the session called `name`.
     pub fn end_session(&self, name: &str) {
         self.change(|class| {
             let before = class.sessions.len();
@@ -252,6 +288,7 @@ impl Classroom {
         });
     }
 
+    /// Shows or hides the names of participants, and returns the new state.
     pub fn toggle_names(&self) -> NameVisibility {
         self.change_for_phones(|class| {
             class.names = match class.names {
@@ -263,7 +300,7 @@ impl Classroom {
         self.state().names
     }
 
-    /// Asks a question in place of the one before.
+    /// Asks a question, which replaces the previous one and its votes.
     pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice]) {
         let question = ClassQuestion {
             text: Arc::clone(text),
@@ -280,16 +317,17 @@ impl Classroom {
         });
     }
 
-    /// Takes the question away without an answer.
+    /// Withdraws the question without revealing an answer.
     pub fn withdraw(&self) {
         self.change_for_phones(|class| class.question.take().is_some());
     }
 
+    /// Closes the vote and fixes its counts.
     pub fn end_vote(&self) {
         self.answer(AnswerState::Pending);
     }
 
-    /// Tells the answer, and which reads were stale up to now.
+    /// Reveals the answer, and which reads were stale up to `now`.
     pub fn reveal(&self, answer: AnswerState, now: SimTime) {
         self.answer(answer);
         self.show_truth(now);
@@ -317,7 +355,7 @@ impl Classroom {
         self.change_for_phones(|class| class.revealed.replace(now) != Some(now));
     }
 
-    /// Passes on what the screen shows now.
+    /// Tells the phones what the screen shows now.
     pub fn show(&self, screen: ScreenSummary) {
         if self.state().screen != screen {
             self.change_for_phones(|class| {
@@ -341,7 +379,7 @@ impl Classroom {
         });
     }
 
-    /// Replaces the class by that of a resumed session. Its phones go on with their cookies.
+    /// Replaces the class with that of a resumed session. The cookies of its phones remain valid.
     pub fn restore(&self, saved: ClassState) {
         self.change_for_phones(|class| {
             let run_version = class.run_version.max(saved.run_version) + 1;
@@ -354,7 +392,7 @@ impl Classroom {
         });
     }
 
-    /// Counts a participant's vote, or changes it. False if there is no open question with this choice.
+    /// Records or changes a participant's vote. Returns false if no open question has this choice.
     pub fn vote(&self, token: &str, choice: usize) -> bool {
         let mut is_valid = false;
         self.change(|class| {
@@ -371,7 +409,7 @@ impl Classroom {
         is_valid
     }
 
-    /// Keeps the value of the own key of the participant with this number. `None`: a deletion.
+    /// Stores the value of a participant's own key. `None` means that the key was deleted.
     pub fn keep_own_value(&self, number: u32, value: Option<String>) {
         self.change(|class| {
             let owner = class
@@ -386,13 +424,13 @@ impl Classroom {
         });
     }
 
-    /// Tells followers if `change` returns true.
+    /// Applies `change`, and notifies followers if it returns true.
     fn change(&self, change: impl FnOnce(&mut ClassState) -> bool) {
         self.0
             .send_if_modified(|class| change(Arc::make_mut(class)));
     }
 
-    /// As [`Self::change`], for what phones show, too.
+    /// Like [`Self::change`], for a change that phones must show.
     fn change_for_phones(&self, change: impl FnOnce(&mut ClassState) -> bool) {
         self.change(|class| {
             let has_changed = change(class);
@@ -405,7 +443,7 @@ impl Classroom {
 }
 
 impl Participant {
-    /// The participant's client in the cluster. There is none before the first read or write.
+    /// Returns the participant's client in the cluster, which exists after the first read or write.
     pub fn client(&self, view: &ClusterView) -> Option<ClientId> {
         let mut named = view
             .active_clients()
@@ -421,26 +459,28 @@ impl Participant {
 }
 
 impl ClassState {
-    /// Without removed participants, in the order in which they joined.
+    /// Returns the participants who have not been removed, in the order of joining.
     pub fn present(&self) -> impl Iterator<Item = &Participant> {
         self.participants
             .iter()
             .filter(|participant| participant.is_here())
     }
 
+    /// Returns the participant with this token, even a removed one.
     pub fn by_token(&self, token: &str) -> Option<&Participant> {
         self.participants
             .iter()
             .find(|participant| *participant.token == *token)
     }
 
+    /// Returns the session with this secret.
     pub fn session(&self, secret: &str) -> Option<&HttpSession> {
         self.sessions
             .iter()
             .find(|session| *session.secret == *secret)
     }
 
-    /// Sessions, then participants; the oldest of each first.
+    /// Returns the places of the sessions and then those of the participants, oldest first.
     pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
         let sessions = self.sessions.iter().map(|session| ClassPlace {
             kind: PlaceKind::Session,
@@ -464,7 +504,7 @@ impl ClassState {
         names.len() >= MAX_CLIENTS
     }
 
-    /// The number of votes for a choice.
+    /// Returns the number of votes for a choice.
     pub fn votes(&self, choice: usize) -> u32 {
         if let Some(counted) = self
             .question
@@ -481,7 +521,7 @@ impl ClassState {
     }
 }
 
-/// The present client with this name.
+/// Returns the client called `name`, unless it has left.
 pub fn client_named(view: &ClusterView, name: &str) -> Option<ClientId> {
     view.active_clients()
         .find(|(_, client)| *client.name == *name)

@@ -1,35 +1,42 @@
-//! The addresses and access codes of the server. They are no part of the simulation.
+//! The addresses and access codes of the server, which do not affect the simulation.
 
 use serde::{Deserialize, Serialize};
 
+/// How the HTTP server can be reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerInfo {
-    /// As `host:port`. At least one, and never 0.0.0.0. The address that phones most likely reach comes first.
+    /// The addresses as `host:port`, with the most likely one first. There is at least one, and
+    /// none is 0.0.0.0.
     pub addresses: Vec<String>,
-    /// `None` if only this machine can connect. Then every request may do everything.
+    /// The access codes, or `None` if only this machine can connect and every request is allowed.
     pub codes: Option<AccessCodes>,
+    /// What makes virtual time pass.
     pub clock: ClockMode,
 }
 
+/// What makes virtual time pass while a cluster is served.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum ClockMode {
+    /// Virtual time follows the wall clock.
     #[default]
     WallClock,
-    /// Time passes only while a request waits for its answer. So the same requests always have the same answers.
+    /// Time passes only while a request waits for its answer, so the same requests always get the
+    /// same answers.
     OnRequest,
 }
 
-/// Requests from the network need one of these codes.
+/// The codes of which a request from the network needs one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccessCodes {
-    /// Lets a class read and write. It is short, and everybody may see it.
+    /// The short, public code that lets a class read and write.
     pub join: String,
-    /// Lets a teacher do everything. No projector should show it.
+    /// The code that lets the teacher do everything. It must not appear on the projector.
     pub admin: String,
 }
 
 impl ServerInfo {
-    /// The speaker's notes for the speaker's own phone. No projector should show it.
+    /// Returns the URL of the speaker's notes. It contains the admin code, so it must not be
+    /// projected.
     pub fn notes_url(&self) -> String {
         let code = self
             .codes
@@ -42,7 +49,8 @@ impl ServerInfo {
         )
     }
 
-    /// The page for phones, also behind the QR code. `index` counts around the addresses.
+    /// Returns the URL of the page for phones. `index` selects one of the addresses, and wraps
+    /// around.
     pub fn join_url(&self, index: usize) -> String {
         let code = self
             .codes

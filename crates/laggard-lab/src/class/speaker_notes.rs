@@ -1,12 +1,12 @@
-//! What the speaker of a lesson sees at each step: a note for the sentence on the screen, the next sentence, and the right
-//! answer to a question before the class sees it. All of it comes from the preset and the position in its script.
+//! The speaker's notes for each step of a lesson: the current prompt, the next prompt, and the
+//! right answer to a question. They depend only on the preset and the position in its script.
 
 use laggard_sim::scenario::{PredictionChoice, Scenario, ScriptStep, StepAction};
 
-/// A text with its label.
+/// A label and its text.
 pub type NotesRow = (&'static str, String);
 
-/// The notes while `next` is the first step still to run.
+/// Returns the notes for the moment when `next` is the index of the script's next step.
 pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
     let script = &scenario.script;
     let is_prompt = |step: &usize| script[*step].prompt().is_some();
@@ -40,7 +40,7 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
     rows
 }
 
-/// None if this step is no question.
+/// Returns the right answer, or `None` if this step is not a question with choices.
 fn right_answer(script: &[ScriptStep], step: usize) -> Option<String> {
     let StepAction::Predict { choices, .. } = &script[step].action else {
         return None;
@@ -54,7 +54,7 @@ fn right_answer(script: &[ScriptStep], step: usize) -> Option<String> {
     })
 }
 
-/// The choice that the first `answer` before the next question names.
+/// Returns the choice named by the first `answer` before the next question.
 fn find_answer(after: &[ScriptStep], choices: &[PredictionChoice]) -> Option<PredictionChoice> {
     let mut until_next = after
         .iter()

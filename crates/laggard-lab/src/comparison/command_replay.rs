@@ -1,5 +1,5 @@
-//! Another run receives the commands of the line, in their order. Comparisons and experiments both replay this way, so
-//! the run beside the line shows what the experiment found.
+//! Repeats the commands of the main run in another run, in order. Comparisons and experiments share
+//! this code, so a comparison shows exactly what an experiment found.
 
 use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
@@ -13,39 +13,41 @@ use crate::sentences::command_error_text;
 #[derive(Debug)]
 pub(crate) struct CommandReplay {
     pub(crate) run: Timeline,
-    /// The commands that the run had before it received the first one of the line.
+    /// The number of commands that `run` had before it received the first one of the main run.
     own_commands: usize,
-    /// The waits of its first command from the line begin here.
+    /// The position at which the waits before the first repeated command begin.
     beginning: RunPosition,
     pub(crate) repeated: Vec<RepeatedCommand>,
     progress: WaitProgress,
 }
 
-/// How far the waits before the next command have come. The work is done in slices, and no slice repeats it.
+/// The progress of the waits before the next command. It is kept so that the next slice of work can
+/// continue where the last one stopped.
 #[derive(Debug, Default)]
 struct WaitProgress {
     /// Identifies the command: the number of commands before it, and its `next_step`.
     command: (usize, usize),
     /// The end of each wait that is over.
     ends: Vec<RunPosition>,
-    /// The present wait lasts at least until here.
+    /// The position that the current wait has reached.
     reached: RunPosition,
 }
 
 #[derive(Debug)]
 pub(crate) struct RepeatedCommand {
     pub(crate) timed: TimedCommand,
-    /// The positions of the other run before and after it.
+    /// The position of the other run before the command.
     at: RunPosition,
+    /// The position of the other run after the command.
     pub(crate) done: RunPosition,
     pub(crate) result: RepeatResult,
 }
 
 #[derive(Debug)]
 pub(crate) enum RepeatResult {
-    /// With the id of its operation, if it submitted one.
+    /// The command was applied. If it submitted an operation, this is the operation's id.
     Applied(OperationId),
-    /// It would have undone the difference.
+    /// The command would have undone the difference between the runs.
     Skipped,
     Refused(String),
 }
@@ -74,8 +76,8 @@ impl CommandReplay {
         }
     }
 
-    /// For a fork of the line between the command that ended at `previous` and `next`, with the [`Self::wait_ends`] of
-    /// `next`.
+    /// Starts a replay in a fork of the main run. The fork lies between the command that ended at
+    /// `previous` and the command `next`, whose waits end at `wait_ends`.
     pub(crate) fn resume(
         fork: Timeline,
         previous: RunPosition,
@@ -100,7 +102,8 @@ impl CommandReplay {
         }
     }
 
-    /// Where the waits of a command ended, if the run is a copy of the line. `None` if the steps ran out.
+    /// Returns the positions at which a command's waits end, or `None` if the steps ran out. This
+    /// run must be a copy of the main run.
     pub(crate) fn wait_ends(
         &mut self,
         timed: &TimedCommand,
@@ -114,8 +117,8 @@ impl CommandReplay {
         Some(std::mem::take(&mut self.progress).ends)
     }
 
-    /// The id that an operation of the line has in this run; `None` if the run refused its command. The run must have
-    /// received every command before that operation.
+    /// Returns the id that an operation of the main run has in this run, or `None` if its command
+    /// was not applied. This run must have received every earlier command.
     pub(crate) fn own_operation(&self, op: OperationId) -> Option<OperationId> {
         let is_submit = |logged: &LoggedCommand| matches!(logged.command, Command::Submit(_));
         let mut earlier_submits = 0;
@@ -143,7 +146,7 @@ impl CommandReplay {
         Some(own)
     }
 
-    /// Takes back the commands that are not in `log`, and those that the other run received after `now`.
+    /// Undoes the commands that are not in `log`, and those that were repeated after `now`.
     pub(crate) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
         let pairs = self.repeated.iter().zip(log);
         let same = pairs
@@ -163,7 +166,7 @@ impl CommandReplay {
         self.repeated.truncate(same);
     }
 
-    /// Gives `command` in place of the next command of the line, if its moment comes by `limit`.
+    /// Applies `command` in place of the main run's next command, if it is due by `limit`.
     pub(crate) fn repeat(
         &mut self,
         timed: &TimedCommand,
@@ -183,9 +186,11 @@ impl CommandReplay {
             previous
         };
         let due = timed.not_before.max(since.at + timed.gap).max(ready.at);
+
         if due > limit {
             return Err(ReplayDelay::Until(due));
         }
+
         let is_there = if due == timed.original.at.at {
             self.advance_to(timed.original.at, self.repeated.len(), steps)
                 && (self.run.position() >= ready || self.run.seek_within(ready, steps))
@@ -197,6 +202,7 @@ impl CommandReplay {
         if !is_there {
             return Err(ReplayDelay::OutOfSteps);
         }
+
         if let Some(client) = timed.awaited_client() {
             let mut unlimited_steps = usize::MAX;
             self.wait(
@@ -206,6 +212,7 @@ impl CommandReplay {
                 &mut unlimited_steps,
             )?;
         }
+
         let at = self.run.position();
         let result = command.map_or(RepeatResult::Skipped, |command| self.apply(command, timed));
         self.repeated.push(RepeatedCommand {
@@ -217,7 +224,8 @@ impl CommandReplay {
         Ok(())
     }
 
-    /// Returns the position after the last wait of a command. The first one begins at `previous`.
+    /// Performs the waits before a command, starting at `previous`, and returns the position after
+    /// them.
     fn perform_waits(
         &mut self,
         timed: &TimedCommand,
@@ -249,8 +257,8 @@ impl CommandReplay {
         }
     }
 
-    /// Runs on until a wait that began at `since` is over. An operation without a timeout may never get its answer, so
-    /// that wait has the usual limit of a script.
+    /// Simulates until a wait that began at `since` is over. An operation may never be answered, so
+    /// the wait for an answer has the default timeout of a script.
     fn wait(
         &mut self,
         wait: &ScriptWait,
@@ -313,9 +321,11 @@ impl CommandReplay {
         Some(closest.id)
     }
 
-    /// Goes to the time of a position that the line reached after `count` commands. Returns true once it is there. If
-    /// both runs have made the same steps before this instant, the other run stops at the same step within it; else it
-    /// performs everything that is due.
+    /// Moves to the time of `to`, which the main run reached after `count` commands. Returns true
+    /// on arrival.
+    ///
+    /// If both runs have made the same steps before that instant, this run stops at the same step
+    /// within it. Otherwise it performs all steps that are due.
     pub(crate) fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
         let given = self.run.log().len();
         // Skipped and refused commands are no steps of the other run.
@@ -331,6 +341,7 @@ impl CommandReplay {
                 }
             }
         }
+
         let mut is_same_run = true;
         if self.run.position().at < to.at {
             if !self.run.seek_time_within(before, steps) {
@@ -338,6 +349,7 @@ impl CommandReplay {
             }
             is_same_run = self.run.position().step <= same_step;
         }
+
         // Different runs can reach the same step number by chance, so the commands of this instant come first.
         while self.run.next_at().is_some_and(|next| next <= to.at)
             && (self.run.applied_commands() < given

@@ -1,9 +1,10 @@
-//! When another run gives a command of the line. Answers come at other times there, and a client does one thing at a time.
+//! Decides when another run repeats a command of the main run. Answers arrive at different times in
+//! that run, and a client performs only one operation at a time.
 //!
 //! ```text
-//! line     write ─ OK ── 120 ms ── read ──── 1 s ──── crash
-//! other    write ───────────────────── OK  read ──── 1 s ──── crash      a script keeps its distances
-//! other    write ───────────────────── OK  read ───── crash              keys keep their times, if they can
+//! main     write ─ OK ── 120 ms ── read ──── 1 s ──── crash
+//! other    write ───────────────────── OK  read ──── 1 s ──── crash    a script keeps its intervals
+//! other    write ───────────────────── OK  read ───── crash            the user's commands keep their times
 //! ```
 
 use laggard_run::{
@@ -21,13 +22,14 @@ pub(crate) struct TimedCommand {
     pub(crate) original: LoggedCommand,
     /// What the script waited for since the command before this one, in order.
     pub(crate) waits: Vec<ScriptWait>,
-    /// The least time after the command before it, or after the answer if the first wait is for one. It includes the
-    /// time that the user let pass between two sentences.
+    /// The minimum time since the previous command, or since its answer if the first wait is for
+    /// that. It includes the time that the user spent between two prompts.
     pub(crate) gap: SimDuration,
     pub(crate) not_before: SimTime,
-    /// The first step of the script that no command up to this one came from.
+    /// The index of the script step that follows the last one which has given a command.
     pub(crate) next_step: usize,
-    /// The message that the command names, if known. With other luck the same message has another id.
+    /// The message that the command refers to, if known. With another seed that message has another
+    /// id.
     pub(crate) message: Option<MessageView>,
 }
 
@@ -41,7 +43,7 @@ pub(crate) enum ScriptWait {
 }
 
 impl TimedCommand {
-    /// The timing of a command that comes after `previous` on `line`.
+    /// Determines the timing of a command that follows `previous` in the main run.
     pub(crate) fn new(
         main_run: &Timeline,
         logged: &LoggedCommand,
@@ -56,6 +58,7 @@ impl TimedCommand {
             next_step,
             message: None,
         };
+
         let script = &main_run.simulation().scenario().script;
         let Some(index) = script[next_step..]
             .iter()
@@ -63,6 +66,7 @@ impl TimedCommand {
         else {
             return fixed;
         };
+
         let before = script[..next_step].last();
         let steps = &script[next_step..=next_step + index];
         let mut timed = Self {
@@ -72,6 +76,7 @@ impl TimedCommand {
         if matches!(steps[index].timing, StepTiming::AtPosition(_)) {
             return timed;
         }
+
         let previous = previous.map(|previous| &previous.original);
         let mut since = previous.map_or(SimTime::ZERO, |previous| previous.at.at);
         // A command of the user may have come in the middle of the waits.
@@ -89,6 +94,7 @@ impl TimedCommand {
             }
             timed.waits.extend(waits_for_conditions(steps));
         }
+
         if !matches!(steps[index].timing, StepTiming::At(time) if time == logged.at.at) {
             let gap = logged.at.at.since(since);
             // The time that the script waited for the client is no part of the gap.
@@ -100,7 +106,7 @@ impl TimedCommand {
         timed
     }
 
-    /// The commands of `line` before this step.
+    /// Returns the commands of the main run before `step`.
     pub(crate) fn all_before(main_run: &Timeline, step: u64) -> Vec<Self> {
         let mut commands = Vec::new();
         for logged in main_run
@@ -113,7 +119,8 @@ impl TimedCommand {
         commands
     }
 
-    /// The client that must have its answer first. An operation that overlapped another on the line may do so again.
+    /// Returns the client whose previous operation must be answered first. There is none if the
+    /// operations overlapped in the main run too.
     pub(crate) fn awaited_client(&self) -> Option<ClientId> {
         let Command::Submit(operation) = &self.original.command else {
             return None;
@@ -122,7 +129,8 @@ impl TimedCommand {
     }
 }
 
-/// The conditions that these steps wait for, with the pauses around them. Without a condition the gap says it all.
+/// Returns the conditions that these steps wait for, with the pauses around them. The list is empty
+/// without a condition, because the gap then covers the pauses.
 fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
     let mut waits = Vec::new();
     for step in steps {
@@ -141,7 +149,8 @@ fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
             _ => {}
         }
     }
-    // The other run looks at a condition only after its events, so it would miss a time. The gap has that time.
+    // Conditions are checked only after events, so one about the time would be missed. The gap
+    // covers it.
     waits.retain(
         |wait| !matches!(wait, ScriptWait::Until(condition, _) if waits_for_time(condition)),
     );
@@ -155,7 +164,8 @@ fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
     }
 }
 
-/// The time that these steps let pass; `None` if one of them waits for a condition or a moment.
+/// Returns the time that these steps let pass, or `None` if one waits for a condition or a fixed
+/// time.
 fn paused_time(steps: &[ScriptStep]) -> Option<SimDuration> {
     let end = steps.iter().try_fold(SimTime::ZERO, |time, step| {
         let before = match step.timing {

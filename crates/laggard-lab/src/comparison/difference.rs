@@ -10,7 +10,7 @@ use crate::sentences::capitalize;
 /// Follows the answers of two runs. Operations are paired in the order of their invocation.
 #[derive(Debug, Default)]
 pub(super) struct DifferenceWatch {
-    /// The playhead and the generation of this run at the last look.
+    /// The playhead and the generation of the main run at the last check.
     last_look: Option<(RunPosition, u64)>,
     /// The number of operations, from the first on, that both runs have answered alike.
     alike: usize,
@@ -18,7 +18,7 @@ pub(super) struct DifferenceWatch {
 }
 
 impl DifferenceWatch {
-    /// Returns a sentence about the first difference, if it has appeared since the last look.
+    /// Returns a sentence about the first difference, if it has appeared since the last check.
     pub(super) fn look(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
         let last_look = self.last_look.replace((this.position(), this.generation()));
         let has_gone_on = last_look.is_some_and(|(position, generation)| {
@@ -67,7 +67,8 @@ fn kept_numbers(run: &Timeline) -> Range<usize> {
     forgotten..forgotten.saturating_add(operations.len())
 }
 
-/// An answer that only comes later is no difference, unless the earlier one is stale or a failure.
+/// Returns true if the answers differ. An answer that has arrived in only one run counts only if it
+/// is stale or a failure.
 fn differ(one: &RunOperation, two: &RunOperation) -> bool {
     if one.client != two.client || one.key != two.key || one.act.verb() != two.act.verb() {
         return false;

@@ -1,4 +1,4 @@
-//! The names of participants: one word that people can see, and that they cannot take for another name.
+//! The names of participants. A name is one visible word that cannot be mistaken for another name.
 
 use std::{collections::BTreeSet, iter};
 
@@ -6,9 +6,10 @@ use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 use unicode_security::skeleton;
 use unicode_width::UnicodeWidthChar;
 
-/// Every participant's name begins with it. No client of a preset has such a name, so the screen finds all names to hide.
+/// The first character of every participant's name. Presets cannot use it, so the screen can find
+/// all names that it has to hide.
 pub const NAME_PREFIX: char = '@';
-/// In characters, without the prefix.
+/// The maximum length of a name in characters, without the prefix.
 const MAX_NAME_LENGTH: usize = 16;
 
 /// The appearances of the names in use.
@@ -27,7 +28,7 @@ impl TakenNames {
             .any(|appearance| self.0.contains(appearance))
     }
 
-    /// The name with the first number that makes it free.
+    /// Returns `name` with the lowest number appended that makes it free.
     pub(super) fn free_variant(&self, name: &str) -> String {
         let numbered = |number: usize| {
             let number = number.to_string();
@@ -43,14 +44,15 @@ impl TakenNames {
     }
 }
 
-/// True for letters with their combining marks, digits, `-` and `_`. A name is one word, so no line breaks inside it.
+/// Returns true for the characters of names: letters with their combining marks, digits, `-` and
+/// `_`.
 pub fn is_name_char(c: char) -> bool {
     let is_combining = c > '\u{ad}' && c < '\u{2000}' && c.width() == Some(0);
     c.is_alphanumeric() || matches!(c, '-' | '_') || is_combining
 }
 
-/// Joins the words of a typed name by `-`, in their plain forms (NFKC) and without other signs. None if no visible letter or
-/// digit is left.
+/// Normalizes the words of a typed name (NFKC), removes other characters and joins the words with
+/// `-`. Returns `None` if no visible letter or digit remains.
 pub(super) fn normalize_name(name: &str) -> Option<String> {
     let has_width = |c: char| !is_combining_mark(c) && c.width().is_some_and(|width| width > 0);
     let clean = |word: &str| {
@@ -69,13 +71,15 @@ pub(super) fn normalize_name(name: &str) -> Option<String> {
         .then_some(name)
 }
 
-/// True for fillers and other characters that a font draws as nothing. A skeleton leaves out all but two blank hieroglyphs.
+/// Returns true for characters that a font draws as nothing. Their skeleton is empty, except for
+/// two blank hieroglyphs.
 fn is_blank(c: char) -> bool {
     matches!(c, '\u{13441}' | '\u{13442}') || skeleton(c.encode_utf8(&mut [0; 4])).next().is_none()
 }
 
-/// Two names look alike if they share one of these texts: the skeleton (Unicode TS 39) in small letters, without accents. There
-/// are two, because `I` is the capital of `i` and looks like `l`.
+/// Returns the skeletons (Unicode TS 39) of a name and of its lowercase form, in lowercase and
+/// without accents. Two names look alike if they share one. Both are needed because `I` is the
+/// capital of `i` but looks like `l`.
 fn appearances(name: &str) -> [String; 2] {
     [name, &name.to_lowercase()].map(|name| {
         let small = skeleton(name).collect::<String>().to_lowercase();

@@ -1,39 +1,47 @@
-//! Each participant and each HTTP session holds a place: one of the clients that the cluster may have at once.
+//! Each participant and each HTTP session holds a *place*, which is one of the limited number of
+//! clients that the cluster can have at once.
 
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 
 use serde::{Deserialize, Serialize};
 
-/// An address with this many places is no crowd. It keeps those that it uses, also in a full class.
+/// The number of places that an IP address can keep using even when the class is full.
 pub const FEW_PLACES: usize = 4;
 
 /// A session that the header `Laggard-Session: new` began.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HttpSession {
-    /// The name of its client: `session1`.
+    /// The name of the session's client, such as `session1`.
     pub name: Arc<str>,
-    /// Only the session's owner may ever see it.
+    /// The secret that identifies the session. Only its owner may see it.
     pub secret: Arc<str>,
-    /// As [`ClassPlace::address`].
+    /// The IP address that began the session, or `None` for the teacher.
     pub address: Option<IpAddr>,
 }
 
 /// What a participant and a session have in common.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClassPlace<'a> {
+    /// Whether a participant or a session holds the place.
     pub kind: PlaceKind,
+    /// The name of the place's client.
     pub name: &'a str,
+    /// The participant's token or the session's secret.
     pub secret: &'a str,
-    /// The address that took the place with the class code. `None` for the teacher, who has no limit.
+    /// The IP address that took the place, or `None` for the teacher, who has no limit.
     pub address: Option<IpAddr>,
 }
 
+/// The kind of holder of a place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PlaceKind {
+    /// A student who has joined by name.
     Participant,
+    /// An HTTP session.
     Session,
 }
 
+/// Returns the number of places that each IP address holds.
 pub fn count_by_address<'a>(
     places: impl Iterator<Item = ClassPlace<'a>>,
 ) -> BTreeMap<Option<IpAddr>, usize> {
