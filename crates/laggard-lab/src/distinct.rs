@@ -1,6 +1,6 @@
-//! Short lists without repetitions.
+//! Removes duplicates from short lists.
 
-/// Keeps the first of equal items.
+/// Returns the items without duplicates, keeping the first of each. It takes quadratic time.
 pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut kept = Vec::new();
     for item in items {

@@ -8,31 +8,51 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The folder for what the program remembers between its runs.
+/// Returns the folder in which the program keeps state between runs, if the system has one.
 pub fn state_folder() -> Option<PathBuf> {
-    user_folder(
-        |name| env::var_os(name),
-        ["XDG_STATE_HOME", ".local/state", "LOCALAPPDATA"],
-    )
+    let location = FolderLocation {
+        xdg_variable: "XDG_STATE_HOME",
+        below_home: ".local/state",
+        windows_variable: "LOCALAPPDATA",
+    };
+    user_folder(|name| env::var_os(name), location)
 }
 
-/// The folder for some kind of the user's own files. The three names are: the variable of the XDG Base
-/// Directory Specification (which says to ignore relative paths), its default below the home folder, and the
-/// variable on Windows.
+/// The places where one kind of the user's files may be kept, in order of preference.
+#[derive(Debug, Clone, Copy)]
+pub struct FolderLocation {
+    /// The variable of the XDG Base Directory Specification, such as `XDG_STATE_HOME`.
+    pub xdg_variable: &'static str,
+    /// The default for that variable, relative to the home folder.
+    pub below_home: &'static str,
+    /// The variable that names the folder on Windows.
+    pub windows_variable: &'static str,
+}
+
+/// Returns the program's folder at `location`. `read` looks up an environment variable.
+///
+/// Relative paths are ignored, as the XDG specification demands.
 pub fn user_folder(
     read: impl Fn(&str) -> Option<OsString>,
-    [variable, below_home, on_windows]: [&str; 3],
+    location: FolderLocation,
 ) -> Option<PathBuf> {
     let absolute = |name: &str| {
         read(name)
             .map(PathBuf::from)
             .filter(|path| path.is_absolute())
     };
-    let folder = absolute(variable).or_else(|| Some(absolute("HOME")?.join(below_home)));
-    Some(folder.or_else(|| absolute(on_windows))?.join("laggard"))
+    let base = if let Some(folder) = absolute(location.xdg_variable) {
+        folder
+    } else if let Some(home) = absolute("HOME") {
+        home.join(location.below_home)
+    } else {
+        absolute(location.windows_variable)?
+    };
+    Some(base.join("laggard"))
 }
 
-/// Creates a file that does not exist yet. On Unix only its owner may read it; Windows gives it the rights of its folder.
+/// Creates a file that does not exist yet. On Unix only its owner may read it, and on Windows it
+/// inherits the permissions of its folder.
 pub fn create_private(path: &Path) -> io::Result<File> {
     let mut options = File::options();
     #[cfg(unix)]

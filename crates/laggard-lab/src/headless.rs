@@ -1,4 +1,4 @@
-//! Runs without a screen, with the laboratory's explanation of each step that fails.
+//! Runs a scenario without a screen, and explains each step that fails.
 
 use std::sync::Arc;
 
@@ -42,6 +42,7 @@ pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
         ..RunOptions::default()
     };
     let report = run_with(scenario, seed, options, |_, fact| latencies.observe(fact));
+
     let mut figures = latencies.finish(&report.timeline);
     figures[RunCount::FailedSteps] = report.failed_steps;
     let is_incomplete =
@@ -54,6 +55,7 @@ pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
             Verdict::Unknown(_) => figures[RunCount::UnknownExpectations] += 1,
         }
     }
+
     (figures, report.timeline.position().step)
 }
 

@@ -1,10 +1,13 @@
-//! The journal keeps a running session in a file, so that a kill loses nothing. It only grows: the actor appends each
-//! command before the answer goes out. It never syncs, so a power cut can lose the last seconds.
+//! The journal records a running session in a file, so that nothing is lost if the process is
+//! killed.
+//!
+//! The actor appends each command before it sends the answer. The file is never synced, so a power
+//! cut can lose the last seconds.
 //!
 //! ```text
-//! $XDG_STATE_HOME/laggard/session-17.journal        else ~/.local/state; one file for each run
+//! $XDG_STATE_HOME/laggard/session-17.journal      one file for each run, by default in ~/.local/state
 //!
-//!   start · command · end · command · state · keep · command · end …        one record on each line
+//! start · command · end · command · state · keep · command · end …      one record on each line
 //! ```
 
 pub(crate) mod file;

@@ -1,13 +1,14 @@
-//! The laboratory: a run, its script, and everything that people request. It has no clock, no task and no thread: its
-//! driver says how far time has come.
+//! The laboratory holds a run and its script, and handles all requests. It has no clock, task or
+//! thread. Its driver tells it how far time has advanced.
 //!
 //! ```text
 //!   handle(request) ──► advance(until, steps) ──► snapshot()
-//!         ▲                                            │       a screen, an HTTP client: the actor, by the wall clock
-//!         └────────────────────────────────────────────┘       lines of text: run_to_completion
+//!         ▲                                            │
+//!         └────────────────────────────────────────────┘
 //! ```
 //!
-//! The newest notification answers a request, at once or after some time.
+//! The actor drives this loop by the wall clock, and the line mode calls `run_to_completion`. The
+//! newest notification is the answer to a request, and may come some time after it.
 
 pub(crate) mod challenge_rules;
 mod diagnoses;
@@ -48,15 +49,20 @@ use crate::{
     snapshot::events::events_since,
 };
 
-/// A run remembers 1,000 operations, and 256 neighbours are judged together. So with this many new
-/// ones, none of their neighbours is forgotten yet.
+/// The number of new operations after which the consistency checker must run. A run keeps 1,000
+/// operations and the checker examines 256 neighbors together, so none of them is forgotten yet.
 const MAX_UNJUDGED_OPERATIONS: u64 = 512;
 
-/// A message for the user, if the screen does not show the result itself; or the reason of a failure.
+/// The result of a request: an optional message for the user, or the reason why the request failed.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
 
 impl Laboratory {
-    /// Performs a request at the present instant. If the answer needs time, [`Self::run_deadline`] says so.
+    /// Performs a request at the current instant. If it needs time to finish,
+    /// [`Self::run_deadline`] returns a time afterwards.
+    ///
+    /// # Errors
+    ///
+    /// Returns the message that says why the request was refused.
     pub fn handle(&mut self, request: LaboratoryRequest) -> RequestResult {
         let before = self.notification.number;
         if self.replay.is_some() && request.changes_the_run() {
@@ -68,8 +74,8 @@ impl Laboratory {
         self.result_since(before)
     }
 
-    /// Performs the steps due by `until`, at most `steps` of them. Returns true if more are due, false if something
-    /// stopped the clock.
+    /// Performs at most `steps` of the steps that are due by `until`. Returns true if more are due
+    /// and nothing has changed the clock.
     pub fn advance(&mut self, until: SimTime, steps: usize) -> bool {
         let more = self.run_due_steps(self.limit_to_invitation(until), steps);
         self.check_invitation();
@@ -77,8 +83,13 @@ impl Laboratory {
         more && !self.clock_changed
     }
 
-    /// Runs as fast as possible until nothing is awaited any more. Gives up after `max_steps` steps; a second without
-    /// events counts as a step. Calls `on_slice` after every `steps` steps.
+    /// Runs as fast as possible until nothing is awaited, and calls `on_slice` after every `steps`
+    /// steps.
+    ///
+    /// # Errors
+    ///
+    /// Gives up after `max_steps` steps, where a second without events counts as one step, or when
+    /// the awaited event can no longer happen.
     pub fn run_to_completion(
         &mut self,
         steps: usize,
@@ -100,6 +111,7 @@ impl Laboratory {
                 self.give_up(StatusMessage::Quiescent);
                 continue;
             }
+
             let until = match &self.run_until {
                 Some(RunUntil {
                     target: RunTarget::Time(_),
@@ -116,7 +128,8 @@ impl Laboratory {
         self.result_since(before)
     }
 
-    /// The latest time at which the awaited event can come; `None` if nothing is awaited.
+    /// Returns the latest time at which the awaited event can happen, or `None` if nothing is
+    /// awaited.
     pub fn run_deadline(&self) -> Option<SimTime> {
         self.fast_forward_to.or_else(|| {
             self.run_until
@@ -125,13 +138,14 @@ impl Laboratory {
         })
     }
 
-    /// The present instant: a copy of the run, and the state of the script, the clock and the diagnoses.
+    /// Returns a snapshot of the current instant, with a copy of the run and the state of the
+    /// script, the clock and the diagnoses.
     pub fn snapshot(&mut self) -> Snapshot {
         self.diagnoses.told_read = self.told_read();
         self.end_comparison_if_pruned();
         self.survey
             .take_if(|survey| !survey.belongs_to(&self.timeline));
-        // Between two snapshots of a fast run, the other run has as many steps to do.
+        // Allow several slices, because a fast run performs that many steps between two snapshots.
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
         let other_run = self.comparison.as_mut().filter(|run| !run.lags);
         let comparison =
@@ -139,6 +153,7 @@ impl Laboratory {
         if self.clock == ClockState::Stopped {
             self.timeline.share_state();
         }
+
         let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
         let run = &instant.run;
         self.update_judge(run);
@@ -184,10 +199,11 @@ impl Laboratory {
         }
     }
 
-    /// Shows the judge the new operations before the run forgets them. It has seen those of the past.
+    /// Passes new operations to the consistency checker before the run forgets them. Operations in
+    /// the past have been checked already.
     ///
-    /// Judging costs more than all the rest of a frame, so a running clock does it rarely. A reader of
-    /// the verdicts judges the newest operations itself.
+    /// Checking costs more than the rest of a frame, so it is done rarely while the clock runs. A
+    /// reader of the verdicts checks the newest operations itself.
     fn update_judge(&mut self, run: &Timeline) {
         let operations = &run.history().operations;
         let count = operations.forgotten() + operations.len() as u64;
@@ -201,20 +217,22 @@ impl Laboratory {
         self.judged_operations = count;
     }
 
+    /// Returns the run.
     pub fn timeline(&self) -> &Timeline {
         &self.timeline
     }
 
-    /// The events after a step, newest first.
+    /// Returns the events after `step` as sentences, newest first.
     pub fn events_after(&self, step: u64) -> Arc<[EventLine]> {
         events_since(&self.timeline, step)
     }
 
+    /// Takes the result of the script step that finished last, if it has not been taken yet.
     pub fn take_step_result(&mut self) -> Option<StepResult> {
         self.step_result.take()
     }
 
-    /// Works on the diagnoses and the lanes for one slice.
+    /// Works on the diagnoses and the recurrence curve for one slice.
     pub fn advance_diagnoses(&mut self) {
         if self.replay.is_none() {
             self.diagnoses.told_read = self.told_read();
@@ -223,6 +241,7 @@ impl Laboratory {
         }
     }
 
+    /// Returns true if [`Self::advance_diagnoses`] has work left.
     pub fn is_diagnosing(&self) -> bool {
         !self.diagnoses.are_over() || self.has_unfinished_survey()
     }
@@ -238,11 +257,13 @@ impl Laboratory {
         }
     }
 
+    /// Returns true if the clock is running.
     pub fn is_running(&self) -> bool {
         self.clock == ClockState::Running
     }
 
-    /// True if no scheduled event can change the picture. The driver may sleep until the next request.
+    /// Returns true if no scheduled event can change what is shown, so the driver may sleep until
+    /// the next request.
     pub fn is_idle(&self) -> bool {
         self.replay.is_none()
             && !self.timeline.is_in_past()
@@ -251,7 +272,8 @@ impl Laboratory {
             && quiescence::is_quiescent(&self.timeline)
     }
 
-    /// The time of the next event that changes the picture; `None` while the clock stands or the run is idle.
+    /// Returns the time of the next event that changes what is shown, or `None` if the clock is
+    /// stopped or the run is idle.
     pub fn next_visible_at(&self) -> Option<SimTime> {
         if !self.is_running() {
             return None;
@@ -273,8 +295,8 @@ impl Laboratory {
             .min()
     }
 
-    /// The time of the next event, visible or not; `None` while the clock stands. Much cheaper than
-    /// [`Self::next_visible_at`].
+    /// Returns the time of the next event, visible or not, or `None` if the clock is stopped. This
+    /// is much cheaper than [`Self::next_visible_at`].
     pub fn next_at(&self) -> Option<SimTime> {
         if self.is_running() {
             self.timeline.next_at()
@@ -283,7 +305,8 @@ impl Laboratory {
         }
     }
 
-    /// The time to go to as fast as possible, also while the clock stands.
+    /// Returns a time that the driver should advance to as fast as possible, even if the clock is
+    /// stopped.
     pub fn fast_forward_to(&self) -> Option<SimTime> {
         let is_replaying = self.replay.is_some() || self.comparison_lags();
         if is_replaying {
@@ -293,7 +316,8 @@ impl Laboratory {
         }
     }
 
-    /// After a change of the clock, returns once from which time on and how fast virtual time passes.
+    /// Returns the virtual time and the speed once after each change of the clock, so that the
+    /// driver can map wall time to virtual time again.
     pub fn take_clock_change(&mut self) -> Option<(SimTime, Speed)> {
         if !self.clock_changed {
             return None;
@@ -402,7 +426,7 @@ impl Laboratory {
         }
     }
 
-    /// Puts a fresh laboratory in place of this one. Waiting requests stay.
+    /// Replaces this laboratory with `fresh`, and keeps the deferred requests.
     fn replace_with(&mut self, fresh: Self) {
         let old = std::mem::replace(self, fresh);
         self.notification.number += old.notification.number;

@@ -1,11 +1,13 @@
-//! A saved session is a preset: the text of the original preset, with a script of every command at its exact moment.
+//! Saves a session as a preset. It is the text of the original preset, with a script that gives
+//! every command at its exact position.
 //!
 //! ```text
 //! preset's text  - script, expect, seed, keys, play  + seed, keys, script: [{at: 1.5s, step: 812, write: {…}}, …]
 //! ```
 //!
-//! A run follows from its scenario, seed and log (see [`Timeline`](laggard_run::Timeline)). So the encoder reads its own text
-//! again and compares these three. It refuses a session that would not replay identically.
+//! A run is determined by its scenario, seed and log (see [`Timeline`](laggard_run::Timeline)). The
+//! encoder therefore parses its own output and compares these three. It refuses a session that
+//! would not replay identically.
 
 mod script_encoder;
 
@@ -116,13 +118,14 @@ pub fn encode_session(
     Ok(text)
 }
 
-/// The step that gives a command, in one line of YAML without its braces; `None` if a preset cannot express it.
+/// Returns the step that gives a command as one line of YAML without braces, or `None` if a preset
+/// cannot express it.
 pub(crate) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> {
     let step = to_inline_yaml(&ScriptEncoder::of(scenario).step(command)?);
     Some(step.strip_prefix('{')?.strip_suffix('}')?.to_owned())
 }
 
-/// The last line of a saved session marks its end.
+/// Returns the line that marks the end of a saved session.
 fn last_line(end: RunPosition) -> String {
     step_line(
         end,
@@ -142,7 +145,7 @@ fn step_line(moment: RunPosition, step: StepConfig) -> String {
     format!("{INDENT}- {}\n", to_inline_yaml(&step))
 }
 
-/// True if the text of a session ends with its [`last_line`].
+/// Returns true if the text of a saved session ends with its end marker, and so is not truncated.
 pub fn is_complete(session: &str) -> bool {
     session.ends_with("}\n")
         && session
@@ -151,7 +154,8 @@ pub fn is_complete(session: &str) -> bool {
             .is_some_and(|line| line.contains(END_NOTE))
 }
 
-/// The beginning of a saved session: the preset without the settings in [`REPLACED`] and everything that belongs to them.
+/// Returns the part of a preset that a saved session keeps, which is everything but `script`,
+/// `expect`, `seed`, `keys` and `play`.
 pub fn session_world(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
@@ -168,7 +172,7 @@ pub fn session_world(text: &str) -> String {
         .to_owned()
 }
 
-/// Refuses a text that does not have the same world, seed and commands.
+/// Fails unless `text` parses to the same scenario, seed and commands.
 fn check_replay(
     text: &str,
     scenario: &Scenario,
@@ -202,7 +206,7 @@ fn check_replay(
     }
 }
 
-/// Compares everything that a run follows from, except seed and commands.
+/// Compares everything that determines a run, except the seed and the commands.
 fn is_same_world(a: &Scenario, b: &Scenario) -> bool {
     a.title == b.title
         && a.focus == b.focus
@@ -215,7 +219,8 @@ fn is_same_world(a: &Scenario, b: &Scenario) -> bool {
         && a.workload == b.workload
 }
 
-/// The step on a line of the text, counted from 1. The steps are the last lines.
+/// Returns the index of the step on a line of the text. Lines count from 1, and the steps come
+/// last.
 fn step_at_line(text: &str, line: usize) -> Option<usize> {
     let before: Vec<&str> = text.lines().take(line).collect();
     before
@@ -233,7 +238,8 @@ fn unsupported_command(logged: &LoggedCommand) -> EncodeSessionError {
     }
 }
 
-/// Refuses a command with a key, a value or a name that no preset can contain: the session could not be saved as one.
+/// Rejects a command with a key, value or name that a preset cannot contain, because the session
+/// could not be saved with it.
 pub(crate) fn check_texts(command: &Command) -> Result<(), CallError> {
     let is_plain = |text: &str| !text.chars().any(|c| c.is_control() || is_forbidden(c));
     let fits = |text: &str, limit: usize| is_plain(text) && text.chars().count() <= limit;

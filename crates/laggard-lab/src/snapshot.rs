@@ -1,8 +1,9 @@
-//! A snapshot: a copy of the run at one instant, and the state of the laboratory around it. The screen, the server and
-//! the exports ask it on their own threads. It computes an answer when the first of them asks.
+//! A snapshot is a copy of the run at one instant, together with the state of the laboratory. The
+//! screen, the server and the exports read it on their own threads. Most answers are computed when
+//! the first reader asks.
 //!
-//! The laboratory computes only event lines and consistency models ahead: they remember what the run has forgotten
-//! since. So a reader that skips snapshots misses none of them.
+//! Only the event lines and the consistency checks are computed in advance, because they cover
+//! operations that the run may forget. A reader that skips snapshots therefore misses none of them.
 
 pub(crate) mod cache;
 pub(crate) mod events;
@@ -53,17 +54,27 @@ use crate::{
     },
 };
 
+/// The state of a laboratory at one instant.
+///
+/// Fields of type [`LazyValue`] are computed on first use, and dereference to their value.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
+    /// A copy of the run, with its playhead at this instant.
     pub run: Arc<Timeline>,
     pub(crate) answers: Arc<Mutex<AnswerCache>>,
+    /// The scenario of the run.
     pub scenario: Arc<Scenario>,
+    /// The seed of the run.
     pub seed: Seed,
+    /// The replicas, clients, messages and partitions at the playhead.
     pub view: LazyValue<ClusterView>,
-    /// The key that the answers are about: the one that the script named last, or that of [`Self::with_focus`].
+    /// The key that the answers are about. It is the one that the script named last, unless
+    /// [`Self::with_focus`] has chosen another.
     pub focus: KeyId,
-    /// Grows whenever the script or another preset names a key. Then the screen goes to that key.
+    /// Increases whenever the script or a new preset names a key, which the screen then switches
+    /// to.
     pub focus_changes: u64,
+    /// How far the replicas agree on the focused key.
     pub convergence: LazyValue<ConvergenceStatus>,
     /// For each ring, all replicas in the order of preference for the focused key, and whether each holds it. Empty if
     /// no ring places keys.
@@ -72,50 +83,59 @@ pub struct Snapshot {
     pub delivery_previews: LazyValue<DeliveryPreviews>,
     /// Silently lost writes of all keys that are still remembered.
     pub losses: LazyValue<Vec<Loss>>,
+    /// The counts of operations and messages up to the playhead.
     pub tally: Tally,
     /// The newest operations and faults up to the playhead.
     pub operations: Arc<RunHistory>,
     /// The outcomes of the newest acknowledged writes.
     pub write_outcomes: LazyValue<BTreeMap<OperationId, WriteOutcome>>,
-    /// Messages dropped in the last moments, newest first.
+    /// The recently dropped messages, newest first.
     pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
-    /// Newest first.
+    /// The latest events as sentences, newest first.
     pub events: Arc<[EventLine]>,
+    /// The verdicts of the consistency checks on the newest operations.
     pub verdicts: LazyValue<Vec<PropertyVerdict>>,
-    /// The replica and the key that a request asked about, and the answer in sentences.
+    /// The replica and the key that the user has asked about.
     pub explained: Option<(NodeId, KeyId)>,
-    /// The explanation is about the latest anomaly, if there is one.
+    /// True if the explanation is about the latest anomaly instead, provided there is one.
     pub explains_latest: bool,
+    /// The answer to the user's question, in sentences.
     pub explanation: Explanation,
     /// The read that the script just judged, or that just ended.
     pub told_read: Option<ToldRead>,
     /// The commands that make all replicas agree, as far as the diagnosis has found them.
     pub convergence_plan: Option<RepairPlan>,
+    /// Whether the clock is running.
     pub clock: ClockState,
+    /// The speed that the user has chosen.
     pub speed: Speed,
     /// Virtual time per wall time, if the machine is too slow for `speed`.
     pub actual_speed: Option<f64>,
+    /// Whether the playhead is at the end of the run.
     pub playhead: Playhead,
-    /// The furthest position of this line.
+    /// The furthest position that this branch has reached.
     pub end: RunPosition,
     /// The number of commands in the log.
     pub commands: PlayheadCount<usize>,
+    /// The state of the script.
     pub script: ScriptView,
-    /// The goal of the lesson, if the user tries to reach it.
+    /// The user's attempt to reach the goal of the lesson, if there is one.
     pub goal_attempt: Option<GoalAttempt>,
     /// The awaited event or condition, in words.
     pub run_until: Option<String>,
-    /// The replay that everything else waits for, with its progress.
+    /// A description of the replay in progress, with its percentage.
     pub replay_status: Option<String>,
-    /// What became of the run before this one, if a changed preset has played it again.
+    /// The outcome of the reload that produced this run, if one did.
     pub reload_report: Option<Arc<ReloadReport>>,
-    /// A warning while a kill would lose something.
+    /// A warning for the user, as long as the journal cannot be written.
     pub journal_failure: Option<Arc<str>>,
     /// The anomaly that will stop the clock, if a breakpoint is set.
     pub breakpoint: Option<BreakpointTarget>,
+    /// The latest message for the user.
     pub notification: Notification,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
+    /// The recurrence curve of an anomaly, if a request asked for it.
     pub recurrence_curve: Option<RecurrenceCurve>,
 }
 
@@ -146,56 +166,75 @@ pub struct ClaimResult {
     pub holds: bool,
 }
 
+/// A second run at the same instant as the main run.
 #[derive(Debug, Clone)]
 pub struct Comparison {
+    /// The snapshot of the other run.
     pub other: Snapshot,
+    /// How the other run differs.
     pub kind: ComparisonKind,
-    /// The commands of the line that the other run has yet to give, because answers or awaited conditions come later there.
+    /// The number of commands that the other run has yet to repeat, because its answers or awaited
+    /// conditions come later.
     pub waiting: usize,
 }
 
+/// How the other run of a comparison differs from the main run.
 #[derive(Debug, Clone, PartialEq)]
 pub enum ComparisonKind {
+    /// The other run is another branch of the timeline.
     Branch {
         /// The last position that both runs share.
         fork_point: RunPosition,
-        /// Beyond its end the branch runs on without commands.
+        /// The end of the branch. Beyond it, the branch continues without commands.
         branch_end: RunPosition,
     },
+    /// The other run repeats the same commands with a changed setting or preset.
     Changed {
-        /// In words; `None` for a setting, because the screen reads it from each side.
+        /// A description of the change. It is `None` for a setting, which each run's snapshot
+        /// shows.
         change: Option<String>,
-        /// Commands of the line, before the playhead, that the other run refused, each with the reason.
+        /// The commands before the playhead that the other run refused, each with the reason.
         refused: Vec<String>,
     },
 }
 
+/// A message that the network has dropped.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DroppedMessage {
+    /// The sender.
     pub from: NodeId,
+    /// The intended receiver.
     pub to: NodeId,
+    /// The kind of the message.
     pub kind: MessageKind,
+    /// The time at which it was dropped.
     pub at: SimTime,
+    /// The reason why it was dropped.
     pub reason: DropReason,
 }
 
 /// Whether virtual time passes by itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ClockState {
+    /// Time passes at the chosen speed.
     Running,
+    /// Time passes only on request.
     Stopped,
 }
 
+/// Where the playhead is in the run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Playhead {
+    /// At the furthest position, so that new steps are simulated.
     AtEnd,
+    /// Before the end, after a rewind.
     InThePast,
 }
 
 /// How far the replicas of the focused key agree.
 #[derive(Debug, Clone)]
 pub struct ConvergenceStatus {
-    /// The different states with their replicas; the state with most replicas first.
+    /// The distinct states and the replicas that hold each, with the most common state first.
     pub groups: Vec<(KeyState, Vec<NodeId>)>,
     /// The number of replicas that hold the key.
     pub copies: usize,
@@ -203,21 +242,22 @@ pub struct ConvergenceStatus {
     pub stalest: Option<(NodeId, Staleness)>,
     /// The number of other keys on which replicas differ.
     pub other_keys_diverged: usize,
-    /// By replica: how far it is behind.
+    /// How far each replica is behind, or `None` for one that is not stale.
     pub staleness: Vec<Option<Staleness>>,
-    /// By replica: whether another replica holds a concurrent write.
+    /// For each replica, whether another replica holds a concurrent write.
     conflicts: Vec<bool>,
-    /// Writes that some replica took although their clients received an error.
+    /// The writes that a replica accepted although their clients received an error.
     pub unconfirmed: Vec<WriteId>,
 }
 
 /// The state of the preset's script.
 #[derive(Debug, Clone, Default)]
 pub struct ScriptView {
+    /// The number of steps in the script.
     pub steps: usize,
-    /// The next step, from 0; equal to `steps` at the end.
+    /// The index of the next step. At the end it equals `steps`.
     pub next: usize,
-    /// The number of steps performed on this line, also those after the playhead.
+    /// The number of steps performed on this branch, including those after the playhead.
     pub performed: usize,
     /// The number of sentences and questions in the script.
     pub prompt_counts: PlayheadCount<usize>,
@@ -227,20 +267,20 @@ pub struct ScriptView {
     pub focus: Option<StepFocus>,
     /// The event that the script awaits before its next sentence.
     pub waits_for: Option<String>,
-    /// The last sentence or question, while the playhead stands where the script said it.
+    /// The last prompt, as long as the playhead is at its position.
     pub said: Option<LessonPrompt>,
-    /// The last `judge` step, and the choice with which it has answered.
+    /// The index of the last `judge` step, and the choice that it found to be true.
     pub judged: Option<(usize, Arc<str>)>,
     /// The last claim, and whether it held.
     pub claim_result: Option<ClaimResult>,
-    /// The user has changed this run, so the sentences of the script may be wrong for it.
+    /// True if the user has changed this run, so that the script's sentences may be wrong for it.
     pub changed_by_user: bool,
     /// What phones may change at this moment.
     pub phones: PhoneAccess,
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
-/// The longest run that is repeated for the chart of one exported picture.
+/// The most steps that are simulated again for the chart of one exported image.
 const MAX_REPEATED_STEPS: u64 = 100_000;
 const MAX_WRITE_OUTCOMES: usize = 256;
 
@@ -252,6 +292,7 @@ impl ConvergenceStatus {
             .iter()
             .map(Option::is_some)
             .collect();
+
         let mut owners: Vec<NodeId> = simulation.owners(focus).collect();
         owners.sort();
         let mut groups: Vec<(KeyState, Vec<NodeId>)> = Vec::new();
@@ -263,9 +304,11 @@ impl ConvergenceStatus {
             }
         }
         groups.shared_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
+
         let stale = owners.iter().filter(|node| !conflicts[node.index()]);
         let stale = stale.filter_map(|node| Some((*node, staleness[node.index()].clone()?)));
         let stalest = stale.min_by_key(|(node, stale)| (stale.since, *node));
+
         let others = simulation.key_ids().filter(|key| *key != focus);
         let other_keys_diverged = others.filter(|key| timeline.ledger().differs(*key)).count();
         let unconfirmed = unconfirmed(timeline, focus);
@@ -280,10 +323,12 @@ impl ConvergenceStatus {
         }
     }
 
+    /// Returns true if all replicas of the key hold the same state.
     pub fn converged(&self) -> bool {
         self.groups.len() <= 1
     }
 
+    /// Returns `CONVERGED` or `DIVERGED`.
     pub fn word(&self) -> &'static str {
         if self.converged() {
             "CONVERGED"
@@ -294,7 +339,8 @@ impl ConvergenceStatus {
 }
 
 impl Snapshot {
-    /// Everything that follows from the timeline alone. The rest is as if the clock stood and no request had been made.
+    /// Returns a snapshot with everything that follows from the timeline alone. The other fields
+    /// are as if the clock were stopped and no request had been made.
     pub(crate) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
         let run = cache.copy_of(timeline);
         let focus = known_key(&run, focus);
@@ -347,7 +393,7 @@ impl Snapshot {
         }
     }
 
-    /// The same instant, with answers about another key.
+    /// Returns the same instant, with answers about another key.
     #[must_use]
     pub fn with_focus(&self, key: KeyId) -> Self {
         let run = &self.run;
@@ -370,7 +416,7 @@ impl Snapshot {
         }
     }
 
-    /// The key of this name; without one, the focused key.
+    /// Returns the key called `name`, or the focused key if there is none.
     pub fn key_or_focus(&self, name: &str) -> KeyId {
         self.view
             .keys
@@ -389,8 +435,8 @@ impl Snapshot {
             Some(_) => Detail::Samples,
             None => Detail::EveryStep,
         };
-        // The future decides which messages get a wire, so a picture without one follows a run that
-        // ends here.
+        // Which messages get a wire depends on the future. If the future is hidden, chart a run
+        // that ends at the playhead.
         let position = self.run.position();
         let hides_future = self.run.is_in_past() && !self.is_in_past();
         if hides_future && position.step <= MAX_REPEATED_STEPS && self.run.pruned().is_none() {
@@ -401,18 +447,23 @@ impl Snapshot {
         self.answers().chart.of(&self.run, self.focus, detail)
     }
 
-    /// The predicted staleness of reads of the focused key with the present settings, or why there is no prediction.
+    /// Returns the predicted staleness of reads of the focused key under the current settings, or
+    /// the reason why there is no prediction.
     pub fn forecast(&self) -> Arc<ForecastResult> {
         self.answers().forecasts.of(&self.run, self.focus)
     }
 
-    /// What a replica or a client knows of the focused key, or why nobody can tell.
+    /// Returns what a replica or a client knows about the focused key.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the simulation does not track the knowledge of replicas in this run.
     pub fn knowledge(&self, observer: Observer) -> Result<ObserverKnowledge, &'static str> {
         observer.check_knowledge(&self.run)?;
         Ok(observer.knowledge(&self.run, self.focus, &mut self.answers().knowledge))
     }
 
-    /// The number of lost writes by key, forgotten ones included.
+    /// Returns the number of lost writes for each key, including forgotten ones.
     pub fn lost_writes(&self) -> Vec<(KeyId, u64)> {
         self.run.ledger().lost_by_key(&self.losses)
     }
@@ -438,7 +489,7 @@ impl Snapshot {
         }
     }
 
-    /// The times at which branches leave this line, in order.
+    /// Returns the times at which other branches leave this one, in order.
     pub fn fork_points(&self) -> Vec<SimTime> {
         let branches = self.run.branches().iter();
         let mut times: Vec<_> = branches
@@ -448,7 +499,11 @@ impl Snapshot {
         times
     }
 
-    /// The commands before the playhead, for a replay from the beginning. Fails if the run has forgotten that.
+    /// Returns the commands before the playhead, for a replay from the beginning.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run has pruned its beginning.
     pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
         match self.run.pruned() {
             Some(pruned) => Err(pruned),
@@ -456,10 +511,12 @@ impl Snapshot {
         }
     }
 
+    /// Returns the zone of a replica, if the cluster has zones.
     pub fn zone_of(&self, node: NodeId) -> Option<ZoneId> {
         self.view.zones.get(node.index()).copied().flatten()
     }
 
+    /// Returns how a replica's value of the focused key compares with the acknowledged writes.
     pub fn freshness(&self, node: NodeId) -> ReplicaFreshness<'_> {
         match &self.convergence.staleness[node.index()] {
             _ if self.has_question() => ReplicaFreshness::Hidden,
@@ -469,7 +526,8 @@ impl Snapshot {
         }
     }
 
-    /// True if the replica lacks an acknowledged write of the focused key, also while a question hides that.
+    /// Returns true if the replica lacks an acknowledged write of the focused key, even while a
+    /// question hides that.
     pub fn is_stale(&self, node: NodeId) -> bool {
         self.convergence
             .staleness
@@ -482,11 +540,13 @@ impl Snapshot {
         matches!(self.script.said, Some(LessonPrompt::Question { .. }))
     }
 
-    /// The replica that holds the answer to the question: a later read asks it, or the next one asks it alone.
+    /// Returns the replica whose value would give away the answer to the current question. That is
+    /// the replica which a later read contacts, or which the next read contacts alone.
     pub fn hidden_replica(&self) -> Option<NodeId> {
         if !self.has_question() {
             return None;
         }
+
         let next = self.script.next;
         let (step, read, _) = answering_step(&self.scenario.script, next)?;
         let client = self.scenario.client(read.client)?;
@@ -496,6 +556,7 @@ impl Snapshot {
             .or(client.read_level)
             .unwrap_or(settings.read_level);
         let node = read.node.unwrap_or(client.node);
+
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
         let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
@@ -503,7 +564,7 @@ impl Snapshot {
             .then_some(node)
     }
 
-    /// The replica that has been stale for the longest time, unless a question hides it.
+    /// Returns the replica that has been stale for the longest time, unless a question hides it.
     pub fn stalest(&self) -> Option<&(NodeId, Staleness)> {
         if self.has_question() {
             return None;
@@ -511,7 +572,7 @@ impl Snapshot {
         self.convergence.stalest.as_ref()
     }
 
-    /// The same instant as if the run had come no further.
+    /// Returns the same instant as if the run ended at the playhead.
     #[must_use]
     pub fn without_future(self) -> Self {
         Self {
@@ -521,20 +582,23 @@ impl Snapshot {
         }
     }
 
-    /// The replica's vector of the focused key: every write that its value descends from, and the value's own.
+    /// Returns a replica's version vector for the focused key, which covers its value and all
+    /// ancestors.
     pub fn vector(&self, node: NodeId) -> VersionVector {
         self.view.replicas[node.index()].held[self.focus.index()].history()
     }
 
-    /// The precision in which lists show the times of events.
+    /// Returns the precision with which lists should show the times of events.
     pub fn time_precision(&self) -> TimePrecision {
         TimePrecision::of(self.events.iter().map(|event| event.at.at))
     }
 
+    /// Returns true if the clock is running.
     pub fn is_running(&self) -> bool {
         self.clock == ClockState::Running
     }
 
+    /// Returns the speed as text, such as `×10`, or `×3.50 of ×10` if the machine cannot keep up.
     pub fn speed_text(&self) -> String {
         match self.actual_speed {
             Some(actual) if actual < 10.0 => format!("×{actual:.2} of {}", self.speed),
@@ -543,25 +607,29 @@ impl Snapshot {
         }
     }
 
+    /// Returns true if the playhead is before the end of the run.
     pub fn is_in_past(&self) -> bool {
         self.playhead == Playhead::InThePast
     }
 
+    /// Returns the name of a replica.
     pub fn replica_name(&self, node: NodeId) -> &str {
-        // In vectors, a replica has another id for each of its disks.
+        // In version vectors, a replica has a different id for each of its disks.
         &self.view.replicas[node.index() % self.view.replicas.len()].name
     }
 
+    /// Returns the name of a key, or `?` if the run has no such key at the playhead.
     pub fn key_name(&self, key: KeyId) -> &str {
         self.view.keys.get(key.index()).map_or("?", |name| name)
     }
 
+    /// Returns the name of an entry in a version vector.
     pub fn actor_name(&self, actor: NodeId) -> String {
         self.scenario.actor_name(actor)
     }
 }
 
-/// The preset's own key stands in for a key that the run does not have at its playhead.
+/// Returns `key`, or the preset's own key if the run has no such key at its playhead.
 fn known_key(run: &Timeline, key: KeyId) -> KeyId {
     if key.index() < run.simulation().keys().len() {
         key
@@ -570,7 +638,7 @@ fn known_key(run: &Timeline, key: KeyId) -> KeyId {
     }
 }
 
-/// An answer that the run gives when the first reader asks.
+/// Returns a value that is computed from the run when it is first read.
 fn on_demand<T: Send + Sync + 'static>(
     run: &Arc<Timeline>,
     answer: impl Fn(&Timeline) -> T + Send + Sync + 'static,

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use serde_json::{Map, Value};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+/// Joins the texts of `parts` with `separator` between them.
 pub fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     parts
         .into_iter()
@@ -13,7 +14,8 @@ pub fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &str) -> 
         .join(separator)
 }
 
-/// Shortens text to `width` columns: a JSON object to its values first, then with an ellipsis at the end.
+/// Shortens text to `width` columns. A JSON object is first reduced to its values, and if that is
+/// not enough the text ends in `ellipsis`.
 pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
     let text = if text.width() <= width {
         text.into()
@@ -29,7 +31,7 @@ pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
     format!("{}{ellipsis}", &text[..fitting_bytes(&text, width - 1)])
 }
 
-/// The length in bytes of the longest beginning of `text` that has at most `width` columns.
+/// Returns the length in bytes of the longest prefix of `text` that has at most `width` columns.
 fn fitting_bytes(text: &str, width: usize) -> usize {
     let mut used = 0;
     let is_beyond = |c: char| {
@@ -39,7 +41,8 @@ fn fitting_bytes(text: &str, width: usize) -> usize {
     text.find(is_beyond).unwrap_or(text.len())
 }
 
-/// A value's text where there is little room: a JSON object shrinks to its values, `{"favorite_color":"green"}` to `green`.
+/// Reduces a JSON object to its values, such as `{"favorite_color":"green"}` to `green`. Other
+/// texts are returned unchanged.
 pub fn compact_value(text: &str) -> Cow<'_, str> {
     if !text.starts_with("{\"") {
         return text.into();
@@ -59,7 +62,7 @@ pub fn compact_value(text: &str) -> Cow<'_, str> {
         .into()
 }
 
-/// Escapes text for XML. Control characters, which XML 1.0 forbids, become blanks.
+/// Escapes text for XML. Control characters, which XML 1.0 forbids, become spaces.
 pub fn escape_xml(text: &str) -> String {
     let text = text.replace(
         |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'),

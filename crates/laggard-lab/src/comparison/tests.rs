@@ -1,4 +1,5 @@
-//! The other run: the same as the line where nothing differs, and the same whatever way the playhead came.
+//! Tests that the other run equals the main run where nothing differs, and that it does not depend
+//! on how the playhead got to its position.
 
 use laggard_run::CommandSource;
 use laggard_sim::{
@@ -13,7 +14,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// Every delay is the same, so that much happens in one instant.
+/// Returns a scenario with a fixed latency, so that many events fall on the same instant.
 fn scenario() -> Arc<Scenario> {
     let mut scenario = Scenario::with_replicas(3);
     scenario.network = Network::new(
@@ -42,7 +43,7 @@ fn write(value: u64) -> KeyOperation {
     }
 }
 
-/// What a run is, wherever it came from.
+/// Returns the state of a run as text, for comparing two runs.
 fn state(run: &Timeline) -> String {
     let view = run.simulation().view();
     let log: Vec<_> = run.log()[..run.applied_commands()]
@@ -92,7 +93,7 @@ fn action() -> impl Strategy<Value = UserAction> {
     ]
 }
 
-/// What is refused or has nowhere to go changes nothing: that is fine here.
+/// Performs one action. An action that is refused changes nothing, which these tests accept.
 fn perform(main: &mut Timeline, action: UserAction, number: u64) {
     let mut give = |command| {
         let _ = main.apply(command, CommandSource::Program);
@@ -156,8 +157,8 @@ proptest! {
         }
     }
 
-    /// A setting to what it is, a change that changes nothing: both sides are one run, to the step, also within an
-    /// instant.
+    /// If the changed setting has its old value, or the change has no effect, both runs are
+    /// identical at every step, even within one instant.
     #[test]
     fn where_nothing_differs_both_are_one_run(actions in prop::collection::vec(action(), 1..40), as_change in any::<bool>()) {
         let text = "title: Plain\ncluster: {replicas: [a, b, c]}\nnetwork: {latency: 500ms}\ndata: {x: 0}\n";
@@ -181,7 +182,8 @@ proptest! {
     }
 }
 
-/// Before the last instant the other side has made more steps than the line, by as many as the line has made within it.
+/// A corner case. Before the last instant the other run is ahead by exactly as many steps as the
+/// main run makes within that instant.
 #[test]
 fn commands_of_one_instant_stay_when_another_follows_them_there() {
     let scenario = scenario();
@@ -262,7 +264,7 @@ fn commands_that_the_other_run_refuses_are_reported() {
     let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
     perform(&mut main, UserAction::Write(0), 1);
     perform(&mut main, UserAction::Pass(300), 2);
-    // Ten times as fast, the message has come long ago.
+    // With a tenth of the latency, the message has already arrived in the other run.
     let message = main
         .simulation()
         .messages()

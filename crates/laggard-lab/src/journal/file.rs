@@ -1,5 +1,7 @@
-//! The files of journals. A process locks the journal that it writes, and the system unlocks it when the process ends. So a
-//! journal without a lock can be resumed, whichever process has the old process id now.
+//! Finds, creates and appends to journal files.
+//!
+//! A process locks the journal that it writes, and the system releases the lock when the process
+//! ends. Any journal without a lock can therefore be resumed.
 
 use std::{
     fs::{self, File, TryLockError},
@@ -10,8 +12,9 @@ use std::{
 use super::record::{JournalReadError, SavedRun, read_header};
 use crate::files::{create_private, state_folder};
 
+/// The file name extension of journals, without the dot.
 pub const JOURNAL_ENDING: &str = "journal";
-/// A new journal removes the ended ones beyond this number, the oldest first.
+/// The number of ended journals to keep. Older ones are removed when a new journal is created.
 const KEPT_JOURNALS: usize = 20;
 /// The file grows by this many spare bytes at a time.
 const RESERVE_STEP: u64 = 16 << 10;
@@ -23,27 +26,30 @@ pub struct JournalFolder(pub PathBuf);
 /// A journal that no process writes any more.
 #[derive(Debug, Clone)]
 pub struct EndedSession {
+    /// The path of the journal.
     pub path: PathBuf,
+    /// The title of the session's preset.
     pub title: String,
 }
 
-/// A locked journal.
+/// A journal file that this process has locked for writing.
 #[derive(Debug)]
 pub struct JournalFile {
     path: PathBuf,
     file: File,
-    /// The bytes of the records. Blanks without a line break may follow: see [`Self::reserve`].
+    /// The length of the records in bytes. Padding may follow them (see [`Self::reserve`]).
     length: u64,
     reserved: u64,
 }
 
 impl JournalFolder {
-    /// `None` if the system has no folder for state.
+    /// Returns the user's journal folder, or `None` if the system has no folder for state.
     pub fn of_user() -> Option<Self> {
         state_folder().map(Self)
     }
 
-    /// The session that ended last; with `preset`, the last one whose preset has this text.
+    /// Returns the session that ended last. With `preset`, only sessions whose preset has exactly
+    /// this text count.
     pub fn last_session(&self, preset: Option<&str>) -> Option<EndedSession> {
         self.journals().into_iter().find_map(|(_, path)| {
             let (header, _) = read_header(&mut BufReader::new(open_unlocked(&path).ok()?)).ok()?;
@@ -57,7 +63,7 @@ impl JournalFolder {
         })
     }
 
-    /// All journals with their numbers, the last written first.
+    /// Returns all journals with their numbers, most recently written first.
     fn journals(&self) -> Vec<(u64, PathBuf)> {
         let journal = |entry: fs::DirEntry| {
             let name = entry.file_name().into_string().ok()?;
@@ -84,7 +90,7 @@ impl JournalFolder {
             .collect()
     }
 
-    /// A new journal that begins with `text`. After an error no file stays.
+    /// Creates a journal that begins with `text`. On an error no file is left behind.
     pub(super) fn create(&self, text: &str) -> io::Result<JournalFile> {
         fs::create_dir_all(&self.0)?;
         let older = self.journals();
@@ -104,9 +110,11 @@ impl JournalFolder {
                 }
             }
         };
-        // A file system without locks still keeps the journal.
+
+        // If the file system has no locks, the journal is written without one.
         let _ = journal.file.lock();
         journal.append(text)?;
+
         for (_, path) in older
             .iter()
             .skip(KEPT_JOURNALS)
@@ -128,7 +136,12 @@ fn open_unlocked(path: &Path) -> io::Result<File> {
 }
 
 impl EndedSession {
-    /// Reads the journal, and locks it for further records. A damaged journal is copied first, because it loses its end.
+    /// Reads the journal and locks it for appending. A damaged journal is truncated, after a copy
+    /// has been saved with the extension `damaged`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if another process has the journal, or if [`SavedRun::read`] fails.
     pub fn open(&self) -> Result<(SavedRun, JournalFile), JournalReadError> {
         let file = open_unlocked(&self.path)?;
         let run = SavedRun::read(BufReader::new(&file))?;
@@ -147,7 +160,8 @@ impl EndedSession {
 }
 
 impl JournalFile {
-    /// After an error the next call must begin with the same text, because a part of it may be in the file.
+    /// Appends `text`. After an error, the next call must begin with the same text, because a part
+    /// of it may already be in the file.
     pub(super) fn append(&mut self, text: &str) -> io::Result<()> {
         self.write_at(self.length, text.as_bytes())?;
         self.length += text.len() as u64;
@@ -155,7 +169,8 @@ impl JournalFile {
         Ok(())
     }
 
-    /// Fills the file with blanks until the next `bytes` fit into it. Then a full disk cannot refuse them.
+    /// Pads the file with spaces until `bytes` more fit, so that writing them cannot fail on a full
+    /// disk.
     pub(super) fn reserve(&mut self, bytes: u64) -> io::Result<()> {
         let missing = (self.length + bytes).saturating_sub(self.reserved);
         if missing > 0 {

@@ -1,4 +1,5 @@
-//! The differences between two JSON documents, so that one vote does not repeat the whole class.
+//! Computes the differences between two JSON documents, so that the journal need not repeat the
+//! whole class for one vote.
 
 use serde_json::Value as Json;
 
@@ -35,7 +36,7 @@ pub(super) fn diff(
     }
 }
 
-/// `None` if the path leads nowhere.
+/// Applies a change, or returns `None` if its path does not exist.
 pub(super) fn apply(document: &mut Json, (path, value): JsonChange) -> Option<()> {
     let mut place = document;
     for name in path {

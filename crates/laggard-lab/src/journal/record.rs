@@ -1,4 +1,5 @@
-//! The records of a journal, and the run that they describe. A line is a checksum, a blank and a record in JSON.
+//! The records of a journal, and the run that they describe. Each line has a checksum, a space and
+//! a record in JSON.
 
 use std::{
     io::{self, BufRead},
@@ -19,7 +20,8 @@ use thiserror::Error;
 
 use super::json_patch::{self, JsonChange};
 
-/// The same seed and commands give the same run only in the same version.
+/// The version of this crate. The same seed and commands give the same run only in the same
+/// version.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -30,7 +32,7 @@ pub(super) enum JournalRecord {
     Command(LoggedCommand),
     /// After an undo or a new branch, only this number of the commands so far remain.
     Keep(usize),
-    /// The run has come this far.
+    /// The position that the run has reached.
     End(RunPosition),
     /// Changes of [`SavedRun::state`].
     State(Vec<JsonChange>),
@@ -40,12 +42,12 @@ pub(super) enum JournalRecord {
 pub(super) struct JournalHeader {
     version: String,
     pub(super) title: String,
-    /// The whole text, because its file may change.
+    /// The whole text of the preset, because its file may change.
     pub(super) preset: Arc<str>,
     seed: u64,
 }
 
-/// The parts of a session beside its commands.
+/// A part of a session's state other than its commands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum StatePart {
@@ -53,7 +55,7 @@ pub enum StatePart {
     Story,
     /// Participants, their secrets and their votes.
     Class,
-    /// The course and the votes by hand.
+    /// The progress in the course, and the votes that were counted by hand.
     Screen,
     /// The address and the access codes.
     Server,
@@ -69,7 +71,7 @@ impl StatePart {
 /// The contents of a journal.
 #[derive(Debug, Clone)]
 pub struct SavedRun {
-    /// With the seed of the run.
+    /// The scenario, with the seed of the run.
     pub scenario: Arc<Scenario>,
     pub(crate) commands: Vec<LoggedCommand>,
     pub(crate) end: RunPosition,
@@ -77,18 +79,24 @@ pub struct SavedRun {
     pub(super) state: Json,
     /// The number of bytes in the valid lines.
     pub(super) length: u64,
-    /// The first damaged line, counted from 1. The run ends before it. An incomplete last line is no damage.
+    /// The number of the first damaged line, from 1. The run ends before it. An incomplete last
+    /// line does not count as damage.
     pub(super) damaged_line: Option<usize>,
 }
 
+/// The reason why a journal cannot be read.
 #[derive(Debug, Error)]
 pub enum JournalReadError {
+    /// The file could not be opened or read.
     #[error("{0}")]
     Io(#[from] io::Error),
+    /// The first line is not a valid start record.
     #[error("it is no journal of a session, or its first line is damaged")]
     NoJournal,
+    /// The journal was written by this other version.
     #[error("laggard {0} has written it, and only that version repeats its run")]
     OtherVersion(String),
+    /// The preset in the journal is invalid. The field has the parser's message.
     #[error("its preset is not valid: {0}")]
     InvalidPreset(String),
 }
@@ -106,7 +114,7 @@ impl JournalRecord {
     }
 
     pub(super) fn append_to(&self, text: &mut String) {
-        // This cannot fail: all keys are text.
+        // Serializing cannot fail, because all map keys are strings.
         let json = serde_json::to_string(self).unwrap_or_default();
         text.extend([&checksum(json.as_bytes()), " ", &json, "\n"]);
     }
@@ -123,12 +131,13 @@ impl JournalRecord {
     }
 }
 
-/// FNV-1a with 32 bits, in hexadecimal.
+/// Returns the 32-bit FNV-1a hash in hexadecimal.
 fn checksum(bytes: &[u8]) -> String {
     format!("{:08x}", fnv1a_32(bytes))
 }
 
-/// The next line with its line break; empty at the end. A longer line than any record is cut short.
+/// Reads the next line with its line break, or nothing at the end. A line longer than any record is
+/// cut short.
 fn read_line(reader: &mut impl BufRead) -> io::Result<Vec<u8>> {
     const MAX_LINE: u64 = 16 << 20;
     let mut line = Vec::new();
@@ -136,7 +145,7 @@ fn read_line(reader: &mut impl BufRead) -> io::Result<Vec<u8>> {
     Ok(line)
 }
 
-/// The first record, and the bytes of its line.
+/// Reads the first record, and returns it with the length of its line in bytes.
 pub(super) fn read_header(
     reader: &mut impl BufRead,
 ) -> Result<(JournalHeader, u64), JournalReadError> {
@@ -152,7 +161,7 @@ pub(super) fn read_header(
     }
 }
 
-/// A journal with a run up to `end`, and without the secrets of a class.
+/// Returns the text of a journal for a run up to `end`. It has no class state, and thus no secrets.
 pub fn encode_journal(
     scenario: &Scenario,
     seed: Seed,
@@ -170,6 +179,10 @@ pub fn encode_journal(
 
 impl SavedRun {
     /// Reads a journal up to its end, or up to its first damaged line.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the first line is invalid, comes from another version or has an invalid preset.
     pub fn read(mut reader: impl BufRead) -> Result<Self, JournalReadError> {
         let (header, length) = read_header(&mut reader)?;
         let scenario = laggard_preset::parse("the journal", header.preset.as_bytes())
@@ -199,7 +212,7 @@ impl SavedRun {
         Ok(run)
     }
 
-    /// `None` if the record makes no sense here.
+    /// Applies a record, or returns `None` if it is invalid at this point.
     fn apply(&mut self, record: JournalRecord) -> Option<()> {
         let after = |last: &LoggedCommand| RunPosition {
             step: last.at.step.saturating_add(1),
@@ -225,18 +238,20 @@ impl SavedRun {
         Some(())
     }
 
+    /// Returns a warning for the user if the journal had a damaged line.
     pub fn damage_warning(&self) -> Option<String> {
         self.damaged_line.map(|line| {
             format!("line {line} of the journal is damaged: the session ends before it")
         })
     }
 
-    /// `None` if the session had no such part.
+    /// Returns a part of the saved state, or `None` if the session had no such part.
     pub fn state<T: DeserializeOwned>(&self, part: StatePart) -> Option<T> {
         T::deserialize(self.state.get(part.name())?).ok()
     }
 
-    /// The run as a saved session, whose script gives every command at its exact moment. Its text lacks the commands.
+    /// Converts the run to a scenario whose script gives every command at its exact position. The
+    /// scenario's `text` does not contain these commands.
     pub fn into_session(self) -> Result<Scenario, JournalReadError> {
         let keys: Vec<&str> = self.scenario.keys.iter().map(|key| &**key).collect();
         let changes = [
@@ -249,6 +264,7 @@ impl SavedRun {
             .scenario
             .with_changes(&changes)
             .map_err(|error| JournalReadError::InvalidPreset(error.to_string()))?;
+
         let commands = self
             .commands
             .into_iter()
@@ -264,6 +280,7 @@ impl SavedRun {
                 text: String::new(),
             }
         };
+
         let last = (self.end, StepAction::Pause(SimDuration::ZERO));
         Ok(Scenario {
             script: commands.chain([last]).enumerate().map(step).collect(),

@@ -23,14 +23,15 @@ use crate::{
     laboratory::StoryProgress,
 };
 
-/// More bytes than the records of one request need.
+/// An upper bound for the bytes that the records of one request need.
 const REQUEST_BYTES: usize = 16 << 10;
-/// While the clock runs and no client gets an answer, the journal notes the time this often.
+/// The interval at which the journal records the time while no client receives an answer.
 const END_INTERVAL: SimDuration = SimDuration::secs(1);
 
+/// Writes the journal of the actor's run. The default writer keeps no journal.
 #[derive(Debug, Default)]
 pub struct JournalWriter {
-    /// `None`: nothing is kept.
+    /// The folder for new journals, or `None` if no journal is kept.
     folder: Option<JournalFolder>,
     pub(crate) class: Arc<Classroom>,
     /// The state of the screen and of the server.
@@ -39,21 +40,21 @@ pub struct JournalWriter {
     run: u64,
     /// `None` until the run has something worth keeping.
     journal: Option<RunJournal>,
-    /// The file of the run before a reload. It goes when the present run is on the disk: else the saves of one hour would push
-    /// all other sessions out of the folder.
+    /// The journal of the run before a reload. It is removed once the current run is on disk, or
+    /// else an hour of editing would push all other sessions out of the folder.
     superseded: Option<JournalFile>,
     /// The journal that the laboratory is replaying.
     resuming: Option<(Arc<SavedRun>, JournalFile)>,
-    /// Why the journal lacks the last records: a warning for the user while a kill would lose something.
+    /// A warning for the user, as long as the latest records could not be written.
     pub(crate) failure: Option<Arc<str>>,
 }
 
-/// What the journal of the present run says, with the records that wait for the disk.
+/// The state that the current run's journal describes, and the records not yet written.
 #[derive(Debug, Default)]
 struct RunJournal {
     file: Option<JournalFile>,
     unwritten: String,
-    /// Forgotten commands count, too.
+    /// The number of recorded commands, including those that the timeline has pruned.
     commands: usize,
     end: RunPosition,
     /// The file has every command before this step.
@@ -62,11 +63,14 @@ struct RunJournal {
     unanswered: Vec<OperationId>,
     state: Json,
     story: StoryProgress,
-    /// The class, and the number of clients: a participant gets a client without a change of the class.
+    /// The last recorded class and number of clients. The number matters because a participant can
+    /// get a client without any change to the class.
     class: Option<(Arc<ClassState>, usize)>,
 }
 
 impl JournalWriter {
+    /// Returns a writer that records `class` and the run in `folder`. Without a folder it writes
+    /// nothing.
     pub fn new(folder: Option<JournalFolder>, class: Arc<Classroom>) -> Self {
         Self {
             folder,
@@ -87,7 +91,7 @@ impl JournalWriter {
         self.resuming = Some((run, file));
     }
 
-    /// Makes room on the disk for one more request. An error has the reason why there is none.
+    /// Reserves disk space for the records of one more request.
     pub(crate) fn reserve(&mut self, laboratory: &mut Laboratory) -> io::Result<()> {
         self.follow_run(laboratory);
         self.begin(laboratory);
@@ -131,7 +135,7 @@ impl JournalWriter {
         }
     }
 
-    /// False if the disk has refused the command at this position.
+    /// Returns false if the command at this position could not be written.
     pub(crate) fn has_kept(&self, command: RunPosition) -> bool {
         self.journal
             .as_ref()
@@ -148,6 +152,7 @@ impl JournalWriter {
         if self.run == laboratory.run_number {
             return;
         }
+
         let ended = self
             .journal
             .take()
@@ -159,14 +164,16 @@ impl JournalWriter {
             None
         };
         self.run = laboratory.run_number;
+
         let scenario = laboratory.timeline().simulation().scenario();
         let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
         else {
             return;
         };
+
         self.class
             .restore(run.state(StatePart::Class).unwrap_or_default());
-        // The screen sends its state again when it has taken over the saved one.
+        // The screen sends its state again after it has restored the saved one.
         self.parts.remove(&StatePart::Screen);
         let mut journal = RunJournal {
             file: Some(file),
@@ -204,6 +211,7 @@ impl JournalWriter {
         let Some(journal) = &mut self.journal else {
             return;
         };
+
         let timeline = laboratory.timeline();
         let has_changed_past = journal.record_commands(timeline, first_change);
         let end = timeline.end();
@@ -213,11 +221,13 @@ impl JournalWriter {
             journal.end = end;
             journal.push(&JournalRecord::End(end));
         }
+
         let story = laboratory.story_progress();
         if story != journal.story {
             journal.set_state(StatePart::Story, &story);
             journal.story = story;
         }
+
         let class = self.class.state();
         let clients = timeline.simulation().clients().len();
         if journal
@@ -230,8 +240,8 @@ impl JournalWriter {
         }
     }
 
-    /// Creates the file if there is none, then calls `action` with it and the records that it lacks. After an error the
-    /// warning names the `consequence`.
+    /// Creates the file if necessary, then calls `action` with it and the unwritten records. After
+    /// an error, the warning for the user names the `consequence`.
     fn write(
         &mut self,
         consequence: &str,
@@ -241,6 +251,7 @@ impl JournalWriter {
         let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else {
             return Ok(());
         };
+
         let file = match &mut journal.file {
             Some(file) => Ok(file),
             None => folder.create(&journal.unwritten).map(|file| {
@@ -252,9 +263,11 @@ impl JournalWriter {
             self.failure = None;
             return Ok(());
         };
+
         let why = describe_io_error(&error);
         let is_full = matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge);
-        // A read-only home or container never has room, and the laboratory must work there.
+        // In a read-only home or container the file can never be created, but the program must
+        // still work.
         let gives_up = journal.file.is_none() && !is_full;
         let consequence = if gives_up {
             "a kill would lose this session"
@@ -276,7 +289,7 @@ impl RunJournal {
         record.append_to(&mut self.unwritten);
     }
 
-    /// Returns true if earlier commands or the end of the line were taken back.
+    /// Records the new commands. Returns true if an undo or a new branch has changed the past.
     fn record_commands(&mut self, timeline: &Timeline, first_change: Option<usize>) -> bool {
         if let Some(kept) = first_change.filter(|kept| *kept < self.commands) {
             self.commands = kept;
@@ -297,7 +310,8 @@ impl RunJournal {
         first_change.is_some()
     }
 
-    /// True if a client has got an answer since the last call. A resumed run must not begin before that answer.
+    /// Returns true if a client has received an answer since the last call. A resumed run must not
+    /// start before that answer.
     fn take_answers(&mut self, timeline: &Timeline) -> bool {
         let before = self.unanswered.len();
         self.unanswered.retain(|op| {

@@ -1,4 +1,5 @@
-//! Which commands a challenge allows. The rules look at commands, not at their YAML, so they serve the screen and the grader.
+//! Decides which commands a challenge allows. The rules examine commands instead of YAML, so that
+//! the screen and the grader can share them.
 
 use laggard_sim::{
     action::{
@@ -10,7 +11,7 @@ use laggard_sim::{
 
 use crate::sentences::ForbiddenCommand;
 
-/// Any command passes if the scenario is no challenge.
+/// Fails if the scenario is a challenge that forbids `command`.
 pub(crate) fn check_command(
     scenario: &Scenario,
     command: &Command,
@@ -39,7 +40,7 @@ pub(crate) fn check_command(
     }
 }
 
-/// The action of the step that gives this command.
+/// Returns the name of the script action that gives this command.
 fn action_name(command: &Command) -> &'static str {
     match command {
         Command::Submit(operation) => operation.action.verb(),
@@ -63,7 +64,8 @@ fn action_name(command: &Command) -> &'static str {
     }
 }
 
-/// The first field with which an operation or a new client would override the settings of the challenge.
+/// Returns the first field with which an operation or a new client would override the settings of
+/// the challenge.
 fn forbidden_field(command: &Command) -> Option<&'static str> {
     match command {
         Command::Submit(ClientOperation { level: Some(_), .. }) => Some("level"),

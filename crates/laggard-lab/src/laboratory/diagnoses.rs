@@ -1,4 +1,4 @@
-//! The diagnoses under way. They advance in slices, so that requests never wait for them.
+//! The diagnoses in progress. They advance in slices, so that requests never wait for them.
 
 use std::sync::Arc;
 
@@ -58,9 +58,9 @@ struct ConvergenceDiagnosis {
 pub(super) struct ActiveDiagnoses {
     /// The replica and the key that the user asked about.
     pub(super) explained: Option<(NodeId, KeyId)>,
-    /// The latest anomaly takes the place of that replica, if there is one.
+    /// If true, the latest anomaly is explained instead of that replica, provided there is one.
     pub(super) explains_latest: bool,
-    /// The told read of the present moment. A question about its replica and its key is about that read.
+    /// The read that is being narrated. A question about its replica and key refers to this read.
     pub(super) told_read: Option<ToldRead>,
     subject: Option<SubjectDiagnosis>,
     convergence: Option<ConvergenceDiagnosis>,
@@ -77,7 +77,7 @@ impl ActiveDiagnoses {
         self.explains_latest = true;
     }
 
-    /// `None` also if the run lacks the replica or the key.
+    /// Returns what the user asked about, or `None` if the run has no such replica or key.
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
         let (node, key) = self.explained?;
         if self.explains_latest
@@ -111,7 +111,7 @@ impl ActiveDiagnoses {
             .filter(|read| Some((read.node, read.key)) == self.explained)
     }
 
-    /// Works for a slice on the question of the user, then on convergence.
+    /// Works for one slice on the user's question, and then on the plan for convergence.
     pub(super) fn advance(&mut self, timeline: &Timeline, clock: ClockState) {
         self.advance_subject(timeline, clock);
         if timeline.is_in_past() || timeline.simulation().converged() {
@@ -137,7 +137,7 @@ impl ActiveDiagnoses {
         self.convergence = Some(active);
     }
 
-    /// Works for a slice on the question of the user, while the clock stands.
+    /// Works for one slice on the user's question, but only while the clock is stopped.
     pub(super) fn advance_subject(&mut self, timeline: &Timeline, clock: ClockState) {
         let known = self.subject.take();
         if clock == ClockState::Stopped
@@ -164,7 +164,7 @@ impl ActiveDiagnoses {
         }
     }
 
-    /// The commands that make all replicas agree, once they are known.
+    /// Returns the commands that make all replicas agree, once they are known.
     pub(super) fn convergence_plan(&self) -> Option<RepairPlan> {
         self.convergence
             .as_ref()?

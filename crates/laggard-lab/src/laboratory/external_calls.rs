@@ -1,5 +1,6 @@
-//! A call from outside: one operation of a client, with a caller that waits for the answer. It is an ordinary command,
-//! so the log, the screen, undo and saved sessions contain it. Only the answer also goes to the caller.
+//! Calls from outside the laboratory. A call is one client operation whose caller waits for the
+//! answer. It is an ordinary command, so it appears in the log, on the screen and in saved
+//! sessions, and it can be undone.
 //!
 //! ```text
 //!   submit_call(call) ──► PendingCall ──► call_result(pending), after every advance ──► the operation, or a CallError
@@ -20,44 +21,52 @@ use crate::{
     saved::check_texts, sentences::CallError,
 };
 
+/// A client operation that is submitted from outside, for example over HTTP.
 #[derive(Debug, Clone)]
 pub struct ExternalCall {
-    /// Joins if no client has its name.
+    /// The client. It joins the cluster if no client has its name.
     pub client: ClientSpec,
-    /// The person behind the client. A client of the same name that belongs to another person leaves.
+    /// The clients of the participant who calls. A client of the same name that belongs to someone
+    /// else leaves.
     pub participant: Option<Arc<ParticipantClients>>,
-    /// `None`: the replica that the client's requests go to.
+    /// The replica to contact, or `None` to follow the client's routing.
     pub at: Option<NodeId>,
-    /// A write to an unknown key creates it.
+    /// The name of the key. A write to an unknown key creates it.
     pub key: Arc<str>,
+    /// The read, write or update to perform.
     pub action: KeyOperation,
-    /// `None`: the client's level, else the cluster's.
+    /// The consistency level, or `None` for that of the client or the cluster.
     pub level: Option<ConsistencyLevel>,
+    /// What the call does while the clock is paused.
     pub when_paused: PausedClockPolicy,
+    /// The source that the log shows for the command.
     pub cause: CommandSource,
+    /// The rights of the caller.
     pub caller: CallerKind,
 }
 
+/// The rights of the sender of a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallerKind {
     /// The presenter, or a program with the same rights.
     Presenter,
-    /// A participant, or anybody else with the code of the class. A story refuses these calls.
+    /// A participant, or anybody else with the join code. These calls are refused while a script
+    /// keeps phones to their own keys.
     Class,
 }
 
-/// What a call does while the clock stands.
+/// What a call does while the clock is paused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PausedClockPolicy {
-    /// It fails.
+    /// The call fails.
     Reject,
-    /// Its answer comes when the clock runs again.
+    /// The call is answered when the clock runs again.
     Wait,
-    /// Time passes for it, as fast as possible, until the answer is there.
+    /// Virtual time advances as fast as possible until the call is answered.
     Advance,
 }
 
-/// A call without an answer yet, by its command in the log.
+/// A call that has no answer yet, identified by its command in the log.
 #[derive(Debug)]
 pub(crate) struct PendingCall {
     logged: LoggedCommand,
@@ -69,7 +78,7 @@ impl PendingCall {
         self.when_paused == PausedClockPolicy::Advance
     }
 
-    /// The position of its command, unless that is a read.
+    /// Returns the position of the call's command, unless it is a read.
     pub(crate) fn write_position(&self) -> Option<RunPosition> {
         match &self.logged.command {
             Command::Submit(operation) if operation.action == KeyOperation::Read => None,
@@ -77,7 +86,7 @@ impl PendingCall {
         }
     }
 
-    /// Nothing will ever happen again, so the call must not wait.
+    /// Stops waiting, because the run has no more events.
     pub(crate) fn give_up(&mut self) {
         self.when_paused = PausedClockPolicy::Reject;
     }
@@ -158,7 +167,7 @@ impl Laboratory {
         })
     }
 
-    /// Answers at once, and changes nothing in the run.
+    /// Performs the call in a copy of the run, which answers at once.
     pub(crate) fn answer_from_copy(&mut self, call: CopyCall) -> Result<RunOperation, CallError> {
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
@@ -179,7 +188,7 @@ impl Laboratory {
         Ok(())
     }
 
-    /// Performs the next event, also while the clock stands. Returns false if there is none.
+    /// Performs the next event, even while the clock is paused. Returns false if there is none.
     pub(crate) fn run_next_event(&mut self) -> bool {
         let at = if self.replay.is_some() {
             Some(SimTime::ZERO)
@@ -192,7 +201,7 @@ impl Laboratory {
         true
     }
 
-    /// `None` while the answer can still come.
+    /// Returns the result of a call, or `None` if its answer may still arrive.
     pub(crate) fn call_result(
         &self,
         call: &PendingCall,
@@ -215,7 +224,7 @@ impl Laboratory {
         }
     }
 
-    /// Gives the commands in order, up to the first that is refused.
+    /// Applies the commands in order, and stops at the first that is refused.
     pub(super) fn apply_commands(
         &mut self,
         commands: Vec<Command>,

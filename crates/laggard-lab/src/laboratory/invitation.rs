@@ -1,5 +1,6 @@
-//! A replica is stale for a moment only, and a newcomer needs longer to find the keys. So after the first write the clock
-//! waits, shortly before the write reaches another replica.
+//! Invites a new user to make a stale read. A replica is stale only for a moment, and a newcomer
+//! needs longer to find the right key. After the first write, the clock therefore stops shortly
+//! before the write reaches another replica.
 
 use laggard_run::CommandSource;
 use laggard_sim::{KeyId, SimDuration, SimTime, action::Command};
@@ -8,7 +9,8 @@ use super::state::{Laboratory, StaleReadAction};
 use crate::{Speed, StatusMessage, snapshot::freshness::staleness};
 
 impl Laboratory {
-    /// Call it after a command. If that sent a write, the clock will wait when the first copy has come three quarters of its way.
+    /// Schedules the invitation after a command. If the command sent a write, the clock will stop
+    /// when the first message has covered three quarters of its way.
     pub(super) fn plan_invitation(&mut self) {
         self.stops.invitation_at = None;
         if self.is_newcomer() {
@@ -20,7 +22,7 @@ impl Laboratory {
         }
     }
 
-    /// Time must not pass beyond the invitation.
+    /// Limits `until`, so that time does not pass beyond the invitation.
     pub(super) fn limit_to_invitation(&self, until: SimTime) -> SimTime {
         match self.stops.invitation_at {
             Some(invitation) if self.is_newcomer() => invitation.min(until),
@@ -41,7 +43,7 @@ impl Laboratory {
         }
     }
 
-    /// The key of the first command. If that command has none, the preset's key.
+    /// Returns the key of the first command, or the preset's key if that command has none.
     fn first_key(&self) -> KeyId {
         match self.timeline.log().first().map(|logged| &logged.command) {
             Some(Command::Submit(operation)) => operation.key,
@@ -49,7 +51,8 @@ impl Laboratory {
         }
     }
 
-    /// True if the user has pressed one key that gave a command, and has left the clock alone.
+    /// Returns true if the user has given exactly one command by keyboard, and has not touched the
+    /// clock.
     fn is_newcomer(&self) -> bool {
         self.stops.stale_read_awaited == StaleReadAction::Invite
             && matches!(self.timeline.log(), [only] if matches!(only.cause, CommandSource::Key(_)))

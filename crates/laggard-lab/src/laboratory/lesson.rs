@@ -1,5 +1,6 @@
-//! The preset's script on a line that people travel. After a step back, the script repeats the same sentences at the
-//! same moments. After an undo of its command, it performs that step anew.
+//! Plays the preset's script on a timeline that can be rewound. After a rewind, the script repeats
+//! the same prompts at the same positions. After an undo of a step's command, it performs that step
+//! again.
 
 use std::{sync::Arc, time::Duration};
 
@@ -21,14 +22,15 @@ use crate::{
     class::participants::NAME_PREFIX, headless::describe_failure, sentences::step_text,
 };
 
-/// If the script awaits a time further away than this on the wall clock, the run goes there at once.
+/// If the script would wait longer than this in wall time, the run fast-forwards instead.
 const LONG_WAIT: Duration = Duration::from_secs(20);
-/// A class watches a lesson run for at most this long. A longer wait jumps to [`LEAD_IN`] before its end.
+/// The longest wait in a lesson, in wall time. A longer wait jumps to [`LEAD_IN`] before its end.
 const LONG_LESSON_WAIT: Duration = Duration::from_secs(5);
 const LEAD_IN: SimDuration = SimDuration::secs(1);
 
 impl PerformedStep {
-    /// True if it lies after the playhead. Another line has other steps, so only the time counts there.
+    /// Returns true if this step lies after the playhead. Step numbers differ between branches, so
+    /// only the time is compared there.
     fn is_ahead(&self, timeline: &Timeline) -> bool {
         let here = timeline.position();
         if self.generation == timeline.generation() {
@@ -40,7 +42,7 @@ impl PerformedStep {
 }
 
 impl Laboratory {
-    /// Adapts the script to a playhead that has travelled.
+    /// Updates the script's position after the playhead has moved.
     pub(super) fn sync_script_position(&mut self) {
         let before = self
             .performed_steps
@@ -48,13 +50,14 @@ impl Laboratory {
             .take_while(|step| !step.is_ahead(&self.timeline));
         self.steps_before_playhead = before.count();
         if self.timeline.is_in_past() {
-            // At this moment the present step may not have begun.
+            // The current step may not have begun yet at this position.
             self.runner.restart_step();
         }
         self.refresh_script_view();
     }
 
-    /// Counts the steps that time has passed by itself, but not those at this very moment.
+    /// Counts the steps that the playhead has passed while playing, except those at its exact
+    /// position.
     pub(super) fn skip_passed_steps(&mut self) {
         let here = self.timeline.position();
         let ahead = self.performed_steps.iter().skip(self.steps_before_playhead);
@@ -65,7 +68,7 @@ impl Laboratory {
     pub(super) fn advance_script(&mut self, advance: ScriptAdvance) {
         let is_lesson = self.scenario.lesson.is_some() && advance == ScriptAdvance::Sentence;
         if is_lesson || matches!(advance, ScriptAdvance::To(_)) {
-            // A lesson itself explains its stale reads.
+            // A lesson explains its stale reads itself.
             self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.script_advance = advance;
@@ -77,7 +80,7 @@ impl Laboratory {
 
     fn is_before_script(&self) -> bool {
         let applied = &self.timeline.log()[..self.timeline.applied_commands()];
-        // The user may have gone back to the beginning of a story, and given commands there.
+        // The user may have rewound to the beginning of the script, and given commands there.
         let is_own_run =
             self.script.next == 0 && !applied.is_empty() && applied.iter().all(is_by_user);
         (self.runner.next() == 0 || is_own_run)
@@ -86,7 +89,8 @@ impl Laboratory {
             && self.goal_attempt.is_none()
     }
 
-    /// A story is true of a run that begins with it, so the run begins anew. The user's own run becomes a branch.
+    /// Restarts the run, because a script's claims hold only for a run that begins with it. The
+    /// user's own run becomes a branch.
     fn restart_for_script(&mut self) {
         let log = self.timeline.log();
         let is_untouched = self.timeline.end() == RunPosition::default();
@@ -96,6 +100,7 @@ impl Laboratory {
         {
             return;
         }
+
         let has_commands = !log.is_empty();
         self.timeline.seek(RunPosition::default());
         if has_commands {
@@ -104,6 +109,7 @@ impl Laboratory {
         } else {
             self.timeline.truncate_future();
         }
+
         self.cache.forget_past();
         self.runner.go_to(0, SimTime::ZERO);
         self.performed_steps.clear();
@@ -114,8 +120,8 @@ impl Laboratory {
         self.set_clock(self.clock);
     }
 
-    /// Goes on to the next sentence or question. If the script is already on its way there, the run reaches the awaited
-    /// event as fast as possible.
+    /// Advances to the next prompt. If the script is already waiting for an event, the run
+    /// fast-forwards to that event.
     pub(super) fn next_sentence(&mut self) {
         if self.clock == ClockState::Running
             && let Some(awaited) = self.awaited_by_script()
@@ -126,14 +132,14 @@ impl Laboratory {
         }
     }
 
-    /// Goes on as fast as possible until this step comes next.
+    /// Performs the script as fast as possible until `step` is the next step.
     pub(super) fn run_script_to(&mut self, step: usize) {
         if self.script.next < step.min(self.script.steps) {
             self.advance_script(ScriptAdvance::To(step));
         }
     }
 
-    /// Goes back to the sentence or question before the present one, or to the beginning.
+    /// Goes back to the previous prompt, or to the beginning.
     pub(super) fn previous_sentence(&mut self) {
         self.run_until = None;
         self.skip_passed_steps();
@@ -163,8 +169,8 @@ impl Laboratory {
         }
     }
 
-    /// If the next steps lie in the future of the line, goes to their moments and shows them again. Returns false if
-    /// the script has to perform a new step.
+    /// Shows the next steps again if they were already performed and lie after the playhead.
+    /// Returns false if the script has to perform a new step.
     fn repeat_steps(&mut self) -> bool {
         self.skip_passed_steps();
         while self.repeat_next_step() {
@@ -201,7 +207,7 @@ impl Laboratory {
         true
     }
 
-    /// Shows the run that the present step compares with, or removes it.
+    /// Starts or ends the comparison that the current step asks for.
     fn update_lesson_comparison(&mut self) {
         let wanted = self
             .script
@@ -214,7 +220,7 @@ impl Laboratory {
         }
     }
 
-    /// A new branch begins at the playhead: the script goes on from there.
+    /// Forgets the performed steps after the playhead, because a new branch begins there.
     pub(super) fn forget_future(&mut self) {
         let before = self.steps_before_playhead;
         if let Some(next) = self.performed_steps.get(before) {
@@ -248,13 +254,15 @@ impl Laboratory {
 
     /// Returns true if the script may go on at once.
     fn perform_one_step(&mut self) -> bool {
-        // If the step is already under way, the clock has changed for it.
+        // If the step is already in progress, it has started the clock. Keep the state from before
+        // that.
         let clock_before = self
             .awaited_by_script()
             .map(|run_until| run_until.clock_after);
         if self.repeat_steps() {
             return false;
         }
+
         let was_in_past = self.timeline.is_in_past();
         let poll = self.runner.poll(&mut self.timeline);
         if self.follow_step_focus() {
@@ -325,7 +333,7 @@ impl Laboratory {
     fn finish_step(&mut self, result: StepResult) -> bool {
         let said = result.said.clone();
         if said.is_some() {
-            // The clock waits for the class: the sentence is true at this very instant.
+            // Stop the clock, because the prompt is only known to be true at this instant.
             self.script.said.clone_from(&said);
             self.said_at = self.timeline.position();
             self.stop();
@@ -374,7 +382,8 @@ impl Laboratory {
         goes_on && !self.check_stale_read() && self.script.next < self.script.steps
     }
 
-    /// True if the story comes to a sentence or question before it lets time pass. That stops the clock, too.
+    /// Returns true if the script reaches a prompt before any time passes. The prompt will stop the
+    /// clock.
     pub(super) fn is_prompt_imminent(&self) -> bool {
         let is_immediate = |step: &&ScriptStep| {
             matches!(step.timing, StepTiming::Next)
@@ -395,7 +404,7 @@ impl Laboratory {
             .filter(|run_until| run_until.by_script)
     }
 
-    /// The time to go to as fast as possible, if the user should not wait for the target.
+    /// Returns the time to fast-forward to, if the user should not have to wait for `target`.
     fn fast_forward_for(&self, target: &RunTarget) -> Option<SimTime> {
         let now = self.timeline.position().at;
         let limit = target.limit();
@@ -422,8 +431,9 @@ impl Laboratory {
         }
     }
 
-    /// The preset's setting applies from the first step of a story until its last sentence is gone. In a lesson it
-    /// applies to the last page and the goal, too.
+    /// Returns what phones may write now. The preset's setting applies from the first step of the
+    /// script until its last prompt is gone. In a lesson it also applies to the last page and the
+    /// goal.
     pub(super) fn phone_access(&self) -> PhoneAccess {
         let has_begun = self.runner.next() > 0 || self.awaited_by_script().is_some();
         let goes_on = self.runner.next() < self.scenario.script.len()
@@ -456,14 +466,18 @@ impl Laboratory {
         view
     }
 
-    /// A sentence may be true only at its own moment. It disappears when time or the script goes on, or when the user
-    /// does more than read. A question stays until its answer, also if the user gives commands.
+    /// Returns true if a prompt is still shown.
+    ///
+    /// A sentence may be true only at its own instant, so it disappears when time or the script
+    /// advances, or when the user does more than read. A question stays even if the user gives
+    /// commands.
     pub(super) fn still_says(&self, said: &LessonPrompt) -> bool {
         let here = self.timeline.position();
         let said_at = self.said_at;
         if here.at != said_at.at {
             return false;
         }
+
         let newest = self.timeline.log()[..self.timeline.applied_commands()]
             .iter()
             .rev();
@@ -505,7 +519,8 @@ fn is_read(command: &Command) -> bool {
     matches!(command, Command::Submit(operation) if operation.action == KeyOperation::Read)
 }
 
-/// True if the story is meant for this very run: the user has changed only settings, or a class shares it by phone.
+/// Returns true if the script should continue this run instead of restarting it. That is so if the
+/// user has only changed settings, or if a class shares the run by phone.
 fn is_prepared(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
     use Command::{Join, Set, SetClient, SetLink};
     let commands = || log.iter().map(|logged| &logged.command);

@@ -1,17 +1,18 @@
-//! The message that people see once after a request.
+//! The message that the user sees once after a request.
 
 pub use crate::sentences::StatusMessage;
 
-/// A new one has a larger number.
+/// The latest message for the user.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Notification {
+    /// A number that increases with each new notification.
     pub number: u64,
-    /// `None`: the earlier message no longer holds.
+    /// The message, or `None` if the previous message has been withdrawn.
     pub message: Option<StatusMessage>,
 }
 
 impl StatusMessage {
-    /// True if it says why the laboratory did not do as it was asked.
+    /// Returns true if the message says why a request was not carried out.
     pub fn is_error(&self) -> bool {
         !matches!(
             self,

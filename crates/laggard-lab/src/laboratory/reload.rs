@@ -1,5 +1,6 @@
-//! Plays the run again with a changed preset: its story up to the same step, and the commands of the user in between.
-//! A fresh laboratory does that beside the present one, which stays as it is until the end.
+//! Replays the run with a changed preset. The script runs up to the same step, with the user's
+//! commands in between. A fresh laboratory does this, and the current one stays unchanged until the
+//! replay is complete.
 
 mod command_translation;
 mod plan;
@@ -48,7 +49,8 @@ impl Laboratory {
         if self.timeline.pruned().is_none() {
             let steps = self.steps_on_branch();
             waypoints = self.script_waypoints(steps, scenario);
-            // After a switch to a branch, the log may have commands of steps that the story has taken back.
+            // After a switch to a branch, the log may contain commands of steps that the script has
+            // undone.
             let line_of = |step: usize| self.scenario.script[step].line;
             let mut lines: BTreeSet<usize> = steps
                 .iter()
@@ -61,7 +63,8 @@ impl Laboratory {
             let is_in_script = |logged| {
                 script_line(logged).is_some_and(|line| is_session || lines.contains(&line))
             };
-            // At one position, a command comes after the story and the playhead. The sort below is stable.
+            // At the same position, a command comes after the script's waypoints and the playhead,
+            // because the sort below is stable.
             let commands = self
                 .timeline
                 .log()
@@ -81,7 +84,7 @@ impl Laboratory {
         }
     }
 
-    /// The performed steps, up to the first whose command is on another branch.
+    /// Returns the performed steps up to the first one whose command is on another branch.
     fn steps_on_branch(&self) -> &[PerformedStep] {
         let lines: BTreeSet<usize> = self.timeline.log().iter().filter_map(script_line).collect();
         let is_on_branch = |performed: &&PerformedStep| {
@@ -159,7 +162,7 @@ impl Laboratory {
         waypoints
     }
 
-    /// Returns true if waypoints were left.
+    /// Performs one step of the reload. Returns false if all waypoints have been passed.
     pub(super) fn reload_step(&mut self, plan: &mut ReloadPlan) -> bool {
         let has_waypoint = plan.passed < plan.waypoints.len();
         if has_waypoint && !self.approach_waypoint(plan) {
@@ -168,7 +171,8 @@ impl Laboratory {
         has_waypoint
     }
 
-    /// Goes on by one event or one step of the script. Returns false once the run is at the next waypoint.
+    /// Advances by one event or one script step. Returns false once the run has reached the next
+    /// waypoint.
     fn approach_waypoint(&mut self, plan: &mut ReloadPlan) -> bool {
         let poll = if self.runner.next() < plan.script_end {
             Some(self.runner.poll(&mut self.timeline))
@@ -185,6 +189,7 @@ impl Laboratory {
             Some(RunnerPoll::Pending(target)) => Some(target),
             Some(RunnerPoll::Finished) | None => None,
         };
+
         let Waypoint { at, action } = &plan.waypoints[plan.passed];
         let moment = plan.shifted(*at);
         let waypoint = RunTarget::Moment(moment);
@@ -197,6 +202,7 @@ impl Laboratory {
             }
             _ => &waypoint,
         };
+
         let stop = match &awaited {
             Some(awaited @ (RunTarget::Time(_) | RunTarget::Moment(_))) => awaited.limit(),
             Some(awaited) => awaited
@@ -266,7 +272,7 @@ impl Laboratory {
             .map_err(|why| SkipReason::Refused(command_error_text(&why)))
     }
 
-    /// Brings the playhead, the story and the controls to where they are in `old`.
+    /// Restores the playhead, the script and the controls as they are in `old`.
     pub(super) fn finish_reload(&mut self, old: &Self, plan: ReloadPlan) {
         if self.scenario.is_saved_session() {
             self.runner = ScriptRunner::finished(Arc::clone(&self.scenario));
@@ -299,13 +305,14 @@ impl Laboratory {
         self.refresh_script_view();
     }
 
-    /// The clock, the stops, the lane and the comparison are as the user left them in `old`.
+    /// Copies the clock, the automatic stops and the comparison from `old`.
     fn take_over_controls(&mut self, old: &Self, script_end: usize) {
         self.speed = old.speed;
         self.chosen_clock = old.chosen_clock;
         self.script_advance = old.script_advance;
         self.stops.first_stale_read = old.stops.first_stale_read;
         self.step_result = None;
+
         let ledger = self.timeline.ledger();
         if ledger.tally.stale_reads == 0 {
             self.stops.stale_read_awaited = old.stops.stale_read_awaited;
@@ -317,10 +324,12 @@ impl Laboratory {
         if old.lesson_comparison.is_none() && self.lesson_comparison.is_none() {
             self.compare_with(old.comparison.as_ref().and_then(ComparisonRun::difference));
         }
+
         let Some(awaited) = old.awaited_by_script() else {
             return self.set_clock(old.clock);
         };
-        // The story was on its way to the next sentence. If the step is shorter now, it may be there.
+        // The script was advancing to the next prompt. If the step is shorter now, it may have
+        // arrived.
         let is_step_done = self.runner.next() >= script_end;
         self.set_clock(awaited.clock_after);
         if is_step_done && self.script_view().said.is_some() {

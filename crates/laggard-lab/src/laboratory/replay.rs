@@ -1,5 +1,7 @@
-//! An undo, a saved session or a journal replays commands, which can take as long as the session. The driver does it in slices.
-//! The laboratory stays as it is until the replay is complete, and for good if the user cancels.
+//! Replays commands for an undo, a saved session or a journal.
+//!
+//! This can take long, so the driver does it in slices. The laboratory stays unchanged until the
+//! replay is complete, so the user can cancel it.
 
 use std::sync::Arc;
 
@@ -53,7 +55,7 @@ impl Laboratory {
         more
     }
 
-    /// One step of a fresh laboratory. Returns true if more are left.
+    /// Performs one step of a replay in this fresh laboratory. Returns true if more are left.
     fn replay_step(&mut self, source: &mut ReplaySource) -> bool {
         if let Some(attempt) = &mut self.goal_attempt {
             attempt.check(&self.timeline);
@@ -88,10 +90,11 @@ impl Laboratory {
         true
     }
 
-    /// Gives the commands of a journal again, and lets the script repeat its steps between them.
+    /// Applies the commands of a journal again, and lets the script repeat its steps between them.
     fn journal_step(&mut self, replay: &mut JournalReplay) -> bool {
         let SavedRun { commands, end, .. } = &*replay.run;
-        // A step that was performed before an undo has a wrong number of events before it, but the right time.
+        // Compare by time, because a step from before an undo has the right time but a wrong step
+        // number.
         let step = replay
             .story
             .performed
@@ -101,7 +104,7 @@ impl Laboratory {
         match (self.timeline.replay_step(commands, target), step) {
             (Ok(true), _) => {}
             (Ok(false), Some((step, _))) => {
-                // The journal has given the command of the step already.
+                // The journal has already applied the step's command.
                 if let Some(result) = self.runner.repeat_step(*step, &self.timeline) {
                     self.finish_repeated_step(result);
                 }
@@ -125,7 +128,7 @@ impl Laboratory {
         true
     }
 
-    /// Puts the fresh laboratory in place of this one.
+    /// Replaces this laboratory with the one that has finished the replay.
     fn finish_replay(&mut self, mut fresh: Self, source: ReplaySource) {
         match source {
             ReplaySource::Session(failure) => {
@@ -143,14 +146,14 @@ impl Laboratory {
         self.replace_with(fresh);
     }
 
-    /// Brings the compared run towards the playhead. Returns true if it still lags.
+    /// Moves the compared run towards the playhead. Returns true if it still lags behind.
     pub(super) fn advance_comparison(&mut self, steps: usize) -> bool {
         let Some(comparison) = &mut self.comparison else {
             return false;
         };
         let lagged = comparison.lags;
         let lags = !comparison.follow(&self.timeline, steps);
-        // Time stood still while it lagged.
+        // The clock has waited for the other run, so it must be mapped to wall time again.
         self.clock_changed |= lagged && !lags;
         if !lags {
             self.stop_at_first_difference();
@@ -199,7 +202,7 @@ impl Laboratory {
         }
     }
 
-    /// The present replay and its progress.
+    /// Describes the replay in progress, with its percentage.
     pub(super) fn replay_status(&self) -> Option<String> {
         if let Some(comparison) = self
             .comparison
@@ -267,7 +270,7 @@ impl Laboratory {
         }
     }
 
-    /// The name of a command, and of its client if there are several.
+    /// Returns the name of a command, with that of its client if there are several clients.
     fn command_text(&self, command: &Command) -> String {
         let clients = self.timeline.simulation().clients();
         let client = match command {
@@ -281,8 +284,8 @@ impl Laboratory {
         }
     }
 
-    /// Opens another scenario. A saved session is replayed first, and then lies in the future of the playhead: it
-    /// happens again as time passes, and the user can travel in it.
+    /// Opens another scenario. A saved session is replayed first and then rewound, so that the user
+    /// can play it or jump to any point of it.
     pub(super) fn load(&mut self, scenario: Arc<Scenario>, start: LaboratoryOptions) {
         let fresh = Self::new(scenario, start);
         if fresh.scenario.is_saved_session() {
@@ -321,7 +324,7 @@ impl Laboratory {
         }
     }
 
-    /// Replays the run of a journal to its end, and stops the clock there. The story goes on where it was.
+    /// Replays a journal to its end, and stops the clock there. The script continues where it was.
     pub(crate) fn resume(&mut self, run: Arc<SavedRun>) {
         let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
         let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
@@ -351,7 +354,7 @@ impl Laboratory {
         self.goal_attempt = self.scenario.goal.clone().map(GoalAttempt::new);
     }
 
-    /// Begins the preset again, so that the user can try to reach its goal.
+    /// Restarts the preset, so that the user can try to reach its goal.
     pub(super) fn try_goal(&mut self) {
         let Some(goal) = self.scenario.goal.clone() else {
             return;

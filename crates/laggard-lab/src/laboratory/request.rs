@@ -1,4 +1,4 @@
-//! Everything that a screen, a line of text or another program can request from the laboratory.
+//! The requests that a screen, the line mode or another program can send to the laboratory.
 
 use std::sync::Arc;
 
@@ -11,73 +11,91 @@ use laggard_sim::{
 
 use crate::{CompareWith, Speed};
 
+/// A request for [`Laboratory::handle`](crate::Laboratory::handle).
 #[derive(Debug, Clone, strum::IntoStaticStr)]
 pub enum LaboratoryRequest {
-    /// Gives these commands at the present instant.
+    /// Applies these commands at the current instant.
     Execute(Vec<Command>, CommandSource),
+    /// Starts the clock.
     Play,
+    /// Stops the clock.
     Pause,
+    /// Sets how fast virtual time passes.
     SetSpeed(Speed),
     /// Pauses, and goes to the next visible event.
     Step,
+    /// Pauses, and goes back to the previous visible event.
     StepBack,
+    /// Moves the playhead to a position that the run has reached.
     Seek(RunPosition),
+    /// Moves the playhead to a time, and simulates up to it if necessary.
     SeekTime(SimTime),
+    /// Moves the playhead to the end of the run.
     ToEnd,
+    /// Removes the last command before the playhead, and replays the run without it.
     Undo,
+    /// Restores the command that was undone last.
     Redo,
-    /// Stops a long replay. Everything stays as it was before.
+    /// Cancels a long replay, and leaves everything as it was before.
     CancelReplay,
     /// Lets this much time pass, as fast as possible, and stops the clock there.
     Wait(SimDuration),
-    /// Plays until the condition holds, then pauses. Its description names every key but this one, which people look at.
+    /// Plays until the condition holds, then pauses. The key is the one on the screen, which the
+    /// description of the condition need not name.
     RunUntil(Condition, KeyId),
-    /// As [`Self::RunUntil`], but afterwards the clock is as the user last chose it.
+    /// Like [`Self::RunUntil`], but afterwards the clock is as the user last set it.
     RunThrough(Condition),
     /// Plays until the event comes, then stops the clock.
     RunTo(AwaitedEvent),
-    /// Runs as fast as possible until the next anomaly of this kind, or of any. The limit is [`ANOMALY_SEARCH_LIMIT`].
+    /// Runs as fast as possible until the next anomaly of this kind, or of any kind. It gives up
+    /// after a limited span of virtual time.
     SearchAnomaly(Option<AnomalyKind>),
-    /// Goes to the next known anomaly; without one, searches for it.
+    /// Goes to the next known anomaly, or searches for one if none is known.
     NextAnomaly,
     /// Goes to an anomaly and describes it.
     SeekAnomaly(RunPosition),
+    /// Goes back to the previous anomaly.
     PreviousAnomaly,
     /// Plays, and stops the clock at the next anomaly of this kind, or of any.
     SetBreakpoint(Option<AnomalyKind>),
+    /// Removes the breakpoint.
     ClearBreakpoint,
     /// Performs the next step of the script.
     NextStep,
-    /// Goes on to the next sentence or question of the script. If the script is on its way there, the rest is fast.
+    /// Advances to the script's next prompt. If the script is already advancing, it fast-forwards.
     NextSentence,
-    /// Begins the preset again, so that the user can try to reach the goal of the lesson or the challenge.
+    /// Restarts the preset, so that the user can try to reach the goal of the lesson or the
+    /// challenge.
     Try,
+    /// Goes back to the script's previous prompt.
     PreviousSentence,
-    /// Performs the script as fast as possible until this step comes next.
+    /// Performs the script as fast as possible until this step is next.
     RunScriptTo(usize),
-    /// Goes to a branch, by its index.
+    /// Switches to the branch with this index.
     Switch(usize),
-    /// Tries what would help this replica with this key, and explains it in every snapshot; or none.
+    /// Explains the state of this key at this replica in every snapshot, and tries what would help.
+    /// `None` ends the explanation.
     Explain(Option<(NodeId, KeyId)>),
-    /// As [`Self::Explain`], but explains the latest anomaly whenever there is one.
+    /// Like [`Self::Explain`], but explains the latest anomaly whenever there is one.
     ExplainLatest(NodeId, KeyId),
-    /// Plays the changes of the present explanation under many seeds.
+    /// Tests the fixes of the current explanation with many seeds.
     TryCures,
-    /// Finds out when the explained anomaly was decided, or else the last one; or ends that.
+    /// Starts or ends the recurrence curve, which shows when the explained or last anomaly became
+    /// likely.
     ToggleRecurrenceCurve,
-    /// Shows another run beside the line, or none.
+    /// Shows another run beside the main run. `None` ends the comparison.
     Comparison(Option<CompareWith>),
-    /// Publishes a snapshot, for an animation between two events.
+    /// Does nothing but publish a snapshot, for an animation between two events.
     Frame,
     /// Opens another scenario.
     Load(Arc<Scenario>, Seed),
-    /// Plays the run again with a changed preset, up to the same step of its story or the same time.
+    /// Replays the run with a changed preset, up to the same script step or the same time.
     #[cfg(feature = "reload")]
     Reload(Arc<Scenario>, Seed),
 }
 
 impl LaboratoryRequest {
-    /// False if it changes only the contents of snapshots.
+    /// Returns false if the request changes only the contents of snapshots.
     pub(crate) fn changes_the_run(&self) -> bool {
         use LaboratoryRequest::{
             CancelReplay, Explain, ExplainLatest, Frame, ToggleRecurrenceCurve, TryCures,

@@ -1,4 +1,4 @@
-//! The luck curve of an anomaly, which advances in slices.
+//! Computes the recurrence curve of an anomaly in slices.
 
 use super::state::Laboratory;
 use crate::{StatusMessage, diagnosis::RecurrenceSurvey};
@@ -6,7 +6,7 @@ use crate::{StatusMessage, diagnosis::RecurrenceSurvey};
 const SURVEY_SLICE: usize = 10_000;
 
 impl Laboratory {
-    /// Completes the curve.
+    /// Completes the recurrence curve, if one has been requested.
     pub fn finish_lanes(&mut self) {
         self.advance_survey();
         while self.has_unfinished_survey() {
@@ -14,7 +14,8 @@ impl Laboratory {
         }
     }
 
-    /// Starts the curve of the explained anomaly, else of the last one. Ends a curve, unless another anomaly is explained.
+    /// Starts the curve of the explained anomaly, or else of the last one. An existing curve is
+    /// ended instead, unless another anomaly is being explained.
     pub(super) fn toggle_recurrence_survey(&mut self) {
         let explained = self.diagnoses.explained_anomaly(&self.timeline);
         if let Some(survey) = self.survey.take()

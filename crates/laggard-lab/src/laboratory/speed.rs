@@ -4,40 +4,45 @@ use std::{fmt, time::Duration};
 
 use laggard_sim::SimDuration;
 
-/// Virtual time per wall time, from ×1/1000 to ×1000: an index into [`FACTORS`], negative for slow motion.
+/// The ratio of virtual time to wall time, in fixed stages from ×1/1000 to ×1000.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Speed(i8);
 
+/// The stages of [`Speed`], which holds an index into this list. A negative index means slow
+/// motion.
 const FACTORS: [u32; 11] = [1, 2, 4, 5, 10, 20, 50, 100, 200, 500, 1000];
 const MAX_INDEX: i8 = 10;
 
 impl Speed {
+    /// Virtual time passes as fast as wall time.
     pub const NORMAL: Self = Self(0);
 
+    /// Returns the next faster stage, or the same one at the limit.
     #[must_use]
     pub fn faster(self) -> Self {
         Self((self.0 + 1).min(MAX_INDEX))
     }
 
+    /// Returns the next slower stage, or the same one at the limit.
     #[must_use]
     pub fn slower(self) -> Self {
         Self((self.0 - 1).max(-MAX_INDEX))
     }
 
-    /// Virtual time and wall time of the ratio.
+    /// Returns the ratio as its parts of virtual time and wall time.
     fn parts(self) -> (u32, u32) {
         let factor = FACTORS[usize::from(self.0.unsigned_abs())];
         if self.0 < 0 { (1, factor) } else { (factor, 1) }
     }
 
-    /// The virtual time that passes in `wall`.
+    /// Returns the virtual time that passes in `wall`.
     pub fn virtual_span(self, wall: Duration) -> SimDuration {
         let (virtual_part, wall_part) = self.parts();
         let nanos = wall.as_nanos() * u128::from(virtual_part) / u128::from(wall_part);
         SimDuration(u64::try_from(nanos).unwrap_or(u64::MAX / 4))
     }
 
-    /// The wall time in which `span` passes, rounded up.
+    /// Returns the wall time in which `span` passes, rounded up.
     pub fn wall_duration(self, span: SimDuration) -> Duration {
         let (virtual_part, wall_part) = self.parts();
         let nanos = (u128::from(span.0) * u128::from(wall_part)).div_ceil(u128::from(virtual_part));

@@ -1,4 +1,4 @@
-//! The state of a laboratory, and the changes of it that all its parts need.
+//! The state of a laboratory, and the basic operations that all its modules share.
 
 use std::sync::Arc;
 
@@ -23,25 +23,32 @@ use crate::{
 /// What the first stale read does to the clock. Unless it is ignored, a lost write stops the clock too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StaleReadAction {
-    /// As `Pause`. The clock also waits after a first write by hand, so that the user has time for a stale read.
+    /// Like `Pause`, but the clock also stops after the user's first write, so that there is time
+    /// to make a stale read.
     Invite,
+    /// The clock stops.
     Pause,
+    /// The clock keeps running.
     Ignore,
 }
 
+/// The initial settings of a [`Laboratory`].
 #[derive(Debug, Clone, Copy)]
 pub struct LaboratoryOptions {
+    /// The seed of the run.
     pub seed: Seed,
+    /// What the first stale read does to the clock.
     pub first_stale_read: StaleReadAction,
+    /// Whether the clock runs at the start.
     pub clock: ClockState,
 }
 
-/// An event, a condition or a time that the run goes on for.
+/// An event, a condition or a time that the run is waiting for.
 #[derive(Debug, Clone)]
 pub(super) struct RunUntil {
     pub(super) target: RunTarget,
     pub(super) description: String,
-    /// The script awaits it, and performs its next step then.
+    /// True if the script is waiting, and will perform its next step afterwards.
     pub(super) by_script: bool,
     pub(super) clock_after: ClockState,
 }
@@ -49,9 +56,9 @@ pub(super) struct RunUntil {
 /// Stops the clock at the next anomaly.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Breakpoint {
-    /// `None`: any anomaly.
+    /// The kind of anomaly, or `None` for any kind.
     pub(super) kind: Option<AnomalyKind>,
-    /// The number of anomalies before it.
+    /// The number of anomalies when the breakpoint was set.
     pub(super) count: u64,
 }
 
@@ -85,8 +92,9 @@ pub(super) struct PerformedStep {
     /// See [`StepResult::began`].
     pub(super) began: RunPosition,
     pub(super) has_failed: bool,
-    /// The playhead after the step, and the number of its line.
+    /// The playhead after the step.
     pub(super) at: RunPosition,
+    /// The generation of the timeline to which `at` refers.
     pub(super) generation: u64,
     pub(super) view: ScriptView,
 }
@@ -94,13 +102,14 @@ pub(super) struct PerformedStep {
 #[derive(Debug)]
 pub(super) enum PendingReplay {
     Line(Box<TimelineRewrite>),
-    /// A fresh laboratory replays a run, and then takes the place of the present one.
+    /// A fresh laboratory replays a run, and then replaces the current one.
     Fresh(Box<Laboratory>, ReplaySource),
 }
 
 #[derive(Debug)]
 pub(super) enum ReplaySource {
-    /// The script of a saved session; with the first step that could not be repeated.
+    /// The script of a saved session. The field describes the first step that could not be
+    /// repeated.
     Session(Option<String>),
     Journal(JournalReplay),
     /// The present run with a changed preset.
@@ -112,17 +121,17 @@ pub(super) enum ReplaySource {
 pub(super) struct JournalReplay {
     pub(super) run: Arc<SavedRun>,
     pub(super) story: StoryProgress,
-    /// The number of steps of the story that were repeated so far.
+    /// The number of script steps that have been repeated so far.
     pub(super) steps: usize,
 }
 
-/// How far the script has come, for a journal.
+/// The progress of the script, as a journal records it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct StoryProgress {
     /// Each performed step, with the playhead after it.
     pub(crate) performed: Vec<(usize, RunPosition)>,
     pub(super) position: ScriptPosition,
-    /// The user tries to reach the goal of the lesson.
+    /// True if the user is trying to reach the goal of the lesson.
     pub(super) is_attempt: bool,
 }
 
@@ -203,10 +212,11 @@ pub(super) struct AutomaticStops {
     pub(super) invitation_at: Option<SimTime>,
 }
 
-/// Takes a few hundredths of a second.
+/// The number of steps in one slice of a replay, which take a few hundredths of a second.
 const REPLAY_SLICE: usize = 10_000;
 
 impl Laboratory {
+    /// Returns a laboratory at the beginning of a run of `scenario`.
     pub fn new(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
         let mut laboratory = Self {
             timeline: Timeline::new(Arc::clone(&scenario), start.seed),
@@ -253,12 +263,13 @@ impl Laboratory {
         laboratory
     }
 
-    /// As [`Self::new`], but a saved session is replayed first. Then it happens again as time passes.
+    /// Like [`Self::new`], but a saved session is replayed first and then rewound, ready to be
+    /// played.
     pub fn opened(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
         Self::open(scenario, start, None)
     }
 
-    /// As [`Self::opened`], but long replays are done in slices.
+    /// Like [`Self::opened`], but long replays are done in slices.
     pub(crate) fn in_slices(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
         Self::open(scenario, start, Some(REPLAY_SLICE))
     }
@@ -296,7 +307,7 @@ impl Laboratory {
         self.set_clock(ClockState::Running);
     }
 
-    /// As [`Self::stop`], and the awaited event will not start the clock again.
+    /// Stops the clock, and keeps the awaited event from starting it again.
     pub(super) fn pause(&mut self) {
         self.chosen_clock = ClockState::Stopped;
         if let Some(run_until) = &mut self.run_until {

@@ -1,4 +1,5 @@
-//! What takes long is done in slices, can be stopped, and comes to the same; what is forgotten is told.
+//! Tests that long replays run in slices, can be cancelled, and give the same result as unsliced
+//! ones.
 
 use std::sync::Arc;
 
@@ -49,7 +50,7 @@ fn sliced() -> Laboratory {
     laboratory
 }
 
-/// A write early on, then more than is played at once.
+/// Writes once, and then runs for more steps than fit into one slice.
 fn busy(mut laboratory: Laboratory) -> Laboratory {
     drop(laboratory.handle(write("early")));
     drop(laboratory.handle(LaboratoryRequest::Wait(SimDuration::secs(5))));
@@ -62,7 +63,7 @@ fn busy(mut laboratory: Laboratory) -> Laboratory {
     laboratory
 }
 
-/// As the actor does it: gives how many slices it took.
+/// Drives the laboratory as the actor does, and returns the number of slices that this took.
 fn driven(laboratory: &mut Laboratory) -> usize {
     let mut slices = 0;
     while let Some(time) = laboratory.fast_forward_to() {

@@ -1,4 +1,4 @@
-//! Finds the read that the present sentence of the script is about.
+//! Finds the read that the script's current sentence is about.
 
 use laggard_run::{
     CommandSource,
@@ -13,7 +13,8 @@ use super::state::{Laboratory, PerformedStep};
 use crate::ToldRead;
 
 impl Laboratory {
-    /// The read that the script just judged, else the one that just ended. A question is about a read to come.
+    /// Returns the read that the script has just judged, or else the one that has just ended. There
+    /// is none during a question, which is about a future read.
     pub(super) fn told_read(&self) -> Option<ToldRead> {
         let commands = &self.timeline.log()[..self.timeline.applied_commands()];
         let is_by_script = commands
@@ -29,6 +30,7 @@ impl Laboratory {
             Some(LessonPrompt::Text(_)) => self.judged_read(),
             None => None,
         };
+
         let judged = judged.map(|read| ToldRead {
             is_judged: true,
             ..read
@@ -36,7 +38,8 @@ impl Laboratory {
         judged.or_else(|| ToldRead::newest(&self.timeline))
     }
 
-    /// The answer to a question since the sentence before the present one, else the last read if a claim judges it.
+    /// Returns the read that answered a question since the previous prompt, or else the last read
+    /// if a claim refers to it.
     fn judged_read(&self) -> Option<ToldRead> {
         let step = |performed: &PerformedStep| &self.scenario.script[performed.step];
         let (sentence, earlier) = self
@@ -58,6 +61,7 @@ impl Laboratory {
                 }
             )
         };
+
         let Some(answer) = recent().find(is_answer) else {
             let claims = recent()
                 .chain([sentence])
@@ -71,6 +75,7 @@ impl Laboratory {
             let last = self.timeline.ledger().last_read.as_ref()?;
             return ToldRead::of(&self.timeline, last.op);
         };
+
         let client = submitted(step(answer))?.client;
         let read = self
             .timeline

@@ -1,4 +1,4 @@
-//! Moves the playhead, from anomaly to anomaly too, and runs on until an awaited event has come.
+//! Moves the playhead, jumps between anomalies, and runs until an awaited event happens.
 
 use std::{mem, sync::Arc};
 
@@ -27,7 +27,7 @@ impl Laboratory {
         self.finish_travel();
     }
 
-    /// The playhead has moved: the clock stops, and nothing is awaited any more.
+    /// Stops the clock and cancels any wait, after the playhead has moved.
     pub(super) fn finish_travel(&mut self) {
         self.run_until = None;
         self.take_new_loss();
@@ -48,7 +48,7 @@ impl Laboratory {
         });
     }
 
-    /// Goes to a position, but no further than the line has been run.
+    /// Goes to a position, but not beyond the end of the run.
     pub(super) fn seek(&mut self, to: RunPosition) {
         self.travel(|timeline| {
             timeline.seek(to.min(timeline.end()));
@@ -57,7 +57,7 @@ impl Laboratory {
     }
 
     pub(super) fn seek_end(&mut self) {
-        // A saved session no longer plays by itself there.
+        // Withdraw the message that says that the saved session will play.
         if self.notification.message == Some(StatusMessage::SavedSession) {
             self.notification.message = None;
             self.notification.number += 1;
@@ -65,7 +65,7 @@ impl Laboratory {
         self.seek(self.timeline.end());
     }
 
-    /// Goes to a time. Beyond the end of the line, it runs on in slices.
+    /// Goes to a time. Beyond the end of the run, it fast-forwards in slices.
     pub(super) fn seek_time(&mut self, time: SimTime) {
         let end = self.timeline.end().at;
         self.travel(|timeline| {
@@ -136,7 +136,7 @@ impl Laboratory {
 
     /// Describes the anomalies of the step that ended at this position.
     fn report_anomalies_at(&mut self, at: RunPosition) {
-        // The user knows of stale reads now: the clock need not stop for the first one.
+        // The user has now seen a stale read, so the clock need not stop for the first one.
         if self.timeline.ledger().tally.stale_reads > 0 {
             self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
@@ -226,7 +226,7 @@ impl Laboratory {
         }
     }
 
-    /// True if the awaited event has come, false if it can no longer come.
+    /// Returns whether the awaited event has happened, or `None` while that is still open.
     fn awaited_result(&self) -> Option<bool> {
         self.run_until
             .as_ref()
@@ -246,7 +246,7 @@ impl Laboratory {
             return true;
         }
         if self.fast_forward_to.is_some() {
-            // The story must not stop later for a stale read that it has hurried past.
+            // The script must not stop later for a stale read that it has fast-forwarded past.
             if self.awaited_by_script().is_some() {
                 self.take_first_stale_read();
             }
@@ -275,14 +275,16 @@ impl Laboratory {
                 .any(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
     }
 
-    /// A story tells its own losses, and a workload may lose a write in every second.
+    /// Returns true if a lost write should stop the clock. A script narrates its own losses, and a
+    /// workload may lose a write every second.
     fn stops_at_loss(&self) -> bool {
         self.stops.first_stale_read != StaleReadAction::Ignore
             && self.awaited_by_script().is_none()
             && !self.timeline.simulation().workload_running()
     }
 
-    /// Stops the clock and returns true at the first stale read, unless the story is about to stop it.
+    /// Stops the clock and returns true at the first stale read, unless the script is about to stop
+    /// it.
     pub(super) fn check_stale_read(&mut self) -> bool {
         let stops = self.take_first_stale_read() && !self.is_prompt_imminent();
         if stops {
@@ -292,14 +294,15 @@ impl Laboratory {
         stops
     }
 
-    /// True once, after the first stale read.
+    /// Returns true exactly once, after the first stale read.
     fn take_first_stale_read(&mut self) -> bool {
         self.timeline.ledger().tally.stale_reads > 0
             && mem::replace(&mut self.stops.stale_read_awaited, StaleReadAction::Ignore)
                 != StaleReadAction::Ignore
     }
 
-    /// If the awaited event has come or can no longer come, reports it or goes on with the script.
+    /// If the awaited event has happened or can no longer happen, reports that or continues the
+    /// script.
     pub(super) fn finish_reached_run(&mut self) {
         if self.replay.is_some() {
             return;
@@ -309,6 +312,7 @@ impl Laboratory {
         let Some(reached) = self.awaited_result() else {
             return;
         };
+
         let Some(RunUntil {
             target,
             description,
@@ -318,6 +322,7 @@ impl Laboratory {
         else {
             return;
         };
+
         if let RunTarget::Anomaly { kind, count, .. } = target {
             self.stop();
             match self
@@ -332,6 +337,7 @@ impl Laboratory {
             }
             return;
         }
+
         self.set_clock(if stopped {
             ClockState::Stopped
         } else {
@@ -353,7 +359,8 @@ impl Laboratory {
         });
     }
 
-    /// The script has its own limits, so it never gives up here.
+    /// Gives up waiting for an event that can never happen. The script has its own limits, so its
+    /// waits are exempt.
     fn give_up_if_unreachable(&mut self) {
         let Some(RunUntil {
             target,
@@ -415,8 +422,9 @@ impl Laboratory {
         true
     }
 
-    /// Performs the next step if it is due. Else time passes until `due`, or until the exact moment that is awaited. The
-    /// wall clock wakes the actor late, and a script's durations must not grow by that.
+    /// Performs the next step if it is due. Otherwise time passes until `due`, or only until the
+    /// awaited moment, because the actor may wake late and that must not lengthen a script's
+    /// durations.
     fn step(&mut self, due: SimTime) -> bool {
         match &self.run_until {
             Some(RunUntil {
@@ -429,7 +437,8 @@ impl Laboratory {
     }
 }
 
-/// `2/5 stale read at 3.2s: …`, followed by the names of other anomalies in the same step.
+/// Describes the anomalies of a step, as `2/5 stale read at 3.2s: …` followed by the names of the
+/// others.
 fn anomalies_text(timeline: &Timeline, step: u64) -> Option<String> {
     let known = timeline.known_anomalies();
     let here: Vec<&Arc<Anomaly>> = known.in_step(step).collect();

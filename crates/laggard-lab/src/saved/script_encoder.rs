@@ -1,4 +1,4 @@
-//! Turns commands back into the script steps that give them. Serde writes the steps; this file only fills them in.
+//! Converts commands back to the script steps that give them. Serde then writes the steps.
 
 use std::sync::Arc;
 
@@ -21,12 +21,14 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-/// Knows the names of keys and clients, and the clocks, as they are after the steps so far.
+/// Encodes commands in order. It tracks the keys, clients and clock skews that earlier steps have
+/// set.
 pub(super) struct ScriptEncoder<'a> {
     scenario: &'a Scenario,
     keys: Vec<Arc<str>>,
     clients: Vec<Arc<str>>,
-    /// By replica: how far its clock is ahead. A command sets a clock, but a step moves it.
+    /// How far each replica's clock is ahead. A command has the absolute skew, but a step has the
+    /// difference.
     skews: Vec<i64>,
 }
 
@@ -50,7 +52,8 @@ impl<'a> ScriptEncoder<'a> {
         }
     }
 
-    /// The step without its moment. `None` if a preset cannot express the command.
+    /// Returns the step for a command, without its position, or `None` if a preset cannot express
+    /// it.
     pub(super) fn step(&mut self, command: &Command) -> Option<StepConfig> {
         let mut step = StepConfig::default();
         match command.clone() {

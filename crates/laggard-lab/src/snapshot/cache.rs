@@ -16,7 +16,8 @@ pub(crate) struct SnapshotCache {
     copies: Vec<Arc<Timeline>>,
 }
 
-/// Answers that stay valid for many snapshots. Readers of snapshots compute them; the laboratory never takes the lock.
+/// Answers that stay valid for many snapshots. Readers of snapshots compute them, and the
+/// laboratory never takes their lock.
 #[derive(Debug, Default)]
 pub(crate) struct AnswerCache {
     pub(crate) forecasts: ForecastCache,
@@ -34,16 +35,18 @@ pub(crate) struct BusyNews {
     pub(crate) news: News,
 }
 
-/// One copy is published, a reader still has the one before it, and the third is free.
+/// The number of copies to keep. One is published, a reader may still hold the previous one, and
+/// the third can be reused.
 const MAX_COPIES: usize = 3;
 
 impl SnapshotCache {
-    /// Must be called unless time only went forward: event lines assume an unchanged past.
+    /// Discards the event lines. Call this whenever the playhead has moved back or the past has
+    /// changed.
     pub(crate) fn forget_past(&mut self) {
         self.events = EventLineCache::default();
     }
 
-    /// Copies the timeline, if possible into a copy that no snapshot has any more.
+    /// Copies the timeline, reusing the memory of a copy that no snapshot holds any more.
     pub(crate) fn copy_of(&mut self, timeline: &Timeline) -> Arc<Timeline> {
         let free = self
             .copies

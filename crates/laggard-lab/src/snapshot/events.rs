@@ -38,14 +38,14 @@ impl EventLineCache {
     }
 }
 
-/// The newest lines after a step, newest first.
+/// Returns the newest event lines after a step, newest first.
 pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLine]> {
     let facts = timeline
         .journal()
         .facts()
         .rev()
         .take_while(|fact| fact.at.step > after_step);
-    // The anomalies of a step stand above its facts.
+    // The anomalies of a step are listed above its facts.
     let mut step = u64::MAX;
     let lines = facts.flat_map(|fact| {
         let is_new_step = std::mem::replace(&mut step, fact.at.step) != fact.at.step;
@@ -70,7 +70,7 @@ pub(crate) fn shows_in_answer(kind: AnomalyKind) -> bool {
     }
 }
 
-/// The anomalies of a step, except those that the line of an answer mentions.
+/// Returns the lines for the anomalies of a step, except those that the line of an answer mentions.
 pub(crate) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
     let has_own_line = |anomaly: &&Arc<Anomaly>| !shows_in_answer(anomaly.kind);
     let line = |anomaly: &Arc<Anomaly>| {
@@ -98,7 +98,8 @@ pub(crate) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
         .collect()
 }
 
-/// The line of a fact. It mentions the conflict that a write began, and the guarantees that an answer broke.
+/// Returns the line for a fact. It mentions a conflict that a write caused, and guarantees that an
+/// answer broke.
 fn event_line(narrator: Narrator, fact: &Fact) -> Option<EventLine> {
     let mut line = narrator.line(fact)?;
     if let EventKind::Accepted { version, .. } = &fact.kind

@@ -1,6 +1,8 @@
-//! How far replicas are behind on a key. Two replicas are in conflict if they hold concurrent writes: then neither is
-//! fresh and neither is stale. The conflict ends once a replica has seen both writes. From then on, every replica
-//! without the winner is stale.
+//! Determines how far replicas are behind on a key.
+//!
+//! Two replicas that hold concurrent writes are in conflict, and neither is fresh or stale. The
+//! conflict ends once a replica has received both writes. From then on, every replica without the
+//! winner is stale.
 
 use std::sync::Arc;
 
@@ -21,15 +23,17 @@ use laggard_sim::{
 /// How the value of a replica compares with the acknowledged writes.
 #[derive(Debug, Clone, Copy)]
 pub enum ReplicaFreshness<'a> {
+    /// The replica has every acknowledged write.
     Fresh,
+    /// The replica lacks an acknowledged write.
     Stale(&'a Staleness),
-    /// It and another replica hold concurrent writes.
+    /// The replica and another one hold concurrent writes.
     InConflict,
     /// The class is asked for the value of this replica, so the screen does not show it.
     Hidden,
 }
 
-/// By replica of a key: how far it is behind.
+/// Returns how far each replica is behind on `key`.
 pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness>> {
     let simulation = timeline.simulation();
     let ledger = timeline.ledger();
@@ -40,7 +44,7 @@ pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness
     behind
 }
 
-/// The writes that some replica took although their clients received an error.
+/// Returns the writes that a replica accepted although their clients received an error.
 pub(crate) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
     let failed = |operation: &&RunOperation| {
         operation.key == key
@@ -66,13 +70,13 @@ pub(crate) struct VersionConflict {
     pub(crate) there: Arc<Version>,
 }
 
-/// By replica: a conflict with another replica about a key. Counters and sets are merged, so they are never in
-/// conflict.
+/// Returns each replica's conflict with another replica about `key`. Counters and sets are merged,
+/// so they never conflict.
 pub(crate) fn find_conflicts(timeline: &Timeline, key: KeyId) -> Vec<Option<VersionConflict>> {
     conflicts_in(timeline.simulation(), timeline.ledger(), key)
 }
 
-/// The same for a copy of a run.
+/// Like [`find_conflicts`], for a simulation without a timeline.
 pub(crate) fn conflicts_in(
     simulation: &Simulation,
     ledger: &Ledger,
@@ -85,7 +89,7 @@ pub(crate) fn conflicts_in(
     let conflict = |a: NodeId, b: NodeId| {
         let here = simulation.held(a, key);
         let there = simulation.held(b, key);
-        // Both replicas have seen the siblings that both hold.
+        // Siblings that both replicas hold are not a conflict between them.
         let own = here
             .all_versions()
             .iter()
@@ -98,9 +102,10 @@ pub(crate) fn conflicts_in(
         let mut pairs = own.flat_map(|a| others.iter().map(move |b| (a, *b)));
         pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
     };
+
     let owners: Vec<NodeId> = simulation.owners(key).collect();
-    // A thousand replicas are half a million pairs. But they mostly hold two or three different states, so one replica
-    // for each state tells whether there is a conflict at all.
+    // A thousand replicas make half a million pairs, but usually hold only two or three states. One
+    // replica for each state is enough to tell whether there is any conflict.
     let mut states: Vec<NodeId> = Vec::new();
     for node in &owners {
         if !states
@@ -113,6 +118,7 @@ pub(crate) fn conflicts_in(
     if !pairs(&states).any(|(a, b)| conflict(a, b).is_some()) {
         return conflicts;
     }
+
     for (a, b) in pairs(&owners) {
         if let Some((here, there)) = conflict(a, b) {
             let side = |here: &Arc<Version>, with, there: &Arc<Version>| {
@@ -129,7 +135,7 @@ pub(crate) fn conflicts_in(
     conflicts
 }
 
-/// Each node with every node before it.
+/// Returns every pair of two different nodes once.
 fn pairs(nodes: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
     let before = |index| nodes[..index].iter().copied();
     nodes
@@ -138,7 +144,7 @@ fn pairs(nodes: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
         .flat_map(move |(index, node)| before(index).map(|other| (*node, other)))
 }
 
-/// The latest write that was accepted before `version`, if the two are in conflict.
+/// Returns the latest write that was accepted before `version`, if the two conflict.
 pub(crate) fn conflicting_write(timeline: &Timeline, version: &Version) -> Option<WriteId> {
     if timeline.simulation().settings().is_crdt(version.key) {
         return None;

@@ -1,4 +1,4 @@
-//! Fog of war: what one replica or one client can know at the playhead.
+//! Determines what one replica or one client can know at the playhead (the fog of war).
 
 use laggard_run::{KnowledgeReplay, Timeline, check::run_history::RunOperation};
 use laggard_sim::{
@@ -6,30 +6,39 @@ use laggard_sim::{
     protocol::sql::SqlError,
 };
 
+/// The replica or client from whose point of view the cluster is shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Observer {
+    /// A replica, which knows what its peers have sent it.
     Replica(NodeId),
+    /// A client, which knows the answers to its own operations.
     Client(ClientId),
 }
 
-/// The knowledge of one replica.
+/// What an observer knows about one replica.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct LastKnownState {
+    /// The time at which the observer last received a message from the replica.
     pub last_message_at: Option<SimTime>,
     /// The last report about the focused key.
     pub report: Option<ReplicaReport>,
 }
 
+/// The state of a key that a replica has reported to an observer.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReplicaReport {
+    /// The time at which the report arrived.
     pub at: SimTime,
+    /// The kind of message that carried the report.
     pub kind: ReportKind,
+    /// The reported state.
     pub held: KeyState,
 }
 
+/// The way in which an observer learned a replica's state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReportKind {
-    /// A replica told another replica its state.
+    /// The replica sent its state to another replica.
     Holds,
     /// A replica answered the read of a client.
     Answers,
@@ -40,14 +49,18 @@ pub enum ReportKind {
 /// What an observer knows of the cluster.
 #[derive(Debug, Clone)]
 pub struct ObserverKnowledge {
-    /// The entry of an observing replica itself is empty.
+    /// The knowledge about each replica. An observing replica's own entry is empty.
     pub replicas: Vec<LastKnownState>,
     /// False in a long run, whose early messages and answers are forgotten.
     pub is_complete: bool,
 }
 
 impl Observer {
-    /// The reason if nobody can tell what this observer knows.
+    /// Checks that this observer's knowledge can be determined.
+    ///
+    /// # Errors
+    ///
+    /// Fails for a replica if the simulation does not track the knowledge of replicas in this run.
     pub fn check_knowledge(self, timeline: &Timeline) -> Result<(), &'static str> {
         if let Self::Replica(_) = self {
             timeline.simulation().check_knowledge_tracking()
@@ -98,7 +111,7 @@ fn replica_knows(simulation: &Simulation, by: NodeId, focus: KeyId) -> Vec<LastK
     simulation.node_ids().map(known).collect()
 }
 
-/// A client learns only from the answers to its own operations. Forgotten ones do not count.
+/// Returns what a client has learned from the answers to its own operations, except forgotten ones.
 fn client_knows(timeline: &Timeline, client: ClientId, focus: KeyId) -> Vec<LastKnownState> {
     let mut all = vec![LastKnownState::default(); timeline.simulation().scenario().replicas.len()];
     let operations = timeline.history().operations.iter();
@@ -211,7 +224,8 @@ mod tests {
         timeline.advance_to(to);
     }
 
-    /// When, in seconds, and what the first replica last heard of `other`.
+    /// Returns when the first replica last received a message from `other`, and the time and value
+    /// of its last report. Times are in seconds.
     fn known(timeline: &Timeline, other: usize) -> (Option<u64>, Option<(u64, String)>) {
         let fog =
             Observer::Replica(NodeId(0)).knowledge(timeline, KEY, &mut KnowledgeReplay::default());

@@ -1,4 +1,4 @@
-//! Snapshots of one instant with the clock stopped, for pictures and handouts.
+//! Snapshots of a timeline without a laboratory, for exported images and handouts.
 
 use laggard_run::{Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, scenario::PresetChange};
@@ -8,18 +8,19 @@ use crate::{
     snapshot::cache::SnapshotCache,
 };
 
-/// Makes many snapshots of one line, more cheaply than [`paused_snapshot`].
+/// Takes many snapshots of one timeline, more cheaply than [`paused_snapshot`] does.
 #[derive(Debug, Default)]
 pub struct SnapshotSeries(SnapshotCache);
 
 impl SnapshotSeries {
+    /// Returns a snapshot at the playhead of `timeline`, with the clock stopped.
     pub fn take(&mut self, timeline: &Timeline, focus: KeyId) -> Snapshot {
         self.0.forget_past();
         Snapshot::of(timeline, focus, &mut self.0)
     }
 }
 
-/// The run with this change at the playhead of `line`; `None` if the change makes no valid preset.
+/// Returns the run with `change` at the playhead of `main_run`, or `None` if it cannot be built.
 pub fn paused_comparison(
     main_run: &Timeline,
     change: PresetChange,
@@ -35,7 +36,7 @@ pub fn paused_comparison(
     Some(other.snapshot(main_run, focus, ClockState::Stopped))
 }
 
-/// The instant at the playhead, with the clock stopped. `said` is the sentence that the preset's script says there.
+/// Returns a snapshot at the playhead, with the clock stopped. `said` is the script's prompt there.
 pub fn paused_snapshot(timeline: &Timeline, focus: KeyId, said: Option<LessonPrompt>) -> Snapshot {
     let mut snapshot = SnapshotSeries::default().take(timeline, focus);
     snapshot.script.said = said;

@@ -1,4 +1,4 @@
-//! Finds the second key of a story, such as the post that a reply answers.
+//! Finds a second key to show, such as the post that a reply answers.
 
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{KeyId, OperationOutcome};

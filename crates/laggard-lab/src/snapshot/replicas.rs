@@ -29,7 +29,7 @@ impl Snapshot {
         Some(name.number)
     }
 
-    /// Returns what people call a write: `v2`, or `cart:v2` if the run has several keys.
+    /// Returns the name of a write, such as `v2`, or `cart:v2` if the run has several keys.
     pub fn version_text(&self, write: WriteId) -> String {
         self.run.ledger().version_text(write, self.run.simulation())
     }
@@ -64,14 +64,17 @@ impl Snapshot {
         client.map_or_else(String::new, |client| capitalize(&client.name))
     }
 
+    /// Returns the ids of all replicas.
     pub fn node_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         self.run.simulation().node_ids()
     }
 
+    /// Returns the state of a replica.
     pub fn replica(&self, node: NodeId) -> &ReplicaView {
         &self.view.replicas[node.index()]
     }
 
+    /// Returns true if the replica handles messages.
     pub fn is_up(&self, node: NodeId) -> bool {
         self.replica(node).status == NodeStatus::Up
     }

@@ -8,30 +8,31 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario, ScriptStep, StepAction},
 };
 
-/// Shown once, when the step begins. After that, people may look elsewhere.
+/// What the screen turns to when a step begins. Afterwards the user may look elsewhere.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StepFocus {
-    /// The step, from 0.
+    /// The index of the step.
     pub step: usize,
-    /// `None`: the key that is shown already.
+    /// The key to show, or `None` to keep the current one.
     pub key: Option<KeyId>,
-    /// The client that asks, and the replica that it asks.
+    /// The client of the step's operation, and the replica that it contacts.
     pub endpoints: Option<(ClientId, NodeId)>,
-    /// The screen shows a run with this change beside the present one.
+    /// A change of the preset whose run is shown beside the main run.
     pub comparison: Option<PresetChange>,
-    /// The step is about a consistency model, so the screen shows the operations of all clients.
+    /// True if the step is about a consistency model, so that the screen shows all clients'
+    /// operations.
     pub shows_history: bool,
 }
 
 impl StepFocus {
-    /// The focus of a step:
+    /// Returns the focus of a step.
     ///
-    /// - a read or a write: its key, client and replica;
-    /// - a question: those of the next read or write, because the question is about it, or of the last one if a `judge` step follows;
-    /// - a sentence: the key of the last read or write, or of the next at the beginning of the script.
+    /// - A read or a write focuses on its key, client and replica.
+    /// - A question focuses on the next operation, or on the last one if a `judge` step follows.
+    /// - A sentence focuses on the key of the last operation, or of the first if there was none.
     ///
-    /// Other steps change nothing. A key in the claim of a step, or in the condition that it waits for, has priority. A
-    /// sentence or question after a comparison shows that comparison.
+    /// Other steps change nothing. A key in a step's claim or awaited condition has priority. The
+    /// first prompt after a `compare` step shows that comparison.
     pub fn of(scenario: &Scenario, step: usize) -> Self {
         let script = &scenario.script;
         let Some(this) = script.get(step) else {
@@ -48,6 +49,7 @@ impl StepFocus {
                 .iter()
                 .find_map(|other| request(scenario, other))
         };
+
         let mut awaited = None;
         let mut comparison = None;
         let (key, endpoints) = match &this.action {
@@ -65,6 +67,7 @@ impl StepFocus {
                 (None, None)
             }
         };
+
         if is_prompt(this) {
             let mut since_prompt = script[..step]
                 .iter()
@@ -75,6 +78,7 @@ impl StepFocus {
                 _ => None,
             });
         }
+
         let key_of = |condition: &Condition| match condition {
             Condition::Replica { key, .. } => Some(*key),
             _ => None,
@@ -96,7 +100,7 @@ impl StepFocus {
     }
 }
 
-/// The conditions of a `judge` step.
+/// Returns the conditions of a `judge` step, or `None` for any other step.
 fn judges(step: Option<&ScriptStep>) -> Option<impl Iterator<Item = &Condition>> {
     let StepAction::Judge { choices, .. } = &step?.action else {
         return None;
@@ -104,7 +108,8 @@ fn judges(step: Option<&ScriptStep>) -> Option<impl Iterator<Item = &Condition>>
     Some(choices.iter().map(|(_, condition)| condition))
 }
 
-/// True for a `judge` step that names a consistency model, for its question before it and for the sentence after it.
+/// Returns true for a `judge` step that names a consistency model, for the question before it and
+/// for the sentence after it.
 fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
     let judge = match script[step].action {
         StepAction::Predict { .. } => step + 1,
@@ -115,15 +120,16 @@ fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
         .is_some_and(|mut all| all.any(|condition| matches!(condition, Condition::History(_))))
 }
 
-/// The key of a step's read or write, its client, and the replica that is asked.
+/// Returns the key of a step's operation, with its client and the replica that it contacts.
 fn request(scenario: &Scenario, step: &ScriptStep) -> Option<(KeyId, (ClientId, NodeId))> {
     let operation = submitted(step)?;
     let home = scenario.client(operation.client).map(|client| client.node);
     Some((operation.key, (operation.client, operation.node.or(home)?)))
 }
 
-/// The step that answers the question before the step `after`: its index, its operation and the values that it expects.
-/// It is the first operation with an expected answer, else one that follows the question at once.
+/// Finds the step that answers the question before step `after`, and returns its index, its
+/// operation and its expected values. It is the first operation with an expected answer, or else
+/// the one that directly follows the question.
 pub(crate) fn answering_step(
     script: &[ScriptStep],
     after: usize,

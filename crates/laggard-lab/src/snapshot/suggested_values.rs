@@ -1,5 +1,6 @@
-//! Suggests values to write: first those of the preset's own script, then more of the same kind. If a key holds JSON
-//! objects, the new word goes into such an object: nobody types `{"favorite_color":"green"}` on a phone.
+//! Suggests values to write, first from the preset's script and then more of the same kind. If a
+//! key holds JSON objects, a new word is put into such an object, because nobody wants to type
+//! `{"favorite_color":"green"}` on a phone.
 
 use laggard_run::script::submitted;
 use laggard_sim::{
@@ -14,12 +15,12 @@ use crate::{Snapshot, distinct::distinct, text::compact_value};
 
 /// The names of colours in the palette. Yellow and orange would look like faults.
 const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];
-/// A key that holds one of these is about colours, too.
+/// Further colours by which a key is recognized as holding colours.
 const OTHER_COLOURS: [&str; 4] = ["yellow", "purple", "orange", "teal"];
 const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"];
 
-/// The first suggestion that is neither shown by a replica nor an initial value. For numbers, one more than the
-/// largest.
+/// Returns the first suggestion that is neither held by a replica nor an initial value. For numbers
+/// it is one more than the largest.
 pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     let shown = shown(snapshot, key);
     let similar_values = similar_values(&shown);
@@ -27,7 +28,7 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
         return number.clone();
     }
     let mut fresh = scripted(&snapshot.scenario, key).chain(similar_values.iter().cloned());
-    // If every value is shown, a number makes the next one new.
+    // If every suggestion is in use, a number is appended to one.
     let turn = snapshot.view.next_write.0 as usize;
     let numbered = || {
         Value::text(&format!(
@@ -40,7 +41,8 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
         .unwrap_or_else(numbered)
 }
 
-/// At most `limit` values to choose from: the initial value, those of the script, and more of the kind.
+/// Returns at most `limit` values to choose from: the initial value, those of the script, and
+/// similar ones.
 pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
     let values = initial(scenario, key)
@@ -60,7 +62,7 @@ fn initial(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {
         .flat_map(|(_, value)| value.elements())
 }
 
-/// The values at all replicas, and the initial value.
+/// Returns the values at all replicas, and the initial value.
 fn shown(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     let held = snapshot
         .view
@@ -73,7 +75,7 @@ fn shown(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     held.chain(initial(&snapshot.scenario, key)).collect()
 }
 
-/// More values of the same kind: one number, or some words.
+/// Returns more values of the same kind as `shown`, either one number or several words.
 fn similar_values(shown: &[&Value]) -> Vec<Value> {
     let number = |value: &&Value| {
         if let Value::Number(number) = value {
@@ -111,7 +113,7 @@ fn format_like(shown: &[&Value], word: &str) -> String {
         .unwrap_or_else(|| word.to_owned())
 }
 
-/// A typed text in the format of the key's values.
+/// Converts a typed text to the format of the key's values.
 pub fn format_typed(snapshot: &Snapshot, key: KeyId, text: &str) -> String {
     if text.starts_with('{') {
         text.to_owned()
@@ -120,7 +122,7 @@ pub fn format_typed(snapshot: &Snapshot, key: KeyId, text: &str) -> String {
     }
 }
 
-/// The values that the script writes to the key.
+/// Returns the values that the script writes to the key.
 fn scripted(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = Value> {
     let operations = scenario
         .script

@@ -1,19 +1,23 @@
-//! Times have two decimals. A list whose events are less than 10 ms apart shows milliseconds, or they would seem simultaneous.
+//! Chooses the number of decimals for times. Two are usual, but events less than 10 ms apart need
+//! three, or they would seem simultaneous.
 
 use laggard_sim::{SimDuration, SimTime};
 
 const HUNDREDTH: SimDuration = SimDuration::millis(10);
 const MILLISECOND: SimDuration = SimDuration::millis(1);
 
+/// The number of decimals with which times are shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TimePrecision {
+    /// Two decimals.
     Hundredths,
+    /// Three decimals.
     Milliseconds,
 }
 
 impl TimePrecision {
-    /// The precision for a list of times, in either order. It has milliseconds if only they tell a time from its neighbour, or
-    /// from the beginning of the run.
+    /// Returns the precision for times in ascending or descending order. It is milliseconds if a
+    /// time differs from its neighbor or from zero only in the third decimal.
     pub fn of(times: impl IntoIterator<Item = SimTime>) -> Self {
         let mut before = SimTime::ZERO;
         let is_close = |one: SimTime, other: SimTime| {
@@ -29,6 +33,7 @@ impl TimePrecision {
         }
     }
 
+    /// Formats a time with this precision.
     pub fn format(self, at: SimTime) -> String {
         match self {
             Self::Hundredths => at.to_string(),

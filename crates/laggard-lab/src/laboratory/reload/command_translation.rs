@@ -1,5 +1,5 @@
-//! A command names replicas, clients and keys by their numbers, and an edit of the preset can change those. This file finds
-//! them again by their names.
+//! Translates the commands of the old run for a changed preset. Commands refer to replicas, clients
+//! and keys by index, and an edit can change the indexes, so they are looked up by name.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use laggard_sim::{
 
 use crate::sentences::SkipReason;
 
-/// The names of the old run, by their numbers.
+/// The names in the old run, in the order of their ids.
 #[derive(Debug, Default)]
 pub(crate) struct CommandTranslator {
     replicas: Vec<ReplicaSpec>,
@@ -50,7 +50,7 @@ impl CommandTranslator {
         }
     }
 
-    /// The command that means the same at the present moment of `new`.
+    /// Returns the equivalent command for the current state of `new`.
     pub(crate) fn translate(
         &self,
         logged: &LoggedCommand,
@@ -107,7 +107,7 @@ impl CommandTranslator {
             .ok_or_else(|| unknown("key", name))
     }
 
-    /// The active partition with the same name and shape.
+    /// Returns the active partition of `new` with the same name and shape.
     fn partition(&self, id: PartitionId, new: &Simulation) -> Option<PartitionId> {
         let (name, mut shape) = self.partitions.get(id.0 as usize)?.clone();
         self.translate_nodes(nodes_of_shape(&mut shape), new).ok()?;
@@ -128,7 +128,7 @@ fn unknown(kind: &'static str, name: &str) -> SkipReason {
     SkipReason::UnknownName(kind, name.to_owned())
 }
 
-/// True if the command names a message or a version. These have numbers only.
+/// Returns true if the command refers to a message or a version, which have no names to look up.
 fn names_an_event(command: &Command) -> bool {
     use CausalContext::{Conditional, Vector};
     let Command::Submit(operation) = command else {

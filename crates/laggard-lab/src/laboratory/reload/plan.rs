@@ -1,5 +1,5 @@
-//! The way of an old run, which a run of the changed preset follows. Each moment keeps its distance from the end of the
-//! story's last step. Without a story, it keeps its time.
+//! The waypoints of the old run, which a run of the changed preset follows. Each keeps its distance
+//! from the end of the preceding script step. Without a script it keeps its time.
 //!
 //! ```text
 //! old    write ── OK  say  your read ── 2 s ── playhead
@@ -19,7 +19,7 @@ pub(crate) struct Anchor {
     pub(crate) new: RunPosition,
 }
 
-/// A moment of the old run.
+/// A position in the old run, and what happened there.
 #[derive(Debug, Clone)]
 pub(crate) struct Waypoint {
     pub(crate) at: RunPosition,
@@ -34,26 +34,27 @@ impl Waypoint {
 
 #[derive(Debug, Clone)]
 pub(crate) enum WaypointAction {
-    /// The script may go on until this step of the new script comes next. 0 for a deleted step.
+    /// The script may run until this step of the new script is next. It is 0 for a deleted step.
     BeginStep(usize),
     /// The run waits for the script, however long that takes now.
     FinishStep,
     Command(LoggedCommand),
     Playhead,
-    /// The playhead while a step was under way. If the step is shorter now, the playhead is at its end.
+    /// The playhead, while a step was in progress. If the step is shorter now, the playhead is at
+    /// its end.
     PlayheadInStep,
-    /// The end of the line, if the playhead was before it.
+    /// The end of the run, if the playhead was before it.
     End,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct ReloadPlan {
-    /// In the order of their times.
+    /// The waypoints in the order of their times.
     pub(crate) waypoints: Vec<Waypoint>,
     pub(crate) translator: CommandTranslator,
     /// The number of waypoints that the new run has passed.
     pub(crate) passed: usize,
-    /// The script may go on until this step comes next.
+    /// The script may run until this step is next.
     pub(crate) script_end: usize,
     /// The end of the last finished step.
     pub(crate) anchor: Anchor,
@@ -65,7 +66,7 @@ pub(crate) struct ReloadPlan {
 }
 
 impl ReloadPlan {
-    /// The moment of the new run that stands for one of the old run.
+    /// Returns the position in the new run that corresponds to one in the old run.
     pub(crate) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let Anchor { old, new } = self.anchor;
         let steps = moment.step.saturating_sub(old.step);

@@ -1,11 +1,12 @@
-//! Finds the steps of a script again after its author has edited it.
+//! Matches the steps of a script with those of its edited version.
 
 use laggard_sim::scenario::ScriptStep;
 
-/// If the changed parts have more pairs of steps than this, their steps pair in order.
+/// If the changed parts have more possible pairs than this, their steps are simply paired in order.
 const MAX_PAIRS: usize = 250_000;
 
-/// For each step of `old`, its index in `new`; `None` if the author has deleted it. The indices keep their order.
+/// Returns the index in `new` of each step of `old`, or `None` for a deleted step. The indexes
+/// ascend.
 pub(crate) fn align_scripts(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
     let is_same = |(a, b): &(&ScriptStep, &ScriptStep)| words(a) == words(b);
     let head = old.iter().zip(new).take_while(is_same).count();
@@ -24,14 +25,14 @@ pub(crate) fn align_scripts(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Optio
         .collect()
 }
 
-/// The pairs with the greatest sum of similarities (Needleman and Wunsch, 1970).
+/// Returns the pairing with the greatest sum of similarities (Needleman and Wunsch, 1970).
 fn best_pairs(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
     if old.len() * new.len() > MAX_PAIRS {
         return (0..old.len())
             .map(|index| (index < new.len()).then_some(index))
             .collect();
     }
-    // The best sum for the steps from these two on.
+    // `best[a][b]` is the best sum for `old[a..]` and `new[b..]`.
     let mut best = vec![vec![0; new.len() + 1]; old.len() + 1];
     for a in (0..old.len()).rev() {
         for b in (0..new.len()).rev() {
@@ -39,6 +40,7 @@ fn best_pairs(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
             best[a][b] = paired.max(best[a + 1][b]).max(best[a][b + 1]);
         }
     }
+
     let mut pairs = vec![None; old.len()];
     let mut a = 0;
     let mut b = 0;
@@ -57,8 +59,8 @@ fn best_pairs(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
     pairs
 }
 
-/// Grows with the share of text that both steps begin and end with. A sentence counts more than other steps, and never
-/// pairs with one: that gives 0.
+/// Returns a score that grows with the common prefix and suffix of both steps. Prompts weigh more
+/// than other steps. A prompt and a step without one score 0.
 fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
     let weight = match (old.prompt(), new.prompt()) {
         (Some(_), Some(_)) => 10,
