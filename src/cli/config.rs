@@ -68,7 +68,12 @@ fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> CliResult<Screen
 }
 
 fn config_path(read: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
-    Some(user_folder(read, ["XDG_CONFIG_HOME", ".config", "APPDATA"])?.join("config.yaml"))
+    let location = laggard_lab::files::FolderLocation {
+        xdg_variable: "XDG_CONFIG_HOME",
+        below_home: ".config",
+        windows_variable: "APPDATA",
+    };
+    Some(user_folder(read, location)?.join("config.yaml"))
 }
 
 fn read_file(path: &FilePath) -> Result<ScreenConfig, DocumentErrors> {

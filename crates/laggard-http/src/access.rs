@@ -104,12 +104,12 @@ pub fn parse_join_code(text: &str) -> Result<String, InvalidJoinCode> {
 const LETTERS: &[u8] = b"CDFGHJKMNPQRTVWXY34679";
 
 fn random_code(length: usize) -> Result<String, getrandom::Error> {
-    let letter = |_| {
-        Ok(char::from(
-            LETTERS[getrandom::u32()? as usize % LETTERS.len()],
-        ))
-    };
-    (0..length).map(letter).collect()
+    let mut code = String::new();
+    for _ in 0..length {
+        let index = getrandom::u32()? as usize % LETTERS.len();
+        code.push(char::from(LETTERS[index]));
+    }
+    Ok(code)
 }
 
 /// Returns 128 random bits in hexadecimal.
@@ -281,11 +281,13 @@ fn request_codes<'a>(query_code: Option<&'a str>, headers: &'a HeaderMap) -> Vec
     let bearer = credentials
         .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
         .map(|(_, code)| code.trim());
-    let all = [query_code, bearer, cookie(headers, CODE)]
-        .into_iter()
-        .flatten();
-    all.filter(|code| (1..=MAX_CODE_LENGTH).contains(&code.len()))
-        .collect()
+
+    let mut codes = Vec::new();
+    codes.extend(query_code);
+    codes.extend(bearer);
+    codes.extend(cookie(headers, CODE));
+    codes.retain(|code| (1..=MAX_CODE_LENGTH).contains(&code.len()));
+    codes
 }
 
 fn best_role(codes: &AccessCodes, sent_codes: &[&str]) -> AccessRole {
@@ -297,10 +299,12 @@ fn best_role(codes: &AccessCodes, sent_codes: &[&str]) -> AccessRole {
 }
 
 fn role_of_code(codes: &AccessCodes, code: &str) -> AccessRole {
-    match code {
-        _ if code.eq_ignore_ascii_case(&codes.admin) => AccessRole::Teacher,
-        _ if code.eq_ignore_ascii_case(&codes.join) => AccessRole::Student,
-        _ => AccessRole::Anonymous,
+    if code.eq_ignore_ascii_case(&codes.admin) {
+        AccessRole::Teacher
+    } else if code.eq_ignore_ascii_case(&codes.join) {
+        AccessRole::Student
+    } else {
+        AccessRole::Anonymous
     }
 }
 
@@ -329,8 +333,8 @@ mod tests {
             .collect()
     }
 
-#[test]
-fn a_code_grants_its_role_in_the_query_a_header_or_a_cookie() {
+    #[test]
+    fn a_code_grants_its_role_in_the_query_a_header_or_a_cookie() {
         let codes = AccessCodes {
             join: "K7QM".into(),
             admin: "WXRTCDFGHJKM".into(),
@@ -380,7 +384,7 @@ fn a_code_grants_its_role_in_the_query_a_header_or_a_cookie() {
     }
 
     #[test]
-fn the_code_is_removed_from_the_query() {
+    fn the_code_is_removed_from_the_query() {
         for (from, to, code) in [
             ("/kv/a?code=X", "/kv/a", Some("X")),
             (

@@ -205,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-fn host_and_port_have_defaults() {
+    fn host_and_port_have_defaults() {
         for (text, means) in [
             ("", "127.0.0.1:0"),
             ("8080", "127.0.0.1:8080"),
@@ -230,7 +230,7 @@ fn host_and_port_have_defaults() {
     }
 
     #[test]
-fn a_loopback_server_needs_no_code_and_takes_a_free_port() {
+    fn a_loopback_server_needs_no_code_and_takes_a_free_port() {
         let (_listener, served) =
             listen(parse_address("").expect("an address"), None, &[]).expect("a free port");
         assert_eq!((served.addresses.len(), served.codes), (1, None));

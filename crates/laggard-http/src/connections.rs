@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-async fn a_body_that_is_too_long_or_too_slow_is_rejected() {
+    async fn a_body_that_is_too_long_or_too_slow_is_rejected() {
         let chunks = iter::repeat_with(|| Ok::<_, Infallible>("x"));
         assert_eq!(status("blue".into()).await, 200);
         assert_eq!(status(vec![b'x'; MAX_BODY].into()).await, 200);

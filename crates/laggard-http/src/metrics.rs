@@ -1,14 +1,15 @@
 //! `GET /metrics` reports counters in the Prometheus text format 0.0.4. An undo decreases the
 //! counters, which Prometheus takes for a restart.
 
-use std::fmt::Write as _;
+use std::fmt::{Display, Write as _};
 
 use axum::{
     http::header,
     response::{IntoResponse, Response},
 };
 use laggard_lab::Snapshot;
-use laggard_sim::{NodeId, SimDuration};
+use laggard_run::check::Tally;
+use laggard_sim::SimDuration;
 
 use crate::service::ServiceState;
 
@@ -20,104 +21,114 @@ pub(crate) async fn metrics(service: ServiceState) -> Response {
 }
 
 fn metrics_text(snapshot: &Snapshot) -> String {
-    let tally = &snapshot.tally;
-    let view = &snapshot.view;
-    let total = |count: u64| vec![(String::new(), count)];
-    let dropped = [
-        ("loss", tally.lost),
-        ("partition", tally.partition),
-        ("down", tally.down),
-    ];
-    let dropped = dropped.map(|(reason, count)| (format!("{{reason=\"{reason}\"}}"), count));
-
-    let by_replica = |is: fn(&Snapshot, NodeId) -> bool| {
-        let replicas = snapshot.node_ids().map(|node| {
-            let name = snapshot
-                .replica_name(node)
-                .replace('\\', r"\\")
-                .replace('"', "\\\"");
-            (
-                format!("{{replica=\"{name}\"}}"),
-                u64::from(is(snapshot, node)),
-            )
-        });
-        replicas.collect()
-    };
-    let up = by_replica(Snapshot::is_up);
-    let stale = by_replica(Snapshot::is_stale);
-
-    let metrics = [
-        (
-            "reads_total",
-            "Reads that were answered.",
-            total(tally.reads),
-        ),
-        (
-            "stale_reads_total",
-            "Reads that missed an acknowledged write.",
-            total(tally.stale_reads),
-        ),
-        (
-            "writes_total",
-            "Writes that replicas accepted.",
-            total(tally.writes),
-        ),
-        (
-            "refused_total",
-            "Operations that certainly did nothing.",
-            total(tally.refused),
-        ),
-        (
-            "timed_out_total",
-            "Operations with an unknown outcome.",
-            total(tally.timed_out),
-        ),
-        (
-            "messages_sent_total",
-            "Messages between replicas.",
-            total(tally.sent),
-        ),
-        (
-            "messages_delivered_total",
-            "Messages that arrived.",
-            total(tally.delivered),
-        ),
-        (
-            "messages_dropped_total",
-            "Messages that never arrived, by what stopped them.",
-            dropped.to_vec(),
-        ),
-        (
-            "partitions",
-            "Partitions that stand.",
-            total(view.partitions.len() as u64),
-        ),
-        ("replica_up", "Whether the replica handles messages.", up),
-        (
-            "replica_stale",
-            "Whether it lacks an acknowledged write of the key on the screen.",
-            stale,
-        ),
-    ];
-
-    let seconds = SimDuration(view.position.at.0).as_secs_f64();
-    let mut text = format!(
-        "# HELP laggard_simulated_seconds The clock of the simulation.\n# TYPE laggard_simulated_seconds gauge\n\
-         laggard_simulated_seconds {seconds}\n"
+    let mut text = MetricsText::default();
+    let seconds = SimDuration(snapshot.view.position.at.0).as_secs_f64();
+    text.single("simulated_seconds", "The clock of the simulation.", seconds);
+    write_counters(&mut text, &snapshot.tally);
+    text.single(
+        "partitions",
+        "Partitions that stand.",
+        snapshot.view.partitions.len(),
     );
-    for (name, help, values) in metrics {
+
+    text.begin("replica_up", "Whether the replica handles messages.");
+    for node in snapshot.node_ids() {
+        text.labelled(
+            "replica",
+            snapshot.replica_name(node),
+            snapshot.is_up(node).into(),
+        );
+    }
+    text.begin(
+        "replica_stale",
+        "Whether it lacks an acknowledged write of the key on the screen.",
+    );
+    for node in snapshot.node_ids() {
+        text.labelled(
+            "replica",
+            snapshot.replica_name(node),
+            snapshot.is_stale(node).into(),
+        );
+    }
+    text.lines
+}
+
+fn write_counters(text: &mut MetricsText, tally: &Tally) {
+    text.single("reads_total", "Reads that were answered.", tally.reads);
+    text.single(
+        "stale_reads_total",
+        "Reads that missed an acknowledged write.",
+        tally.stale_reads,
+    );
+    text.single(
+        "writes_total",
+        "Writes that replicas accepted.",
+        tally.writes,
+    );
+    text.single(
+        "refused_total",
+        "Operations that certainly did nothing.",
+        tally.refused,
+    );
+    text.single(
+        "timed_out_total",
+        "Operations with an unknown outcome.",
+        tally.timed_out,
+    );
+    text.single(
+        "messages_sent_total",
+        "Messages between replicas.",
+        tally.sent,
+    );
+    text.single(
+        "messages_delivered_total",
+        "Messages that arrived.",
+        tally.delivered,
+    );
+
+    text.begin(
+        "messages_dropped_total",
+        "Messages that never arrived, by what stopped them.",
+    );
+    text.labelled("reason", "loss", tally.lost);
+    text.labelled("reason", "partition", tally.partition);
+    text.labelled("reason", "down", tally.down);
+}
+
+/// Builds a response in the Prometheus text format.
+#[derive(Default)]
+struct MetricsText {
+    lines: String,
+    /// The name of the metric that was begun last, without its prefix.
+    name: &'static str,
+}
+
+impl MetricsText {
+    /// Begins a metric. It is a counter if its name ends in `_total`, and otherwise a gauge.
+    fn begin(&mut self, name: &'static str, help: &str) {
         let kind = if name.ends_with("_total") {
             "counter"
         } else {
             "gauge"
         };
-        let _ = writeln!(
-            text,
-            "# HELP laggard_{name} {help}\n# TYPE laggard_{name} {kind}"
-        );
-        for (labels, value) in values {
-            let _ = writeln!(text, "laggard_{name}{labels} {value}");
-        }
+        let _ = writeln!(self.lines, "# HELP laggard_{name} {help}");
+        let _ = writeln!(self.lines, "# TYPE laggard_{name} {kind}");
+        self.name = name;
     }
-    text
+
+    /// Writes a whole metric that has one value and no label.
+    fn single(&mut self, name: &'static str, help: &str, value: impl Display) {
+        self.begin(name, help);
+        let _ = writeln!(self.lines, "laggard_{name} {value}");
+    }
+
+    /// Adds a value with a label to the metric that was begun last.
+    fn labelled(&mut self, label: &str, label_value: &str, value: u64) {
+        let name = self.name;
+        let escaped = label_value.replace('\\', r"\\").replace('"', "\\\"");
+        let _ = writeln!(
+            self.lines,
+            "laggard_{name}{{{label}=\"{escaped}\"}} {value}"
+        );
+    }
 }

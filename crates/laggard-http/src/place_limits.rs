@@ -178,18 +178,18 @@ impl PlaceLimits {
             *spent > 0
         });
 
-        let mut before = std::mem::take(&mut self.activity);
+        let mut previous = std::mem::take(&mut self.activity);
         let mut unused: BTreeMap<IpAddr, usize> = BTreeMap::new();
-        let mut places: Vec<ClassPlace<'a>> = class.places().collect();
-        places.reverse();
-        places.retain(|place| {
+        let places: Vec<ClassPlace<'a>> = class.places().collect();
+        let mut expired = Vec::new();
+        for place in places.into_iter().rev() {
             // A place from before a restart has no activity yet.
             let restored = || PlaceActivity {
                 last_seen: self.now,
                 is_used: true,
                 guard: BusyGuard::default(),
             };
-            let mut activity = before.remove(place.secret).unwrap_or_else(restored);
+            let mut activity = previous.remove(place.secret).unwrap_or_else(restored);
             if activity.is_busy() {
                 activity.last_seen = self.now;
             }
@@ -209,11 +209,12 @@ impl PlaceLimits {
                 *newer += 1;
             }
 
-            let has_expired = self.now - activity.last_seen > lifetime;
+            if self.now - activity.last_seen > lifetime {
+                expired.push(place);
+            }
             self.activity.insert(place.secret.to_owned(), activity);
-            has_expired
-        });
-        places
+        }
+        expired
     }
 
     /// Returns how much a place is used and the time of its last request, as a key for sorting.

@@ -138,9 +138,13 @@ impl Resource {
         if self.format == ValueFormat::Object {
             return Ok(None);
         }
+        let advice = r#"Send {"increment": 1}, decrement, {"add": "jam"} or remove; text and numbers are written with PUT."#;
         let operation = serde_json::from_slice::<PatchOperation>(patch).map_err(|error| {
-            let advice = r#"Send {"increment": 1}, decrement, {"add": "jam"} or remove; text and numbers are written with PUT."#;
-            HttpError::bad_request(format!("That changes no counter and no set{}.", json_error_text(&error)), advice)
+            let reason = json_error_text(&error);
+            HttpError::bad_request(
+                format!("That changes no counter and no set{reason}."),
+                advice,
+            )
         })?;
         operation.into_update().map(Some)
     }

@@ -218,8 +218,14 @@ impl KeyRequest {
                 ));
             }
         };
-let protocol_supports_it = self.service.snapshot().view.settings.protocol.has_conditional_writes();
-if !protocol_supports_it {
+        let protocol_supports_it = self
+            .service
+            .snapshot()
+            .view
+            .settings
+            .protocol
+            .has_conditional_writes();
+        if !protocol_supports_it {
             return Err(CallError::from(CommandError::NoConditionalWrites).into());
         }
 

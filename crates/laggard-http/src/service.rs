@@ -311,30 +311,22 @@ impl ClusterService {
             return Err(CallError::InPast.into());
         }
 
-        let named = || {
-            options
-                .client
-                .or_else(|| cookie(&parts.headers, "client").map(str::to_owned))
-        };
         let address = parts
             .extensions
             .get::<StudentAddress>()
             .and_then(|address| address.0);
-        let client = match (&phone, parts.extensions.get::<HttpSession>()) {
+        let client = if let Some(phone) = &phone {
             // A phone always acts as its participant.
-            (Some(phone), _) => new_client(&phone.name, next_replica(&snapshot)),
-            (None, Some(session)) => session_client(&session.name, next_replica(&snapshot)),
-            (None, None) => match named() {
-                Some(_) if address.is_some() => {
-                    let detail = "Only the teacher may speak for others.";
-                    let advice = "Join by a name of your own: POST /join, and send the cookie that it gives.";
-                    return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
-                }
-                Some(name) => new_client(&name, next_replica(&snapshot)),
-                None => new_client(ANYONE, NodeId(0)),
-            },
+            new_client(&phone.name, next_replica(&snapshot))
+        } else if let Some(session) = parts.extensions.get::<HttpSession>() {
+            session_client(&session.name, next_replica(&snapshot))
+        } else {
+            let name = options
+                .client
+                .as_deref()
+                .or(cookie(&parts.headers, "client"));
+            named_client(name, address, &snapshot)?
         };
-
         let is_class = phone.is_some() || address.is_some();
         let kind = if is_class {
             CallerKind::Class
@@ -401,6 +393,23 @@ impl RequestContext {
             CausalContext::Last
         }
     }
+}
+
+/// Returns the client that a request names, or the shared one. Students may not name a client.
+fn named_client(
+    name: Option<&str>,
+    student_address: Option<IpAddr>,
+    snapshot: &Snapshot,
+) -> HttpResult<ClientSpec> {
+    let Some(name) = name else {
+        return Ok(new_client(ANYONE, NodeId(0)));
+    };
+    if student_address.is_some() {
+        let detail = "Only the teacher may speak for others.";
+        let advice = "Join by a name of your own: POST /join, and send the cookie that it gives.";
+        return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
+    }
+    Ok(new_client(name, next_replica(snapshot)))
 }
 
 fn contains_key(snapshot: &Snapshot, key: &str) -> bool {

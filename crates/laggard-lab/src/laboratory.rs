@@ -289,10 +289,8 @@ impl Laboratory {
         };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
         let awaited = awaited.filter(|limit| limit.0 < u64::MAX);
-        [event, other_run, awaited, self.stops.invitation_at]
-            .into_iter()
-            .flatten()
-            .min()
+        let candidates = [event, other_run, awaited, self.stops.invitation_at];
+        candidates.into_iter().flatten().min()
     }
 
     /// Returns the time of the next event, visible or not, or `None` if the clock is stopped. This

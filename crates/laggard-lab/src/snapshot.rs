@@ -282,6 +282,7 @@ pub struct ScriptView {
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
 /// The most steps that are simulated again for the chart of one exported image.
 const MAX_REPEATED_STEPS: u64 = 100_000;
+const MAX_DROPPED_MESSAGES: usize = 64;
 const MAX_WRITE_OUTCOMES: usize = 256;
 
 impl ConvergenceStatus {
@@ -700,5 +701,8 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
         }),
         _ => None,
     };
-    recent.filter_map(dropped).take(64).collect()
+    recent
+        .filter_map(dropped)
+        .take(MAX_DROPPED_MESSAGES)
+        .collect()
 }

@@ -44,8 +44,11 @@ impl CopyOperations {
     /// Returns a participant's operations since the last undo or change of preset.
     pub(super) fn of(&self, participant: u32, class: &ClassState) -> Vec<ListedOperation> {
         let all = self.lock();
-        let own = all.get(&participant).into_iter().flatten();
-        own.filter(|listed| listed.run_version == class.run_version)
+        let Some(own) = all.get(&participant) else {
+            return Vec::new();
+        };
+        own.iter()
+            .filter(|listed| listed.run_version == class.run_version)
             .cloned()
             .collect()
     }

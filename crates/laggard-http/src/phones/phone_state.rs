@@ -6,7 +6,7 @@ use std::{borrow::Cow, cmp::Reverse};
 use laggard_lab::{
     Snapshot,
     class::participants::{
-        AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus,
+        AnswerState, ClassQuestion, ClassState, NameVisibility, Participant, ParticipantStatus,
     },
     offers,
     text::compact_value,
@@ -121,35 +121,10 @@ pub(super) fn phone_state<'a>(
         }
     };
 
-    let question = class.question.as_ref().map(|question| {
-        let choices = question
-            .choices
-            .iter()
-            .map(|choice| compact_value(&choice.text))
-            .collect::<Vec<_>>();
-        let votes = if question.answer == AnswerState::Open {
-            None
-        } else {
-            Some(
-                (0..choices.len())
-                    .map(|choice| class.votes(choice))
-                    .collect(),
-            )
-        };
-        let outcome = match &question.answer {
-            AnswerState::Known(outcome) => Some(compact_value(outcome)),
-            _ => None,
-        };
-        QuestionJson {
-            text: &question.text,
-            choices,
-            vote: participant.and_then(|participant| participant.vote),
-            votes,
-            untold: question.answer == AnswerState::Unspecified,
-            outcome,
-        }
-    });
-
+    let question = class
+        .question
+        .as_ref()
+        .map(|question| question_json(question, class, participant));
     let number = match participant {
         Some(participant) if class.names == NameVisibility::Hidden => Some(participant.number),
         _ => None,
@@ -170,6 +145,36 @@ pub(super) fn phone_state<'a>(
         last: participant.map_or_else(Vec::new, |participant| {
             latest_operations(participant, class, snapshot, copied)
         }),
+    }
+}
+
+fn question_json<'a>(
+    question: &'a ClassQuestion,
+    class: &ClassState,
+    participant: Option<&Participant>,
+) -> QuestionJson<'a> {
+    let choices: Vec<_> = question
+        .choices
+        .iter()
+        .map(|choice| compact_value(&choice.text))
+        .collect();
+    let votes = if question.answer == AnswerState::Open {
+        None
+    } else {
+        let counts = (0..choices.len()).map(|choice| class.votes(choice));
+        Some(counts.collect())
+    };
+    let outcome = match &question.answer {
+        AnswerState::Known(outcome) => Some(compact_value(outcome)),
+        _ => None,
+    };
+    QuestionJson {
+        text: &question.text,
+        choices,
+        vote: participant.and_then(|participant| participant.vote),
+        votes,
+        untold: question.answer == AnswerState::Unspecified,
+        outcome,
     }
 }
 
@@ -235,11 +240,7 @@ pub(super) fn listed_json(
 /// Returns the names of the versions that an operation wrote or read, such as `v2` or `v2 + v3`.
 /// The text is empty until the operation is acknowledged.
 fn version_names(operation: &RunOperation, snapshot: &Snapshot) -> String {
-    if !operation
-        .answer
-        .as_ref()
-        .is_some_and(OperationOutcome::is_ok)
-    {
+    if !has_succeeded(operation) {
         return String::new();
     }
     let versions = operation.versions().iter();
@@ -256,42 +257,13 @@ fn operation_json(
     snapshot: &Snapshot,
     revealed: Option<SimTime>,
 ) -> OperationJson {
-    let value = match operation.act.argument() {
-        Some(value) => short_text(&value),
-        None if !operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok) =>
-        {
-            String::new()
-        }
-        None => {
-            let versions = operation
-                .versions()
-                .iter()
-                .filter(|version| !version.value.is_tombstone());
-            let values: Vec<String> = versions.map(|version| short_text(&version.value)).collect();
-            if values.is_empty() {
-                "nothing".to_owned()
-            } else {
-                values.join(" + ")
-            }
-        }
-    };
-
-    let truth = || match operation.standing() {
-        Standing::Fresh => Some(value.clone()),
-        Standing::Stale(staleness) => {
-            let newest = staleness.missing.last();
-            let operations = snapshot.operations.operations.iter().rev();
-            let mut writes = operations.filter_map(|operation| operation.accepted.as_ref());
-            let newest = writes.find(|accepted| Some(&accepted.version.id) == newest)?;
-            Some(short_text(&newest.version.value))
-        }
-        Standing::Waiting | Standing::Acknowledged | Standing::Refused | Standing::Unknown => None,
-    };
+    let value = value_text(operation);
     let is_revealed = revealed.is_some_and(|revealed| operation.invoked.at.at <= revealed);
-    let truth = if is_revealed { truth() } else { None };
+    let truth = if is_revealed {
+        newest_value(operation, snapshot)
+    } else {
+        None
+    };
 
     OperationJson {
         did: operation.act.verb(),
@@ -305,6 +277,49 @@ fn operation_json(
             .map(|problem| problem.detail),
         truth,
         own: false,
+    }
+}
+
+fn has_succeeded(operation: &RunOperation) -> bool {
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
+}
+
+/// Returns the value that an operation wrote or read. It is empty until a read has succeeded.
+fn value_text(operation: &RunOperation) -> String {
+    if let Some(value) = operation.act.argument() {
+        return short_text(&value);
+    }
+    if !has_succeeded(operation) {
+        return String::new();
+    }
+    let values: Vec<String> = operation
+        .versions()
+        .iter()
+        .filter(|version| !version.value.is_tombstone())
+        .map(|version| short_text(&version.value))
+        .collect();
+    if values.is_empty() {
+        "nothing".to_owned()
+    } else {
+        values.join(" + ")
+    }
+}
+
+/// Returns the newest value at the time of a read, or `None` for any other operation.
+fn newest_value(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
+    match operation.standing() {
+        Standing::Fresh => Some(value_text(operation)),
+        Standing::Stale(staleness) => {
+            let newest = staleness.missing.last();
+            let operations = snapshot.operations.operations.iter().rev();
+            let mut writes = operations.filter_map(|operation| operation.accepted.as_ref());
+            let newest = writes.find(|accepted| Some(&accepted.version.id) == newest)?;
+            Some(short_text(&newest.version.value))
+        }
+        Standing::Waiting | Standing::Acknowledged | Standing::Refused | Standing::Unknown => None,
     }
 }
 

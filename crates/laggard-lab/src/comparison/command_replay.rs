@@ -25,12 +25,20 @@ pub(crate) struct CommandReplay {
 /// continue where the last one stopped.
 #[derive(Debug, Default)]
 struct WaitProgress {
-    /// Identifies the command: the number of commands before it, and its `next_step`.
-    command: (usize, usize),
+    command: AwaitingCommand,
     /// The end of each wait that is over.
     ends: Vec<RunPosition>,
     /// The position that the current wait has reached.
     reached: RunPosition,
+}
+
+/// Identifies the command to which a [`WaitProgress`] belongs.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+struct AwaitingCommand {
+    /// The number of commands that were repeated before it.
+    index: usize,
+    /// Its [`TimedCommand::next_step`].
+    next_step: usize,
 }
 
 #[derive(Debug)]
@@ -91,7 +99,10 @@ impl CommandReplay {
             .take_while(|end| *end <= reached)
             .collect();
         let progress = WaitProgress {
-            command: (0, next.map_or(0, |next| next.next_step)),
+            command: AwaitingCommand {
+                index: 0,
+                next_step: next.map_or(0, |next| next.next_step),
+            },
             ends,
             reached,
         };
@@ -233,7 +244,10 @@ impl CommandReplay {
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<RunPosition, ReplayDelay> {
-        let command = (self.repeated.len(), timed.next_step);
+        let command = AwaitingCommand {
+            index: self.repeated.len(),
+            next_step: timed.next_step,
+        };
         if self.progress.command != command {
             self.progress = WaitProgress {
                 command,

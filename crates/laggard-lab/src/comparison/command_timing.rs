@@ -137,14 +137,14 @@ fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
         match &step.timing {
             StepTiming::After(span) => waits.push(ScriptWait::Pause(*span)),
             StepTiming::When(condition, limit) => {
-                waits.push(ScriptWait::Until(condition.clone(), *limit))
+                waits.push(ScriptWait::Until(condition.clone(), *limit));
             }
             _ => {}
         }
         match &step.action {
             StepAction::Pause(span) => waits.push(ScriptWait::Pause(*span)),
             StepAction::Until(condition, limit) => {
-                waits.push(ScriptWait::Until(condition.clone(), *limit))
+                waits.push(ScriptWait::Until(condition.clone(), *limit));
             }
             _ => {}
         }

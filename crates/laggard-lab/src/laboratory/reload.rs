@@ -224,7 +224,7 @@ impl Laboratory {
                 plan.anchor = Anchor {
                     old: *at,
                     new: here,
-                }
+                };
             }
             WaypointAction::Command(logged) => {
                 if let Err(why) = self.repeat_command(logged, &plan.translator) {

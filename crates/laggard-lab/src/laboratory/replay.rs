@@ -254,12 +254,11 @@ impl Laboratory {
             RewriteKind::Undone(undone) => {
                 self.rewind_script(&undone);
                 let text = self.command_text(&undone.command);
-                let message = if was_in_past {
-                    StatusMessage::UndoneInThePast
+                self.notify(if was_in_past {
+                    StatusMessage::UndoneInThePast(text)
                 } else {
-                    StatusMessage::Undone
-                };
-                self.notify(message(text));
+                    StatusMessage::Undone(text)
+                });
             }
             RewriteKind::Redone(redone) => {
                 self.runner.redo_step(&redone);

@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_ahead_stay_and_a_branch_parts_where_its_first_other_command_falls() {
+    fn a_rewind_keeps_later_commands_and_a_new_command_starts_a_branch() {
         let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
         let mut cache = SnapshotCache::default();
         for second in [10, 20, 30] {
@@ -149,10 +149,12 @@ mod tests {
                 3 | 8 => timeline.seek_time(SimTime(now.0 / 2)),
                 4 => timeline.seek(timeline.end()),
                 6 => drop(timeline.undo()),
-                _ => (1..=40).for_each(|second| {
-                    timeline.advance_to(now + SimDuration::secs(second));
-                    write(&mut timeline, "green");
-                }),
+                _ => {
+                    for second in 1..=40 {
+                        timeline.advance_to(now + SimDuration::secs(second));
+                        write(&mut timeline, "green");
+                    }
+                }
             }
             if round % 3 > 0 {
                 timeline.share_state();
