@@ -14,7 +14,7 @@ use futures_util::{StreamExt as _, stream};
 use tokio::time::timeout;
 
 use crate::{
-    news::{EventCursor, events_since},
+    event_batches::{EventCursor, events_since},
     service::ServiceState,
 };
 

@@ -59,12 +59,12 @@
 //!     resource      maps /users/{id}/profile and /kv/{key} to a key and a value format
 //!     context       the header with which a write names the versions that it overwrites
 //!   cluster       the state of the cluster, faults and settings
-//!   events        the event stream; news formats it once for all listeners
+//!   events        the event stream; event_batches formats it once for all listeners
 //!   history       exports the whole run
 //!   metrics       counters for Prometheus
 //!   phones        the page for phones, and its endpoints
 //!     service       performs the operations of all handlers in the laboratory
-//!       story         keeps a class from changing the run while a script plays
+//!       script_guard  keeps a class from changing the run while a script plays
 //!       answer        turns an operation into response headers or an error
 //!       problem       the format of every error
 //! ```
@@ -78,10 +78,10 @@ mod answer;
 mod cluster;
 mod connections;
 mod context;
+mod event_batches;
 mod events;
 mod history;
 mod metrics;
-mod news;
 mod openapi;
 mod origin;
 mod peer_limits;
@@ -91,10 +91,10 @@ mod problem;
 mod request_log;
 mod resource;
 mod routes;
+mod script_guard;
 mod server;
 mod service;
 mod sockets;
-mod story;
 
 pub use access::{InvalidJoinCode, parse_join_code};
 pub use address::{InvalidAddress, ListenError, listen, parse_address};

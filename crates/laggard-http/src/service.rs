@@ -35,12 +35,12 @@ use tokio::{
 use crate::{
     access::{StudentAddress, cookie},
     answer,
-    news::{EventBatch, publish_events},
+    event_batches::{EventBatch, publish_events},
     phones::{copy_operations::CopyOperations, identity::find_participant},
     place_limits::{PlaceLimits, RunResource},
     problem::{HttpError, HttpResult},
-    story,
-    story::Caller,
+    script_guard,
+    script_guard::Caller,
 };
 
 /// The state that all handlers share.
@@ -179,7 +179,7 @@ impl ClusterService {
 
         let access = self.snapshot().script.phones;
         if let Some(operation) =
-            story::operation_for_copy(caller, key, &action, access, &self.class.state())?
+            script_guard::operation_for_copy(caller, key, &action, access, &self.class.state())?
         {
             return self
                 .run_in_copy(CopyCall {
@@ -254,7 +254,7 @@ impl ClusterService {
         let asked = call.operation.clone();
         let operation = self.handle.call_copy(call).await?;
         let headers = answer::copy_headers(&operation, &self.snapshot())?;
-        story::keep_write(asked, &self.class);
+        script_guard::keep_write(asked, &self.class);
         Ok(CompletedOperation {
             operation,
             headers,

@@ -16,12 +16,12 @@ mod external_calls;
 mod invitation;
 mod lesson;
 pub(crate) mod notification;
+mod recurrence;
 #[cfg(feature = "reload")]
 mod reload;
 pub(crate) mod reload_report;
 mod replay;
 pub(crate) mod request;
-mod seed_survey;
 pub(crate) mod speed;
 mod state;
 mod told_read;
@@ -39,7 +39,7 @@ use laggard_run::{
     script::{CHECK_INTERVAL, RunTarget, StepResult},
 };
 use laggard_sim::{Seed, SimTime, action::Command, scenario::Scenario};
-pub(crate) use state::StoryProgress;
+pub(crate) use state::ScriptProgress;
 use state::{Breakpoint, RunUntil, ScriptAdvance};
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 

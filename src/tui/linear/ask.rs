@@ -114,7 +114,7 @@ impl Repl {
             self.run_request(LaboratoryRequest::ToggleRecurrenceCurve, say);
         }
         self.run_request(LaboratoryRequest::ToggleRecurrenceCurve, say);
-        self.laboratory.finish_lanes();
+        self.laboratory.finish_recurrence_curve();
         if let Some(curve) = &self.snapshot().recurrence_curve {
             say(&curve.sentences().join("\n"));
         }

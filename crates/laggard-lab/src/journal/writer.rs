@@ -20,7 +20,7 @@ use super::{
 use crate::{
     Laboratory,
     class::participants::{ClassState, Classroom},
-    laboratory::StoryProgress,
+    laboratory::ScriptProgress,
 };
 
 /// An upper bound for the bytes that the records of one request need.
@@ -62,7 +62,7 @@ struct RunJournal {
     /// Operations of the log that have no answer at `end`.
     unanswered: Vec<OperationId>,
     state: Json,
-    story: StoryProgress,
+    script: ScriptProgress,
     /// The last recorded class and number of clients. The number matters because a participant can
     /// get a client without any change to the class.
     class: Option<(Arc<ClassState>, usize)>,
@@ -105,9 +105,9 @@ impl JournalWriter {
     /// Appends everything that has changed.
     pub(crate) fn append(&mut self, laboratory: &mut Laboratory) {
         self.follow_run(laboratory);
-        let has_story = || !laboratory.story_progress().performed.is_empty();
+        let has_script = || !laboratory.script_progress().performed.is_empty();
         let has_class = || self.class.state().present().next().is_some();
-        if !laboratory.timeline().log().is_empty() || has_story() || has_class() {
+        if !laboratory.timeline().log().is_empty() || has_script() || has_class() {
             self.begin(laboratory);
         }
         self.record(laboratory);
@@ -222,10 +222,10 @@ impl JournalWriter {
             journal.push(&JournalRecord::End(end));
         }
 
-        let story = laboratory.story_progress();
-        if story != journal.story {
-            journal.set_state(StatePart::Story, &story);
-            journal.story = story;
+        let script = laboratory.script_progress();
+        if script != journal.script {
+            journal.set_state(StatePart::Story, &script);
+            journal.script = script;
         }
 
         let class = self.class.state();

@@ -443,8 +443,8 @@ impl Laboratory {
                 .as_ref()
                 .is_some_and(|said| self.still_says(said))
             || (self.scenario.lesson.is_some() && !self.scenario.is_saved_session());
-        let is_story = (has_begun && goes_on) || self.goal_attempt.is_some();
-        if is_story {
+        let is_scripted = (has_begun && goes_on) || self.goal_attempt.is_some();
+        if is_scripted {
             self.scenario.phones
         } else {
             PhoneAccess::Shared

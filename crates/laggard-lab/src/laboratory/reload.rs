@@ -181,7 +181,7 @@ impl Laboratory {
         };
         let awaited = match poll {
             Some(RunnerPoll::StepDone(result)) => {
-                plan.story_problems
+                plan.script_problems
                     .extend(problems_of(&result, &self.timeline));
                 self.finish_repeated_step(result);
                 return true;
@@ -343,7 +343,7 @@ impl Laboratory {
     }
 
     fn report_reload(&self, fresh: &Self, plan: ReloadPlan) -> ReloadReport {
-        let mut problems = plan.story_problems;
+        let mut problems = plan.script_problems;
         if !problems.is_empty() && fresh.timeline.log().iter().any(is_by_user) {
             problems.push(ReloadProblem::HasOwnCommands);
         }

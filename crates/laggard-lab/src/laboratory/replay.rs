@@ -12,15 +12,15 @@ use laggard_run::{
 use laggard_sim::{RunPosition, Seed, SimTime, action::Command, scenario::Scenario};
 
 use super::state::{
-    JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, StaleReadAction,
-    StoryProgress,
+    JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, ScriptProgress,
+    StaleReadAction,
 };
 use crate::{ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage};
 
 impl Laboratory {
     pub(super) fn start_rewrite(&mut self, rewrite: Result<TimelineRewrite, CannotTravel>) {
         match rewrite {
-            Ok(rewrite) => self.start_replay(PendingReplay::Line(Box::new(rewrite))),
+            Ok(rewrite) => self.start_replay(PendingReplay::Rewrite(Box::new(rewrite))),
             Err(why) => self.notify(why),
         }
     }
@@ -34,7 +34,7 @@ impl Laboratory {
     /// Performs at most `steps` steps. Returns true if more are left.
     pub(super) fn advance_replay(&mut self, steps: usize) -> bool {
         let more = match &mut self.replay {
-            Some(PendingReplay::Line(rewrite)) => rewrite.advance(steps),
+            Some(PendingReplay::Rewrite(rewrite)) => rewrite.advance(steps),
             Some(PendingReplay::Fresh(fresh, source)) => {
                 (0..steps).all(|_| fresh.replay_step(source))
             }
@@ -42,7 +42,7 @@ impl Laboratory {
         };
         if !more {
             match self.replay.take() {
-                Some(PendingReplay::Line(rewrite)) => self.apply_rewrite(*rewrite),
+                Some(PendingReplay::Rewrite(rewrite)) => self.apply_rewrite(*rewrite),
                 Some(PendingReplay::Fresh(fresh, source)) => self.finish_replay(*fresh, source),
                 None => {}
             }
@@ -96,7 +96,7 @@ impl Laboratory {
         // Compare by time, because a step from before an undo has the right time but a wrong step
         // number.
         let step = replay
-            .story
+            .script
             .performed
             .get(replay.steps)
             .filter(|(_, at)| at.by_time() <= end.by_time());
@@ -111,7 +111,7 @@ impl Laboratory {
                 replay.steps += 1;
             }
             (Ok(false), None) => {
-                self.continue_script_at(replay.story.position);
+                self.continue_script_at(replay.script.position);
                 self.notify(StatusMessage::Resumed(self.timeline.position().at));
                 return false;
             }
@@ -213,7 +213,7 @@ impl Laboratory {
             return Some(format!("playing the run to compare with: {progress} %"));
         }
         let (what, progress) = match self.replay.as_ref()? {
-            PendingReplay::Line(rewrite) => {
+            PendingReplay::Rewrite(rewrite) => {
                 let what = match rewrite.kind() {
                     RewriteKind::Undone(logged) => format!("without the {}", logged.command.name()),
                     RewriteKind::Redone(logged) => format!("with the {}", logged.command.name()),
@@ -311,8 +311,8 @@ impl Laboratory {
         self.timeline.take_first_change()
     }
 
-    pub(crate) fn story_progress(&self) -> StoryProgress {
-        StoryProgress {
+    pub(crate) fn script_progress(&self) -> ScriptProgress {
+        ScriptProgress {
             performed: self
                 .performed_steps
                 .iter()
@@ -325,14 +325,14 @@ impl Laboratory {
 
     /// Replays a journal to its end, and stops the clock there. The script continues where it was.
     pub(crate) fn resume(&mut self, run: Arc<SavedRun>) {
-        let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
+        let script: ScriptProgress = run.state(StatePart::Story).unwrap_or_default();
         let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
-        if story.is_attempt {
+        if script.is_attempt {
             fresh.begin_goal_attempt();
         }
         let source = ReplaySource::Journal(JournalReplay {
             run,
-            story,
+            script,
             steps: 0,
         });
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));

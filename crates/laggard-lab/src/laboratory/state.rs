@@ -101,7 +101,7 @@ pub(super) struct PerformedStep {
 
 #[derive(Debug)]
 pub(super) enum PendingReplay {
-    Line(Box<TimelineRewrite>),
+    Rewrite(Box<TimelineRewrite>),
     /// A fresh laboratory replays a run, and then replaces the current one.
     Fresh(Box<Laboratory>, ReplaySource),
 }
@@ -120,14 +120,14 @@ pub(super) enum ReplaySource {
 #[derive(Debug)]
 pub(super) struct JournalReplay {
     pub(super) run: Arc<SavedRun>,
-    pub(super) story: StoryProgress,
+    pub(super) script: ScriptProgress,
     /// The number of script steps that have been repeated so far.
     pub(super) steps: usize,
 }
 
 /// The progress of the script, as a journal records it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct StoryProgress {
+pub(crate) struct ScriptProgress {
     /// Each performed step, with the playhead after it.
     pub(crate) performed: Vec<(usize, RunPosition)>,
     pub(super) position: ScriptPosition,

@@ -61,7 +61,7 @@ pub(crate) struct ReloadPlan {
     /// The position of the playhead in the new run.
     pub(crate) playhead: RunPosition,
     pub(crate) steps_before_playhead: usize,
-    pub(crate) story_problems: Vec<ReloadProblem>,
+    pub(crate) script_problems: Vec<ReloadProblem>,
     pub(crate) skipped: Vec<ReloadProblem>,
 }
 

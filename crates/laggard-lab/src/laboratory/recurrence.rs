@@ -7,7 +7,7 @@ const SURVEY_SLICE: usize = 10_000;
 
 impl Laboratory {
     /// Completes the recurrence curve, if one has been requested.
-    pub fn finish_lanes(&mut self) {
+    pub fn finish_recurrence_curve(&mut self) {
         self.advance_survey();
         while self.has_unfinished_survey() {
             self.advance_survey();
