@@ -15,7 +15,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_preset::files::describe_io_error;
+use laggard_preset::io::describe_io_error;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
     RunPosition, SimDuration, SimTime,

@@ -14,7 +14,7 @@ mod difference;
 use std::{mem::discriminant, sync::Arc};
 
 use difference::DifferenceWatch;
-use laggard_preset::WithChanges as _;
+use laggard_preset::{ChangeError, WithChanges as _};
 use laggard_run::{CannotTravel, CommandSource, Timeline};
 use laggard_sim::{
     CommandError, KeyId, RunPosition, SimTime,
@@ -71,8 +71,8 @@ pub(crate) enum ComparisonError {
     NoSuchBranch,
     #[error("{}", command_error_text(.0))]
     SettingRefused(CommandError),
-    #[error("{reason}")]
-    InvalidChange { reason: String },
+    #[error("{0}")]
+    InvalidChange(ChangeError),
 }
 
 /// The state of the main run when the other run last caught up with it.
@@ -139,7 +139,7 @@ impl ComparisonRun {
             CompareWith::Change(change) => {
                 let changed = scenario
                     .with_changes(&change.set)
-                    .map_err(|reason| ComparisonError::InvalidChange { reason })?;
+                    .map_err(ComparisonError::InvalidChange)?;
                 Timeline::new(Arc::new(changed), main_run.seed())
             }
         };

@@ -44,8 +44,8 @@ use state::{Breakpoint, RunUntil, ScriptAdvance};
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 
 use crate::{
-    ClockState, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot, Speed,
-    StatusMessage, comparison::ComparisonRun, explain::quiescence, saved::check_texts,
+    ClockState, CompareWith, EventLine, LaboratoryRequest, Snapshot, Speed, StatusMessage,
+    comparison::ComparisonRun, explain::quiescence, saved::check_texts,
     snapshot::events::events_since,
 };
 
@@ -381,6 +381,8 @@ impl Laboratory {
             Request::ToggleRecurrenceCurve => self.toggle_recurrence_survey(),
             #[cfg(feature = "reload")]
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
+            #[cfg(not(feature = "reload"))]
+            Request::Reload(..) => {}
             Request::Load(scenario, seed) => self.load_and_play(scenario, seed),
         }
     }

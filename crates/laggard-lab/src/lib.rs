@@ -133,4 +133,5 @@ pub use snapshot::{
     time_precision::TimePrecision,
 };
 
-pub use crate::sentences::CallError;
+pub use sentences::CallError;
+pub(crate) use snapshot::observer_knowledge::comes_from_replica;

@@ -1,7 +1,7 @@
 //! Answers a class from copies of the run, so that phones cannot change a run whose script plays.
 //!
 //! ```text
-//!   the run on the screen ── fork at this instant ──► a read of the story's key; then the fork is dropped
+//!   the run on the screen ── fork at this instant ──► one read, after which the fork is dropped
 //!             │
 //!             └─ faults, settings, time ────────────► a second cluster that holds each participant's own key
 //! ```

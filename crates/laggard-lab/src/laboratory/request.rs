@@ -90,7 +90,7 @@ pub enum LaboratoryRequest {
     /// Opens another scenario.
     Load(Arc<Scenario>, Seed),
     /// Replays the run with a changed preset, up to the same script step or the same time.
-    #[cfg(feature = "reload")]
+    /// Without the feature `reload`, this request is ignored.
     Reload(Arc<Scenario>, Seed),
 }
 

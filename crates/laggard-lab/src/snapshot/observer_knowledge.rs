@@ -153,8 +153,8 @@ fn report_from(
     Some(ReplicaReport { at, kind, held })
 }
 
-/// False if the client gave up without an answer from its replica.
-fn comes_from_replica(answer: &OperationOutcome) -> bool {
+/// Returns false if the client gave up without an answer from its replica.
+pub(crate) fn comes_from_replica(answer: &OperationOutcome) -> bool {
     !matches!(
         answer,
         OperationOutcome::CoordinatorDown
