@@ -113,7 +113,8 @@ impl RunLink {
     pub fn to_moment(snapshot: &Snapshot) -> Result<Self, String> {
         let scenario = &snapshot.scenario;
         let log = snapshot.commands_so_far().map_err(|why| why.to_string())?;
-        let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
+        let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)
+            .map_err(|why| why.to_string())?;
         let (world, steps) = session.split_at(saved::session_world(&scenario.text).len());
         let moment = steps
             .split_inclusive('\n')

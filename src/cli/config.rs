@@ -9,7 +9,7 @@ use std::{
     path::{Path as FilePath, PathBuf},
 };
 
-use laggard_lab::files::user_folder;
+use laggard_lab::files::{FolderLocation, user_folder};
 use laggard_preset::{
     document::{DocumentPath, DocumentTree, read_bytes},
     problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
@@ -68,7 +68,7 @@ fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> CliResult<Screen
 }
 
 fn config_path(read: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
-    let location = laggard_lab::files::FolderLocation {
+    let location = FolderLocation {
         xdg_variable: "XDG_CONFIG_HOME",
         below_home: ".config",
         windows_variable: "APPDATA",

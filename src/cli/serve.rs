@@ -44,8 +44,11 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     let address = args
         .address
         .or(earlier.as_ref().map(|earlier| earlier.address));
-    let address = address.map_or_else(|| laggard_http::parse_address(""), Ok)?;
-    let (listener, mut server) = laggard_http::listen(address, args.code.as_deref(), &args.host)?;
+    let address = address
+        .map_or_else(|| laggard_http::parse_address(""), Ok)
+        .map_err(|error| error.to_string())?;
+    let (listener, mut server) = laggard_http::listen(address, args.code.as_deref(), &args.host)
+        .map_err(|error| error.to_string())?;
     server.clock = if args.when_asked {
         ClockMode::OnRequest
     } else {
@@ -86,7 +89,8 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
         ));
         flush();
         tokio::spawn(print_journal_failures(handle.clone()));
-        laggard_http::run(port, handle, class).await
+        let (listener, info) = port;
+        laggard_http::run(listener, info, handle, class).await
     };
     Ok(runtime()
         .and_then(|network| network.block_on(serving))
@@ -172,7 +176,8 @@ impl Server {
         join_code: Option<&str>,
         hosts: &[String],
     ) -> CliResult<Self> {
-        let (listener, info) = laggard_http::listen(address, join_code, hosts)?;
+        let (listener, info) =
+            laggard_http::listen(address, join_code, hosts).map_err(|error| error.to_string())?;
         Ok(Self {
             listener,
             info: Arc::new(info),
@@ -197,7 +202,8 @@ impl Server {
         let journal = JournalWriter::new(folder, Arc::clone(&class));
         let handle = spawn_cluster(scenario, start, journal, &port)?;
 
-        let answers = laggard_http::run(port, handle.clone(), class);
+        let (listener, info) = port;
+        let answers = laggard_http::run(listener, info, handle.clone(), class);
         let network = runtime()?;
         thread::Builder::new()
             .name("network".into())

@@ -335,7 +335,9 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
         (LessonPrompt::Text(text), _) if script.changed_by_user => {
             quoted("You changed this run.", text)
         }
-        (LessonPrompt::Text(text), Some((_, false))) => quoted("This run went another way.", text),
+        (LessonPrompt::Text(text), Some(claim)) if !claim.holds => {
+            quoted("This run went another way.", text)
+        }
         (said, _) => split_first_sentence(said.text()),
     })
 }

@@ -7,7 +7,7 @@
 
 mod rules;
 
-use laggard_lab::{Snapshot, Speed, sentences::short_duration, text::clip};
+use laggard_lab::{PlayheadCount, Snapshot, Speed, sentences::short_duration, text::clip};
 use laggard_sim::SimDuration;
 use ratatui::{
     buffer::Buffer,
@@ -78,7 +78,10 @@ impl<'a> Header<'a> {
 
     /// Returns the step of the script and the shown key, in ever shorter forms.
     fn positions(&self) -> Vec<String> {
-        let (said, prompts) = self.snapshot.script.prompt_counts;
+        let PlayheadCount {
+            so_far: said,
+            total: prompts,
+        } = self.snapshot.script.prompt_counts;
         let step = (said > 0).then(|| format!("{said}/{prompts}"));
         let keys = self.snapshot.view.keys.len();
         if keys < 2 {

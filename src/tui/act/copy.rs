@@ -47,7 +47,7 @@ impl Ui {
                 text: address,
             }]);
         }
-        let mut given = snapshot.run.log().iter().take(snapshot.commands.0);
+        let mut given = snapshot.run.log().iter().take(snapshot.commands.so_far);
         let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
         let (what, command) = match &self.preset {
             Some(preset) if !by_hand => (

@@ -26,7 +26,7 @@ impl Ui {
         }
         // The laboratory tries the possible fixes only while the clock is paused. A run to a
         // condition is left alone, because it ends by itself and may be about to reach the anomaly.
-        let has_anomaly = snapshot.anomaly_counts().0 > 0;
+        let has_anomaly = snapshot.anomaly_counts().so_far > 0;
         if has_anomaly && snapshot.is_running() && snapshot.run_until.is_none() {
             return vec![Effect::Request(LaboratoryRequest::Pause)];
         }

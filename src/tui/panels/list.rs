@@ -1,6 +1,6 @@
 //! A list to choose from: a title, the typed filter, and the entries that match it.
 
-use laggard_lab::{Snapshot, text::clip};
+use laggard_lab::{PlayheadCount, Snapshot, text::clip};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -194,7 +194,10 @@ fn common_width(one: &str, other: &str) -> usize {
 }
 
 fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
-    let (here, known) = snapshot.anomaly_counts();
+    let PlayheadCount {
+        so_far: here,
+        total: known,
+    } = snapshot.anomaly_counts();
     let server = clip(ui.selection.replica_name(snapshot), 20, "…");
     let client = clip(&snapshot.client_name(ui.selection.client), 20, "…");
     let title = match kind {

@@ -1,6 +1,6 @@
 //! The lessons of the course, played by keys alone.
 
-use laggard_lab::{GoalProgress, StatusMessage, sentences::Refusal};
+use laggard_lab::{ClaimResult, GoalProgress, PlayheadCount, StatusMessage, sentences::Refusal};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{
     ClientId, NodeId,
@@ -47,7 +47,7 @@ pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
         "{}: the class waits too long",
         snapshot.scenario.title
     );
-    if let Some((what, holds)) = &snapshot.script.claim_result {
+    if let Some(ClaimResult { what, holds }) = &snapshot.script.claim_result {
         assert!(
             holds,
             "{}: {what} is not so at {:?}",
@@ -262,14 +262,20 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
         stage.snapshot().notification.message,
         Some(StatusMessage::NoActionLeft)
     );
-    assert_eq!(stage.snapshot().commands, (2, 2));
+    assert_eq!(
+        stage.snapshot().commands,
+        PlayheadCount {
+            so_far: 2,
+            total: 2
+        }
+    );
     stage.keys("uu");
     assert_eq!(progress(&stage), GoalProgress::ActionsLeft(2));
     stage.keys("1w2r");
     assert_eq!(progress(&stage), GoalProgress::Reached(2));
     stage.keys("w");
     assert_eq!(
-        stage.snapshot().commands.0,
+        stage.snapshot().commands.so_far,
         3,
         "after the goal the run is free"
     );

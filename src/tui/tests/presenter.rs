@@ -107,7 +107,7 @@ fn in_every_lesson_forward_returns_to_each_sentence_that_back_has_left() {
             (snapshot.script.said.clone(), snapshot.view.position)
         };
         let mut places = Vec::new();
-        while places.len() < stage.snapshot().script.prompt_counts.1 {
+        while places.len() < stage.snapshot().script.prompt_counts.total {
             stage.code(KeyCode::PageDown);
             stage.wait_for_script();
             places.push(place(&stage));

@@ -216,7 +216,10 @@ fn a_sentence_is_marked_if_the_run_has_gone_another_way() {
                 let text = stage.text(120, 36);
                 let shown_marks = ["This run went another way.", "You changed this run."]
                     .map(|mark| text.contains(mark));
-                let fails = matches!(script.claim_result, Some((_, false)));
+                let fails = script
+                    .claim_result
+                    .as_ref()
+                    .is_some_and(|claim| !claim.holds);
                 assert_eq!(
                     shown_marks,
                     [fails && !script.changed_by_user, script.changed_by_user],

@@ -90,7 +90,7 @@ fn what_goes_wrong_without_a_key_is_known_as_it_happens() {
         let snapshot = stage.snapshot();
         assert_eq!(
             snapshot.run.known_anomalies().iter().count() as u64,
-            snapshot.anomaly_counts().1
+            snapshot.anomaly_counts().total
         );
         counts.push(snapshot.run.known_anomalies().iter().count());
     }

@@ -1,7 +1,7 @@
 //! Anomalies on the screen: their marks and badges, the list of verdicts, and stopping the clock at
 //! one.
 
-use laggard_lab::EventCategory;
+use laggard_lab::{EventCategory, PlayheadCount};
 
 use super::stage::Stage;
 use crate::{
@@ -20,17 +20,32 @@ fn stale_read() -> Stage {
 #[test]
 fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future() {
     let mut stage = stale_read();
-    let broken = stage.snapshot().anomaly_counts().0;
+    let broken = stage.snapshot().anomaly_counts().so_far;
     assert!(broken >= 1);
     stage.act(KeymapLayer::Main, Action::ToStart);
-    assert_eq!(stage.snapshot().anomaly_counts(), (0, broken));
+    assert_eq!(
+        stage.snapshot().anomaly_counts(),
+        PlayheadCount {
+            so_far: 0,
+            total: broken
+        }
+    );
     // This write starts a new branch, which has no anomaly.
     stage.keys("w");
-    assert_eq!(stage.snapshot().anomaly_counts(), (0, 0));
+    assert_eq!(
+        stage.snapshot().anomaly_counts(),
+        PlayheadCount {
+            so_far: 0,
+            total: 0
+        }
+    );
     stage.keys(":branches⏎⏎");
     assert_eq!(
         stage.snapshot().anomaly_counts(),
-        (broken, broken),
+        PlayheadCount {
+            so_far: broken,
+            total: broken
+        },
         "the old future has it still"
     );
 }

@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use laggard_lab::{Notification, Snapshot, sentences::Refusal};
+use laggard_lab::{Notification, PlayheadCount, Snapshot, sentences::Refusal};
 use laggard_sim::RunPosition;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,7 +38,7 @@ const ANSWER_TIME: Duration = Duration::from_secs(4);
 struct PendingStatus {
     text: String,
     /// [`Snapshot::commands`] before the command was sent.
-    commands: (usize, usize),
+    commands: PlayheadCount<usize>,
 }
 
 impl StatusArea {

@@ -128,7 +128,7 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
         }
 
         assert!(
-            handle.fresh_snapshot().await.anomaly_counts().0 > keys as u64 / 2,
+            handle.fresh_snapshot().await.anomaly_counts().so_far > keys as u64 / 2,
             "the cost includes anomalies"
         );
     };

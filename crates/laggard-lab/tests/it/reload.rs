@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_lab::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest as Request,
-    Snapshot, Speed, StaleReadAction, encode_session,
+    PlayheadCount, Snapshot, Speed, StaleReadAction, encode_session,
     sentences::{ReloadProblem, SkipReason},
 };
 use laggard_run::CommandSource;
@@ -385,7 +385,7 @@ fn a_message_is_dropped_again_only_in_the_same_run() {
             }]
         );
         assert_eq!(
-            (snapshot.commands.1 == 2, is_reported),
+            (snapshot.commands.total == 2, is_reported),
             (is_repeated, !is_repeated)
         );
     }
@@ -413,7 +413,14 @@ fn commands_after_the_playhead_stay_in_the_future_and_lost_branches_are_reported
             millis(snapshot.end.at),
             snapshot.commands
         ),
-        (400, 2_400, (0, 1))
+        (
+            400,
+            2_400,
+            PlayheadCount {
+                so_far: 0,
+                total: 1
+            }
+        )
     );
     assert_eq!(problems(&snapshot), [ReloadProblem::BranchesGone]);
 }

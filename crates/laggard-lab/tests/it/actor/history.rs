@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use laggard_lab::{
-    ClockState, LaboratoryRequest, Playhead, Snapshot, Speed, StaleReadAction, StatusMessage,
+    ClockState, LaboratoryRequest, Playhead, PlayheadCount, Snapshot, Speed, StaleReadAction,
+    StatusMessage,
 };
 use laggard_run::{CannotTravel, CommandSource};
 use laggard_sim::{
@@ -114,7 +115,13 @@ async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
         .await;
     assert_eq!(
         (all_held(&begin), begin.commands),
-        ("tea tea tea".into(), (0, 1))
+        (
+            "tea tea tea".into(),
+            PlayheadCount {
+                so_far: 0,
+                total: 1
+            }
+        )
     );
 
     let head = actor.request(LaboratoryRequest::ToEnd).await;
@@ -234,7 +241,13 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
     assert_status!(branched, StatusMessage::NewBranch);
     assert_eq!(
         (branched.run.branches().len(), branched.commands),
-        (1, (2, 2))
+        (
+            1,
+            PlayheadCount {
+                so_far: 2,
+                total: 2
+            }
+        )
     );
     assert_eq!(branched.playhead, Playhead::AtEnd);
     assert_eq!(branched.run.branches()[0].end.at, ms(1_000));
@@ -452,7 +465,13 @@ async fn loading_begins_anew() {
     assert_eq!((&*loaded.scenario.title, loaded.seed), ("Two", Seed(7)));
     assert_eq!(
         (loaded.view.position, loaded.commands),
-        (RunPosition::default(), (0, 0))
+        (
+            RunPosition::default(),
+            PlayheadCount {
+                so_far: 0,
+                total: 0
+            }
+        )
     );
     assert_eq!(
         (loaded.clock, loaded.speed, loaded.events.len()),

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use laggard_lab::{
-    ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot, Speed, StaleReadAction,
-    StatusMessage,
+    ClaimResult, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, PlayheadCount,
+    Snapshot, Speed, StaleReadAction, StatusMessage,
 };
 use laggard_run::{CommandSource, script::LessonPrompt};
 use laggard_sim::{
@@ -99,7 +99,10 @@ async fn a_script_is_performed_step_by_step() {
         (upcoming_step(&read), &read.script.claim_result),
         (
             (3, Some("run until converged")),
-            &Some(("the answer".into(), true))
+            &Some(ClaimResult {
+                what: "the answer".into(),
+                holds: true
+            })
         )
     );
     assert_eq!(read.clock, ClockState::Stopped);
@@ -126,7 +129,13 @@ async fn a_script_is_performed_step_by_step() {
         said.script.said,
         Some(LessonPrompt::Text("Now all agree.".into()))
     );
-    assert_eq!(said.script.claim_result, Some(("the claim".into(), true)));
+    assert_eq!(
+        said.script.claim_result,
+        Some(ClaimResult {
+            what: "the claim".into(),
+            holds: true
+        })
+    );
 
     next_step(&mut actor).await;
     let waited = actor.until(|snapshot| snapshot.script.next == 6).await;
@@ -139,7 +148,10 @@ async fn a_script_is_performed_step_by_step() {
     let wrong = next_step(&mut actor).await;
     assert_eq!(
         wrong.script.claim_result,
-        Some(("the answer".into(), false)),
+        Some(ClaimResult {
+            what: "the answer".into(),
+            holds: false
+        }),
         "n3 says jam by now"
     );
 }
@@ -183,7 +195,13 @@ async fn of_two_judgements_the_failing_one_is_shown() {
         .script
         .claim_result
         .clone();
-    assert_eq!(judged, Some(("the answer".into(), false)));
+    assert_eq!(
+        judged,
+        Some(ClaimResult {
+            what: "the answer".into(),
+            holds: false
+        })
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -236,7 +254,13 @@ async fn one_press_performs_one_step_though_its_answer_stops_the_clock_later() {
         (read.view.position.at, read.clock),
         (ms(160), ClockState::Stopped)
     );
-    assert_eq!(read.script.claim_result, Some(("the answer".into(), true)));
+    assert_eq!(
+        read.script.claim_result,
+        Some(ClaimResult {
+            what: "the answer".into(),
+            holds: true
+        })
+    );
     assert!(read.run_until.is_none());
     assert_eq!(next_step(&mut actor).await.script.next, 4);
     assert_eq!(next_step(&mut actor).await.script.next, 5);
@@ -368,7 +392,13 @@ async fn a_step_waits_until_its_client_is_free() {
     let read = actor.until(|snapshot| snapshot.script.next == 2).await;
     assert_eq!(
         (read.view.position.at, read.script.claim_result.clone()),
-        (ms(160), Some(("the answer".into(), true)))
+        (
+            ms(160),
+            Some(ClaimResult {
+                what: "the answer".into(),
+                holds: true
+            })
+        )
     );
 
     let claim = Condition::LastRead(ReadCondition::Stale(CountRange::ZERO));
@@ -476,7 +506,14 @@ async fn the_script_goes_from_sentence_to_sentence_and_back() {
     );
     assert_eq!(
         (sentence_of(&shown), shown.clock, shown.script.prompt_counts),
-        (Some("All hold jam."), ClockState::Stopped, (2, 2))
+        (
+            Some("All hold jam."),
+            ClockState::Stopped,
+            PlayheadCount {
+                so_far: 2,
+                total: 2
+            }
+        )
     );
 
     let back = actor.request(LaboratoryRequest::PreviousSentence).await;

@@ -30,7 +30,7 @@ async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
         actor.send(LaboratoryRequest::NextSentence);
         times.push(
             actor
-                .until(|snapshot| snapshot.script.prompt_counts.0 == sentence)
+                .until(|snapshot| snapshot.script.prompt_counts.so_far == sentence)
                 .await
                 .view
                 .position
