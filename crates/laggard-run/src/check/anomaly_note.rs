@@ -103,43 +103,23 @@ impl AnomalyNote {
         }
     }
 
-    /// What came before, then what happened.
-    #[expect(clippy::too_many_lines, reason = "one arm for each kind of anomaly")]
+    /// Returns what came before the anomaly, then the anomaly itself.
     pub(super) fn evidence(&self, names: &DisplayNames) -> Vec<Evidence> {
-        let id = self.client.unwrap_or_default();
-        let client = names.client(id);
-        let node = names.node(self.node);
-        let read = |asked: &SimTime, found: &KeyState| {
-            let found = match found.versions() {
-                [] => sentence!("nothing of {}", names.key(self.key)),
-                [one] => names.write(one),
-                all => all
-                    .iter()
-                    .map(|version| names.write(version))
-                    .collect::<Vec<_>>()
-                    .join(" and "),
-            };
-            sentence!("{client}, who asked {node} at {asked}, read {found}")
-        };
-        let acknowledged = |at: &Option<SimTime>| {
-            at.map_or_else(String::new, |at| sentence!(" and acknowledged at {at}"))
-        };
-        let (before, text) = match &self.detail {
+        let client = self.client.unwrap_or_default();
+        match &self.detail {
             AnomalyDetail::StaleRead {
                 asked,
                 found,
                 staleness,
                 missed,
-            } => (
-                missed
+            } => {
+                let before = missed
                     .as_ref()
-                    .map(|(origin, acked)| origin.evidence(&acknowledged(acked), names)),
-                sentence!(
-                    "{}: {} behind",
-                    read(asked, found),
-                    pluralize(staleness.versions, "version")
-                ),
-            ),
+                    .map(|(origin, acked)| origin.evidence(&acknowledged_text(*acked), names));
+                let read = self.read_text(*asked, found, names);
+                let versions = pluralize(staleness.versions, "version");
+                self.after(before, sentence!("{read}: {versions} behind"))
+            }
             AnomalyDetail::BrokenRead {
                 guarantee,
                 asked,
@@ -152,25 +132,24 @@ impl AnomalyNote {
                 } else {
                     "written"
                 };
-                // Two readings of a counter may have the same value and the same newest update.
                 let missed = names.write(missed);
+                let before = since.map(|at| Evidence {
+                    at,
+                    text: sentence!("{} had {verb} {missed}", names.client(client)),
+                });
+
+                // Two readings of a counter may have the same value and the same newest update.
                 let looks_same = found
                     .versions()
                     .iter()
                     .any(|version| names.write(version) == missed);
-                let before = since.map(|at| Evidence {
-                    at,
-                    text: sentence!("{client} had {verb} {missed}"),
-                });
                 let lacked = if looks_same {
                     "an update that the earlier result included"
                 } else {
                     &missed
                 };
-                (
-                    before,
-                    sentence!("{}, without {lacked}", read(asked, found)),
-                )
+                let read = self.read_text(*asked, found, names);
+                self.after(before, sentence!("{read}, without {lacked}"))
             }
             AnomalyDetail::BrokenOrder {
                 guarantee,
@@ -182,29 +161,18 @@ impl AnomalyNote {
                 } else {
                     "wrote"
                 };
+                let writer = names.client(client);
                 let order = sentence!(
-                    "; {client} {verb} it, and then wrote {}",
+                    "; {writer} {verb} it, and then wrote {}",
                     names.write(shown)
                 );
                 let text =
-                    broken_order_text(*guarantee, id, self.node, shown, &lacked.version, names);
-                (Some(lacked.evidence(&order, names)), text)
+                    broken_order_text(*guarantee, client, self.node, shown, &lacked.version, names);
+                self.after(Some(lacked.evidence(&order, names)), text)
             }
             AnomalyDetail::Lost(loss) => {
-                let winner = loss
-                    .winner
-                    .as_ref()
-                    .map_or_else(String::new, |(winner, first)| {
-                        sentence!(": it gave way to {}, first at {first}", names.write(winner))
-                    });
-                let write = names.write(&loss.origin.version);
-                let why = &loss.why;
-                let text =
-                    sentence!("no replica holds {write} any more, and none will{winner} ({why})");
-                (
-                    Some(loss.origin.evidence(&acknowledged(&loss.acked), names)),
-                    text,
-                )
+                let before = loss.origin.evidence(&acknowledged_text(loss.acked), names);
+                self.after(Some(before), loss.text(names))
             }
             AnomalyDetail::Unavailable {
                 asked,
@@ -212,8 +180,14 @@ impl AnomalyNote {
                 may_have_happened,
                 why,
             } => {
+                let client = names.client(client);
+                let node = names.node(self.node);
                 let key = names.key(self.key);
                 let verb = verb_of(action);
+                let request = Evidence {
+                    at: *asked,
+                    text: sentence!("{client} asked {node} to {verb} {key}"),
+                };
                 let text = if *may_have_happened {
                     sentence!(
                         "{node} could not tell {client} that it had written {key}, which may have happened: {why}"
@@ -221,21 +195,57 @@ impl AnomalyNote {
                 } else {
                     sentence!("{node} did not {verb} {key} for {client}: {why}")
                 };
-                let request = sentence!("{client} asked {node} to {verb} {key}");
-                (
-                    Some(Evidence {
-                        at: *asked,
-                        text: request,
-                    }),
-                    text,
-                )
+                self.after(Some(request), text)
             }
-            AnomalyDetail::Described { evidence, .. } => return evidence.clone(),
+            AnomalyDetail::Described { evidence, .. } => evidence.clone(),
+        }
+    }
+
+    /// Returns `before`, if any, followed by `text` at the position of the anomaly.
+    fn after(&self, before: Option<Evidence>, text: String) -> Vec<Evidence> {
+        let own = Evidence { at: self.at, text };
+        match before {
+            Some(before) => vec![before, own],
+            None => vec![own],
+        }
+    }
+
+    /// Describes the read that showed the anomaly.
+    fn read_text(&self, asked: SimTime, found: &KeyState, names: &DisplayNames) -> String {
+        let client = names.client(self.client.unwrap_or_default());
+        let node = names.node(self.node);
+        let found = match found.versions() {
+            [] => sentence!("nothing of {}", names.key(self.key)),
+            versions => {
+                let writes: Vec<String> = versions
+                    .iter()
+                    .map(|version| names.write(version))
+                    .collect();
+                writes.join(" and ")
+            }
         };
-        before
-            .into_iter()
-            .chain([Evidence { at: self.at, text }])
-            .collect()
+        sentence!("{client}, who asked {node} at {asked}, read {found}")
+    }
+}
+
+fn acknowledged_text(acknowledged: Option<SimTime>) -> String {
+    match acknowledged {
+        Some(at) => sentence!(" and acknowledged at {at}"),
+        None => String::new(),
+    }
+}
+
+impl LossDetail {
+    fn text(&self, names: &DisplayNames) -> String {
+        let winner = match &self.winner {
+            Some((winner, first)) => {
+                sentence!(": it gave way to {}, first at {first}", names.write(winner))
+            }
+            None => String::new(),
+        };
+        let write = names.write(&self.origin.version);
+        let why = &self.why;
+        sentence!("no replica holds {write} any more, and none will{winner} ({why})")
     }
 }
 

@@ -16,6 +16,33 @@ const MAX_WRITES: usize = 512;
 const MAX_SETTLED: usize = 16;
 const MAX_SETTLED_DURING_READS: usize = 128;
 
+/// How many records of each kind a key has yet to forget.
+struct Quotas {
+    /// Expendable records of writes without an acknowledgement.
+    unacknowledged: usize,
+    /// Expendable records of acknowledged writes.
+    acknowledged: usize,
+    /// Records beyond [`MAX_WRITES`] of writes that some replica lacks.
+    spreading: usize,
+    /// Records beyond [`MAX_WRITES`] of all other writes.
+    settled: usize,
+}
+
+impl Quotas {
+    fn total(&self) -> usize {
+        self.unacknowledged + self.acknowledged + self.spreading + self.settled
+    }
+}
+
+/// Decrements `quota` and returns true, unless it is used up.
+fn take_one(quota: &mut usize) -> bool {
+    if *quota == 0 {
+        return false;
+    }
+    *quota -= 1;
+    true
+}
+
 impl KeyHistory {
     /// Forgets old records once there are too many. It does so in batches, because each batch scans
     /// all records.
@@ -32,78 +59,87 @@ impl KeyHistory {
         }
     }
 
-    /// A write without an acknowledgement makes no read stale, so those go first.
+    /// Forgets records until at most `limit` expendable ones remain, and enforces [`MAX_WRITES`].
     #[inline(never)]
     fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
-        // What all replicas have merged into a counter or a set is held for good.
         let key = self.key;
-        let is_crdt = self.is_crdt;
-        let states = || {
-            simulation
-                .node_ids()
-                .filter(move |_| !is_crdt)
-                .map(|node| simulation.held(node, key))
+        let states = || simulation.node_ids().map(|node| simulation.held(node, key));
+        // A counter or a set keeps every merged update, so being held must not keep its record.
+        let oldest_held = if self.is_crdt {
+            None
+        } else {
+            states()
+                .flat_map(KeyState::all_versions)
+                .map(|version| version.id)
+                .min()
         };
-        let oldest_held = states()
-            .flat_map(KeyState::all_versions)
-            .map(|version| version.id)
-            .min();
-        let is_held =
-            |write| oldest_held <= Some(write) && states().any(|state| state.contains_id(write));
-        let may_go = |record: &WriteRecord| {
+        let is_held = |write| {
+            oldest_held.is_some_and(|oldest| oldest <= write)
+                && states().any(|state| state.contains_id(write))
+        };
+        let is_expendable = |record: &WriteRecord| {
             record.missing == 0
                 && record.reply != WriteReply::Awaited
                 && record.loss != LossStatus::Suspected
                 && !is_held(record.id)
         };
-        // Those without an acknowledgement, and those with one.
-        let class = |record: &WriteRecord| usize::from(record.reply == WriteReply::Acknowledged);
-        let mut counts = [0, 0];
-        self.writes
-            .iter()
-            .filter(|record| may_go(record))
-            .for_each(|record| counts[class(record)] += 1);
-        let candidates = usize::saturating_sub(counts[0] + counts[1], limit);
-        let mut quotas = [
-            candidates.min(counts[0]),
-            candidates.saturating_sub(counts[0]),
-        ];
-        let mut too_many_spreading = self.spreading.saturating_sub(MAX_WRITES);
-        let mut too_many_settled =
-            (self.writes.len() - self.spreading - candidates).saturating_sub(MAX_WRITES);
-        let leaving = candidates + too_many_spreading + too_many_settled;
-        let mut writes = std::mem::take(&mut self.writes);
+
+        let mut quotas = self.quotas(limit, is_expendable);
+        let leaving = quotas.total();
         let first_active = self.first_active;
-        let index = Cell::new(0);
-        let is_candidate = Cell::new(false);
-        let goes = |record: &mut WriteRecord| {
-            index.set(index.get() + 1);
-            is_candidate.set(quotas[class(record)] > 0 && may_go(record));
-            let excess = if record.missing > 0 {
-                &mut too_many_spreading
+        let visited = Cell::new(0);
+        let was_expendable = Cell::new(false);
+        let must_go = |record: &mut WriteRecord| {
+            visited.set(visited.get() + 1);
+            let quota = if record.reply == WriteReply::Acknowledged {
+                &mut quotas.acknowledged
             } else {
-                &mut too_many_settled
+                &mut quotas.unacknowledged
             };
-            let quota = if is_candidate.get() {
-                &mut quotas[class(record)]
+            was_expendable.set(*quota > 0 && is_expendable(record));
+            if was_expendable.get() {
+                take_one(quota)
+            } else if record.missing > 0 {
+                take_one(&mut quotas.spreading)
             } else {
-                excess
-            };
-            quota.checked_sub(1).map(|left| *quota = left).is_some()
+                take_one(&mut quotas.settled)
+            }
         };
-        for record in writes.extract_if(.., goes).take(leaving) {
+
+        let mut writes = std::mem::take(&mut self.writes);
+        for record in writes.extract_if(.., must_go).take(leaving) {
             if record.missing > 0 {
                 self.spreading -= 1;
             }
-            if index.get() <= first_active {
+            if visited.get() <= first_active {
                 self.first_active -= 1;
             }
             self.forgotten.count += 1;
-            if is_candidate.get() || record.loss == LossStatus::Reported {
+            if was_expendable.get() || record.loss == LossStatus::Reported {
                 self.summarize(record);
             }
         }
         self.writes = writes;
+    }
+
+    /// Returns how many records must go. Unacknowledged writes go first, because they cannot make
+    /// a read stale.
+    fn quotas(&self, limit: usize, is_expendable: impl Fn(&WriteRecord) -> bool) -> Quotas {
+        let mut expendable: usize = 0;
+        let mut unacknowledged = 0;
+        for record in self.writes.iter().filter(|record| is_expendable(record)) {
+            expendable += 1;
+            if record.reply != WriteReply::Acknowledged {
+                unacknowledged += 1;
+            }
+        }
+        let excess = expendable.saturating_sub(limit);
+        Quotas {
+            unacknowledged: excess.min(unacknowledged),
+            acknowledged: excess.saturating_sub(unacknowledged),
+            spreading: self.spreading.saturating_sub(MAX_WRITES),
+            settled: (self.writes.len() - self.spreading - excess).saturating_sub(MAX_WRITES),
+        }
     }
 
     /// Keeps the outcome of a write whose record goes.
