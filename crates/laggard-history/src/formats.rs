@@ -1,6 +1,6 @@
 //! Reads histories that Jepsen, porcupine or another program recorded.
 //!
-//! [`read`] returns the operations, or the first error with its line, its column and advice. The
+//! [`read()`] returns the operations, or the first error with its line, its column and advice. The
 //! numbers of bytes, events, nested brackets and digits are limited, so hostile files are safe.
 //! [`build_history`] then interprets the operations by a model.
 

@@ -28,7 +28,8 @@ pub const DEFAULT_LIMIT: SimDuration = ScriptStep::DEFAULT_TIMEOUT;
 /// Without a clock, the run advances by this much time between two checks of its target.
 pub const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
 
-/// A look into the future gives up after this many steps, which take a few hundredths of a second.
+/// [`RunTarget::reached_at`] gives up after this many steps, which take a few hundredths of a
+/// second.
 const LOOKAHEAD_STEPS: usize = 20_000;
 
 /// The point up to which a run should continue.
@@ -36,7 +37,8 @@ const LOOKAHEAD_STEPS: usize = 20_000;
 pub enum RunTarget {
     /// A time.
     Time(SimTime),
-    /// This step within its instant; the end of the instant if the run has changed and has fewer steps there.
+    /// A position. If the run has changed and has fewer steps in that instant, the end of the
+    /// instant.
     Moment(RunPosition),
     /// A condition. At the deadline it has failed.
     Condition {
@@ -172,7 +174,7 @@ pub struct ScriptRunner {
     step_ends: Vec<SimTime>,
 }
 
-/// How far a [`ScriptRunner`] has come. A journal keeps it.
+/// How far a [`ScriptRunner`] has come. It can be saved and restored.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScriptPosition {
     next: usize,
@@ -324,7 +326,7 @@ impl ScriptRunner {
             .rposition(|step| has_given(step, logged))
     }
 
-    /// Goes back to the step of an undone command, and returns that step.
+    /// Goes back to the step that gave an undone command, and returns its index.
     pub fn undo_step(&mut self, undone: &LoggedCommand) -> Option<usize> {
         let step = self.performed(undone)?;
         self.go_to(step, undone.at.at);
@@ -350,13 +352,13 @@ impl ScriptRunner {
         self.began = None;
     }
 
-    /// The next step is done.
+    /// Marks the next step as done.
     fn end_step(&mut self, at: SimTime) {
         self.step_ends[self.position.next] = at;
         self.go_to(self.position.next + 1, at);
     }
 
-    /// The next step will perform its action again.
+    /// Makes the next step perform its action again.
     pub fn restart_step(&mut self) {
         self.began = None;
         self.position.acted_at = None;

@@ -1,5 +1,5 @@
-//! The log of anomalies, as they happened. It is rewound with the run, so it is bounded and
-//! cheap to copy: old entries are shared between copies.
+//! The log of anomalies. It is copied into keyframes, so it is bounded and copies share their old
+//! entries.
 //!
 //! ```text
 //!   counts and firsts, by kind        chunk ── chunk ── chunk ── newest chunk
@@ -37,7 +37,7 @@ pub struct Anomaly {
     pub op: Option<OperationId>,
     /// The write that was missed, shown too early, lost, or accepted by a second primary.
     pub write: Option<WriteId>,
-    /// What came before and what happened then: one line each, with where to look.
+    /// Sentences on what came before and what happened, each with its position.
     pub evidence: LazyValue<Vec<Evidence>>,
 }
 
@@ -168,7 +168,8 @@ impl Anomalies {
         }
     }
 
-    /// Counts the last note, if it is the first of its kind or the others of its chunk are described.
+    /// Counts and describes the last note. That is needed if it is the first of its kind, or if its
+    /// chunk is already described.
     #[inline(never)]
     fn describe_last(&mut self, kind: AnomalyKind) {
         let last = self.newest.describe(self.newest.notes.len() - 1);
@@ -208,7 +209,7 @@ impl Anomalies {
             .chain([&self.newest])
     }
 
-    /// How many there were, forgotten ones included.
+    /// Returns the number of anomalies so far, including forgotten ones.
     pub fn count(&self) -> u64 {
         self.count
     }
@@ -221,19 +222,20 @@ impl Anomalies {
             .map(|(_, anomalies)| anomalies)
     }
 
-    /// The remembered ones, oldest first.
+    /// Returns the remembered anomalies, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Arc<Anomaly>> {
         self.chunks_from(0).flat_map(AnomalyChunk::anomalies)
     }
 
-    /// The positions of the remembered ones, oldest first. Describes none of them.
+    /// Returns the positions of the remembered anomalies, oldest first. This is cheaper than
+    /// [`Self::iter`].
     pub fn positions(&self) -> impl Iterator<Item = RunPosition> {
         self.chunks_from(0)
             .flat_map(|chunk| &chunk.notes)
             .map(|note| note.at)
     }
 
-    /// Those that came to light in step `step`.
+    /// Returns the anomalies that were detected in `step`.
     pub fn in_step(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
         self.from(step)
             .take_while(move |anomaly| anomaly.at.step == step)
@@ -253,12 +255,12 @@ impl Anomalies {
         })
     }
 
-    /// The first one after `step`.
+    /// Returns the first anomaly after `step`.
     pub fn after(&self, step: u64) -> Option<&Arc<Anomaly>> {
         self.from(step + 1).next()
     }
 
-    /// The first of the last step before `step` in which anything went wrong.
+    /// Returns the first anomaly of the latest step before `step` that has any.
     pub fn before(&self, step: u64) -> Option<&Arc<Anomaly>> {
         let last = self.iter().rev().find(|anomaly| anomaly.at.step < step)?;
         self.in_step(last.at.step).next()
@@ -276,7 +278,7 @@ impl Anomalies {
             .last()
     }
 
-    /// From the first of step `step` on.
+    /// Returns the anomalies of `step` and of all later steps.
     fn from(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
         let ends_before =
             move |chunk: &AnomalyChunk| chunk.notes.last().is_none_or(|last| last.at.step < step);

@@ -23,7 +23,7 @@ pub(crate) struct ConditionJudge<'a> {
     simulation: &'a Simulation,
     ledger: &'a Ledger,
     history: &'a RunHistory,
-    /// False if nobody reads why a condition is violated. Then the evidence may be empty.
+    /// False if the caller needs only the verdict. The evidence may then be left empty.
     needs_evidence: bool,
 }
 
@@ -48,7 +48,8 @@ impl<'a> ConditionJudge<'a> {
         }
     }
 
-    /// `violation` builds the evidence, if the condition is violated.
+    /// Creates a verdict. `violation` is `None` if the condition holds, and otherwise formats the
+    /// evidence.
     fn verdict(&self, violation: Option<&dyn Fn() -> String>, at: RunPosition) -> Verdict {
         match violation {
             Some(_) if !self.needs_evidence => Verdict::violated(Vec::new()),

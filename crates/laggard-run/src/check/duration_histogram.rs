@@ -4,7 +4,7 @@ use laggard_sim::{Probability, SimDuration};
 
 /// The low bits of an `f32` that its bucket ignores. Nine bits of the fraction remain.
 const IGNORED_BITS: u32 = 14;
-/// The bucket of one nanosecond, were the buckets counted from the smallest `f32`.
+/// The raw bucket number of one nanosecond, which is subtracted from all others.
 const FIRST_BUCKET: u32 = 1.0_f32.to_bits() >> IGNORED_BITS;
 /// Enough for 64 powers of two.
 const BUCKET_COUNT: usize = 64 << (23 - IGNORED_BITS);
@@ -58,13 +58,15 @@ impl DurationHistogram {
             .for_each(|(count, more)| *count += more);
     }
 
-    /// The share of durations up to `limit`, from 0 to 1. The whole bucket of `limit` counts.
+    /// Returns the share of durations up to `limit`, from 0 to 1. The whole bucket of `limit`
+    /// counts.
     pub fn share_up_to(&self, limit: SimDuration) -> f64 {
         let within: u32 = self.counts[..=bucket_of_duration(limit)].iter().sum();
         f64::from(within) / f64::from(self.total().max(1))
     }
 
-    /// The quantile by nearest rank: the number with the fewest digits in its bucket, so that 800 ms stay 800 ms.
+    /// Returns the quantile by nearest rank. It picks the roundest number in the bucket, so that
+    /// 800 ms stay 800 ms.
     pub fn quantile(&self, share: Probability) -> SimDuration {
         let rank = (u64::from(self.total()) * u64::from(share.per_million()))
             .div_ceil(1_000_000)

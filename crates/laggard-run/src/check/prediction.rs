@@ -201,7 +201,8 @@ impl StalenessForecast {
         Ok(Self { visible })
     }
 
-    /// Of a thousand reads that begin `age` after a write is acknowledged, the number that miss it.
+    /// Returns how many of a thousand reads miss a write if they begin `age` after its
+    /// acknowledgement.
     pub fn stale_at(&self, age: SimDuration) -> u64 {
         let fresh = self.visible.partition_point(|after| *after <= age);
         per_mille(
@@ -210,7 +211,8 @@ impl StalenessForecast {
         )
     }
 
-    /// The same for reads at a random time between the two.
+    /// Returns how many of a thousand reads miss a write if they begin at a uniformly random age
+    /// between `from` and `to`.
     pub fn stale_between(&self, from: SimDuration, to: SimDuration) -> u64 {
         let width = to.0.saturating_sub(from.0);
         if width == 0 {
@@ -404,7 +406,8 @@ mod tests {
         );
     }
 
-    /// One of four holds no copy, and a workload asks it as often as the others: its writes alone take long to arrive.
+    /// One of the four replicas holds no copy, and only its links are slow. A workload uses it as a
+    /// coordinator as often as the others.
     #[test]
     fn whoever_a_workload_asks_coordinates_though_it_holds_no_copy() {
         let mut scenario = Scenario::with_replicas(4);

@@ -1,8 +1,8 @@
 //! The model WARS as Bailis et al. state it (VLDB 2012, §5), for many millions of trials: every leg is remote, and a read
 //! asks all replicas. `prediction.rs` explains the model, and applies it to the links and coordinators of a preset.
 //!
-//! One draw of 4 N delays serves every pair of R and W. A delay comes from a table of quantiles. A batch of trials goes
-//! through each step together, so that the processor works on several at once.
+//! One draw of 4 N delays serves every pair of R and W. Delays come from tables of quantiles.
+//! Trials run in batches, so that the loops can be vectorised.
 
 use std::sync::Arc;
 
@@ -100,8 +100,8 @@ pub struct WarsModel {
     pub replicas: usize,
     /// W, A, R and S: the write, its acknowledgement, the read and its answer.
     pub legs: [DelayTable; 4],
-    /// Each replica has a data centre of its own, and writer and reader each sit in a random one. This is added to every
-    /// leg between two data centres.
+    /// The delay that is added to every leg between two data centres. Each replica has its own data
+    /// centre, and the writer and the reader are each in a random one.
     pub distance: SimDuration,
 }
 

@@ -17,7 +17,8 @@ use super::{
 };
 use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory};
 
-/// A command and the position `at` which it was given. A journal leaves out the fields that a replay finds again.
+/// A command and the position at which it was given. Serialization skips the fields that a replay
+/// recomputes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct LoggedCommand {
     /// Where the run was before the command.
@@ -50,7 +51,7 @@ impl LoggedCommand {
 /// The origin of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CommandSource {
-    /// A key on the keyboard, by the name that people read.
+    /// A key on the keyboard, by its display name.
     Key(Arc<str>),
     /// A line of the preset's script.
     Script(usize),
@@ -172,7 +173,8 @@ impl Timeline {
         self.fork_from(RunState::clone(&self.live))
     }
 
-    /// As [`Self::fork`], but all later draws follow from `new_seed`: delays, losses, timers. The workload stays the same.
+    /// Works like [`Self::fork`], but all later delays, losses and timers are drawn from
+    /// `new_seed`. The workload stays the same.
     #[must_use]
     pub fn fork_with_new_seed(&self, new_seed: Seed) -> Self {
         let mut state = RunState::clone(&self.live);
@@ -185,7 +187,8 @@ impl Timeline {
         Self::from_keyframe(self.seed, Keyframe::new(state, &journal, 0))
     }
 
-    /// A new run with the same workload. Also the draws before the first step follow from `new_seed`: the phases of timers.
+    /// Returns a new run with the same workload, in which all other draws come from `new_seed`,
+    /// including the initial phases of timers.
     #[must_use]
     pub fn restarted_with_new_seed(&self, new_seed: Seed) -> Self {
         Self::from_keyframe(
@@ -263,7 +266,8 @@ impl Timeline {
         self.keyframes.get(0).at
     }
 
-    /// The error if the beginning of the run was forgotten: then the run cannot be replayed.
+    /// Returns the error to report if the beginning of the run is forgotten, so that it cannot be
+    /// replayed.
     pub fn pruned(&self) -> Option<CannotTravel> {
         let beginning = self.beginning();
         (beginning.step > 0).then_some(CannotTravel::Pruned(beginning.at))
@@ -469,7 +473,7 @@ impl Timeline {
         live.observe_step(&self.step_facts);
         self.journal.append_step(&mut self.step_facts);
         let here = live.simulation.position();
-        // No time runs backwards from one step to the next.
+        // Comparing steps is enough, because time never goes backwards.
         if here.step > self.end.step {
             self.end = here;
         }

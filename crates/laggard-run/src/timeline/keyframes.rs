@@ -30,7 +30,8 @@ enum KeptState {
 pub(super) struct Keyframes {
     /// Sorted by step. The first is the beginning; only [`Self::prune`] drops it.
     frames: Vec<Keyframe>,
-    /// No state before this step is weighed, for weighing costs time, too.
+    /// The next step at which a keyframe is considered. Earlier states are not weighed, because
+    /// that takes time.
     next: u64,
 }
 
@@ -176,7 +177,8 @@ impl Keyframes {
         self.frames.iter().map(|frame| frame.weight).sum()
     }
 
-    /// Drops the frame that leaves the smallest gap for its distance from the playhead.
+    /// Drops the keyframe whose removal leaves the smallest gap relative to its distance from the
+    /// playhead.
     fn thin(&mut self, playhead: u64) {
         let cost = |i: &usize| {
             let gap = self.frames[i + 1].step() - self.frames[i - 1].step();
@@ -218,7 +220,7 @@ impl Keyframes {
             .saturating_sub(1)
     }
 
-    /// The same for a time.
+    /// Returns the index of the newest keyframe that is not after `time`.
     pub(super) fn index_at_time(&self, time: SimTime) -> usize {
         self.frames
             .partition_point(|frame| frame.at.at <= time)

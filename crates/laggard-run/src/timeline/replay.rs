@@ -12,12 +12,13 @@ use laggard_sim::RunPosition;
 use super::command_log::{LoggedCommand, Timeline};
 
 impl Timeline {
-    /// Goes on towards `to` by one event, one command of `log`, or the quiet time before either. Returns false once it is
-    /// there. The timeline must have begun where the log begins.
+    /// Moves towards `to` by one event, one command of `log`, or the idle time before either.
+    /// Returns false once it is there. The timeline must have begun where the log begins.
     ///
     /// # Errors
     ///
-    /// The next command, if the run refuses it or has missed its position: then the log belongs to another run.
+    /// Returns the next command if the run refuses it or has passed its position. The log then
+    /// belongs to another run.
     pub fn replay_step<'a>(
         &mut self,
         log: &'a [LoggedCommand],

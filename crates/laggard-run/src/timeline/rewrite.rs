@@ -73,7 +73,7 @@ impl Timeline {
             .map(|rewrite| self.complete_rewrite(rewrite))
     }
 
-    /// Makes a branch the timeline; the present timeline becomes a branch in its place.
+    /// Switches to a branch. The present future becomes a branch in its place.
     pub fn switch(&mut self, index: usize) -> Result<(), CannotTravel> {
         self.prepare_switch(index)
             .map(|rewrite| self.complete_rewrite(rewrite))
@@ -151,7 +151,7 @@ impl Timeline {
         self.log.iter().zip(log).take_while(|(a, b)| a == b).count()
     }
 
-    /// A branch as a separate timeline, at a position before the two separate.
+    /// Returns a branch as a separate timeline, with its playhead at or before the fork point.
     pub fn branch(&self, index: usize) -> Option<Self> {
         let TimelineRewrite {
             line, log, to: end, ..

@@ -2,9 +2,11 @@
 
 use laggard_sim::RunPosition;
 
-/// What the reads of one key need of k. A history is k-atomic if its writes have an order, true to real time, in
-/// which every read returns one of the last k values (Golab et al. 2011). A read that returns a write after
-/// which n others began and were over before the read began, needs k > n. All reads together may need a larger k.
+/// A lower bound on the k for which one key is k-atomic (Golab et al. 2011).
+///
+/// A history is k-atomic if it has an order that respects real time and in which every read returns
+/// one of the last k writes. A read needs k > n if n writes lie entirely between the write that it
+/// returned and the read. All reads together may need a larger k.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Atomicity {
     /// The number of reads that were judged.
@@ -18,7 +20,7 @@ pub struct Atomicity {
 }
 
 impl Atomicity {
-    /// A read has certainly missed this number of writes; `None` if it cannot be judged.
+    /// Adds a read that has certainly missed `missed` writes, or `None` if it cannot be judged.
     #[inline]
     pub(super) fn add_read(&mut self, missed: Option<u64>, at: RunPosition) {
         let Some(missed) = missed else {

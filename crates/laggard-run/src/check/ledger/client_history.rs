@@ -9,7 +9,8 @@ use laggard_sim::{
 
 use crate::check::Evidence;
 
-/// A client has two pasts: its acknowledged writes, and the results of its reads. This is also the index of each.
+/// A client has two pasts: its acknowledged writes, and the results of its reads. The discriminant
+/// indexes arrays of both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum PastKind {
     Read = 1,
@@ -23,7 +24,7 @@ pub(super) struct ClientHistory {
     /// By guarantee.
     pub(super) checks: [GuaranteeChecks; 4],
     pub(super) pasts: [ClientPast; 2],
-    /// Its last operations with one version, the newest last.
+    /// The client's latest operations that wrote or read a single version, the newest last.
     pub(super) recent: VecDeque<RecentOperation>,
     /// Its last operation has failed.
     pub(super) is_unserved: bool,
@@ -46,7 +47,7 @@ pub(super) struct RecentOperation {
     pub(super) answered: RunPosition,
 }
 
-/// The versions of all keys in one past, oldest first, as far as some replica may lack them.
+/// The versions of all keys in one past that some replica may still lack, oldest first.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ClientPast {
     pub(super) entries: VecDeque<PastEntry>,
@@ -223,7 +224,8 @@ pub(super) fn is_known(
     let includes_it = |it: &KnownVersion| {
         Arc::ptr_eq(&it.version, version) || conflicts.covers(&it.version, version)
     };
-    // A read mostly finds known versions, and those stand nearly in the order of their ids.
+    // A read usually finds a known version, and the list is nearly sorted by id, so try a binary
+    // search first.
     let same = || {
         known
             .binary_search_by_key(&version.id, |it| it.version.id)

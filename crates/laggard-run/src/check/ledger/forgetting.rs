@@ -12,7 +12,8 @@ use crate::check::WriteOutcome;
 
 /// The limit for remembered writes that some replica lacks, and for all others.
 const MAX_WRITES: usize = 512;
-/// The limit for writes that may be forgotten; a larger one while a read may still return what they have replaced.
+/// The limit for expendable records. It is larger while a read is open, because the read may return
+/// an old version.
 const MAX_SETTLED: usize = 16;
 const MAX_SETTLED_DURING_READS: usize = 128;
 

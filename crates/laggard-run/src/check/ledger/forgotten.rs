@@ -1,8 +1,9 @@
 //! A summary of the writes of one key whose records are gone.
 //!
-//! A key forgets a record once every replica reflects the write, no replica holds it, its client has an answer, no loss is
-//! suspected, and 16 newer such records exist. Two things can still change for it. A replica that loses its disk is behind it
-//! again. And where writes build on each other, in a log, a counter or a set, it is lost with the last copy of them.
+//! A key forgets a record once every replica reflects the write, no replica holds it, its client
+//! has an answer, no loss is suspected, and 16 newer such records exist. Two things can still
+//! happen to a forgotten write. A replica that loses its disk lacks it again. And in a log, a
+//! counter or a set, it is lost together with the last copy of the writes built on it.
 
 use std::sync::Arc;
 

@@ -1,8 +1,9 @@
 //! The session guarantees (Terry et al. 1994; `docs/rules.md#session-guarantees`).
 //!
-//! Read your writes and monotonic reads are judged at each answer. Last write wins can drop the later of two writes on its
-//! arrival, so a read can go back although the stamps are in order. A write is newer than another if its writer had written or
-//! read that one before, or if it was made on top of it. The order in which a client reads two writes makes neither newer.
+//! Read your writes and monotonic reads are judged at each answer. A read can go back even though
+//! the timestamps are in order, because last write wins can drop the later of two writes on
+//! arrival. A write is newer than another if it was made on top of it, or if its writer had written
+//! or read the other before. The order in which a client reads two writes makes neither newer.
 //!
 //! Monotonic writes and writes follow reads are judged at the replicas. They are broken when a replica shows a write without one
 //! that must come before it, even if no client reads there. A replica that has lost its disk is judged as any other, and so is
@@ -49,7 +50,8 @@ impl PastKind {
 }
 
 impl Ledger {
-    /// Gives the newest read its own copy of the known versions, before they can change.
+    /// Gives the newest read its own copy of its client's known versions. Call this before they
+    /// change.
     #[inline]
     pub(super) fn copy_known_versions(&mut self) {
         if self.newest_read.is_some() {
@@ -235,7 +237,8 @@ impl Ledger {
         }
     }
 
-    /// An operation by which the client knows a newer write than the one found, and the index of that write.
+    /// Returns an operation through which the client knows a newer write than the one found, and
+    /// the index of that write.
     #[inline]
     fn newer_than_found(
         &self,
@@ -246,7 +249,8 @@ impl Ledger {
             return None;
         };
         let history = &self.keys[request.key.index()];
-        // Only the same revision can be made by an earlier write.
+        // An earlier write can be newer only if revisions are kept, where two writes can create the
+        // same revision.
         let may_be_newer = |write: WriteId| {
             write > found.id || write < found.id && history.conflicts.keeps_revisions()
         };
@@ -293,8 +297,9 @@ impl Ledger {
         Some((*first, history.index_of(last.write)?))
     }
 
-    /// A read has found the earlier of two writes of one client, although its client knows the later. Monotonic writes are
-    /// broken if the earlier one beats the later, by a wrong clock. Each write is reported once for each replica.
+    /// Judges a read that found the earlier of two writes of one client, although the reader knows
+    /// the later. That breaks monotonic writes if a wrong clock let the earlier write win. Each
+    /// write is reported once per replica.
     fn judge_reversal(
         &mut self,
         request: &OperationRequest,
@@ -478,7 +483,7 @@ impl Ledger {
             .push(Evidence { at, text });
     }
 
-    /// The newest write in a client's past that a replica should show and does not.
+    /// Returns the newest write in a client's past that `node` should show but does not.
     fn lacked_write(
         &self,
         node: NodeId,
@@ -582,7 +587,7 @@ impl KeyHistory {
 }
 
 impl OperationRequest {
-    /// This operation, if it has written or read one version.
+    /// Returns this operation as a recent one, if it wrote or read a single version.
     #[inline]
     pub(super) fn recent(
         &self,

@@ -1,4 +1,4 @@
-//! The writes of one key: replicas accept them, they spread, they give way to others, and the ledger forgets them.
+//! The writes of one key, from their acceptance until the ledger forgets them.
 
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ pub(super) struct KeyHistory {
     pub(super) initial: Option<Arc<Version>>,
     /// In the order of their ids.
     pub(super) writes: Vec<WriteRecord>,
-    /// Covers the dots of all writes but the [`NEWEST_WRITES`].
+    /// A version vector that covers all writes except the last [`NEWEST_WRITES`].
     pub(super) older_dots: VersionVector,
     /// Every replica reflects the writes before this index, and no new write can be made on top of them.
     pub(super) first_active: usize,
@@ -46,7 +46,8 @@ pub(super) struct KeyHistory {
     common_holders: usize,
     /// The newest tombstone that a replica has purged.
     pub(super) purged_tombstone: Option<Arc<Version>>,
-    /// Replicas that have lost data or got the key late, and so come to reflect old writes after all others.
+    /// Replicas that have lost data or received the key late, so they may lack writes that all
+    /// others have.
     pub(super) wiped: Vec<NodeId>,
     /// The digest of a state that misses no write. A new write resets it.
     pub(super) fresh_digest: Option<u64>,
@@ -242,14 +243,15 @@ impl KeyHistory {
 
     /// Marks the earlier writes that a new one was made on top of.
     fn supersede(&mut self, version: &Version, request: Option<&WriteRequest>) {
-        // A client that writes again means the later write, even if the replicas did not see the earlier. But merged
-        // updates add up, and a write that a primary gives up is undone for every client.
-        let adds_up = self.conflicts.uses_log_order() || self.is_crdt;
-        let request = if adds_up { None } else { request };
+        // A client's later write supersedes its earlier one, even if the replicas never saw that.
+        // This does not apply to merged updates, which add up, or to a log, whose primary decides.
+        let keeps_earlier = self.conflicts.uses_log_order() || self.is_crdt;
+        let request = if keeps_earlier { None } else { request };
         let may_come_back = !self.wiped.is_empty() || self.purged_tombstone.is_some();
         for index in self.first_active..self.writes.len() {
             let old = &mut self.writes[index];
-            // A coordinator's vector also claims the earlier writes that it has lost to others. A lost write stays lost.
+            // A coordinator's vector also covers the earlier writes that it dropped for others.
+            // Those must stay lost.
             let has_vanished = !old.superseded
                 && self.conflicts.uses_timestamps()
                 && old.missing == 0
@@ -314,7 +316,8 @@ impl KeyHistory {
         let record = &mut self.writes[index];
         record.dropped_for = Some((winner, relation, at));
         record.overwrite_reason = reason;
-        // It seemed to have vanished when the winner was made, but a hint or a message still had it.
+        // The write seemed to have vanished when the winner was made, but a hint or a message still
+        // carried it.
         record.superseded |= reason.is_none()
             && self.conflicts.uses_timestamps()
             && record.loss != LossStatus::Reported;

@@ -77,7 +77,8 @@ impl KeyHistory {
         record.is_purged() && !self.owners.iter().any(has_resurrected)
     }
 
-    /// A SQL server has replaced `write` by `held`, which comes from its primary. It reports no earlier write that goes with it.
+    /// Marks as rolled back the writes that a SQL server gave up when it replaced `write` by its
+    /// primary's state `held`. The server reports only the last of them.
     pub(super) fn blame_rollback(
         &mut self,
         write: WriteId,

@@ -42,7 +42,7 @@ impl Ledger {
         }
     }
 
-    /// Whether a guarantee has held for one client, or for all.
+    /// Returns whether a guarantee has held for one client, or for all if `by` is `None`.
     pub fn guarantee(&self, guarantee: SessionGuarantee, by: Option<ClientId>) -> Verdict {
         let (first, count) = by.map_or((0, usize::MAX), |client| (client.index(), 1));
         let checks = || {
@@ -107,7 +107,7 @@ impl Ledger {
         self.keys.get(key.index())?.record(write)
     }
 
-    /// As [`Self::record`], for a recent write of any key.
+    /// Returns the record of a recent write whose key is not known.
     pub fn find(&self, write: WriteId) -> Option<&WriteRecord> {
         self.record(self.key_of(write)?, write)
     }
@@ -192,7 +192,8 @@ impl Ledger {
         .collect()
     }
 
-    /// Acknowledged writes that the newest SQL primary lacks, and that other servers still have. They are not lost yet.
+    /// Returns the acknowledged writes that the newest SQL primary lacks but other servers still
+    /// have. They are not lost yet.
     pub fn stranded_writes(&self, simulation: &Simulation) -> Vec<&Version> {
         let Some(primary) = simulation.newest_primary() else {
             return Vec::new();
@@ -287,7 +288,7 @@ impl Ledger {
         self.times_to_consistency.iter().skip(older).copied()
     }
 
-    /// The number of operations that were answered without error, and of all that have ended.
+    /// Returns how many operations were answered without error, and how many have ended.
     pub fn availability(&self) -> (u64, u64) {
         let ok = self.tally.reads + self.tally.writes;
         (ok, ok + self.tally.refused + self.tally.timed_out)

@@ -14,7 +14,8 @@ use super::{
 use crate::check::Staleness;
 
 impl KeyHistory {
-    /// As [`Self::staleness`]. Most reads of a key return the same state, so this remembers one that is fresh.
+    /// Works like [`Self::staleness`], but caches the digest of a fresh state, because most reads
+    /// return the same one.
     pub(super) fn staleness_of_read(
         &mut self,
         held: &KeyState,
@@ -118,7 +119,8 @@ impl KeyHistory {
     ) -> Option<Staleness> {
         let purged = self.or_purged(held);
         let held = purged.as_ref().unwrap_or(held);
-        // A write can still come if anything keeps it, or keeps a lacking write that was made on top of it.
+        // A write can still arrive if a copy of it exists, or a copy of a missing write that was
+        // made on top of it.
         let comes = |record: &WriteRecord| self.is_kept(&record.version, simulation);
         let heirs = LazyCell::new(|| {
             self.writes

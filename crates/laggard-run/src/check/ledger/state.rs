@@ -26,7 +26,8 @@ pub struct Ledger {
     pub(super) clients: Vec<ClientHistory>,
     pub(super) diverged_keys: usize,
     pub(super) open: OperationTable<OpenRequest>,
-    /// The newest read, while it needs no copy of its client's known versions: they have not changed since it began.
+    /// The newest read, as long as its client's known versions have not changed. Until then it
+    /// needs no copy of them.
     pub(super) newest_read: Option<OperationId>,
     pub(super) finished: ChunkedList<FinishedOperation, 64>,
     /// The keys and numbers of recent writes, in the order of their ids.
@@ -50,9 +51,9 @@ pub struct Ledger {
     pub tally: Tally,
     /// The read that finished last.
     pub last_read: Option<ReadRecord>,
-    /// The last write, or the last end of a fault. Convergence is timed from there.
+    /// The time of the last write or of the last end of a fault. Convergence is timed from there.
     pub disturbed: SimTime,
-    /// Since when all replicas of every key hold the same.
+    /// The time since which all replicas agree. `None` while they differ.
     pub converged_since: Option<SimTime>,
 }
 
@@ -157,7 +158,8 @@ pub(super) struct LossSuspects {
     pub(super) all: Vec<LossSuspect>,
     /// Some write has had to wait for writes of other keys.
     pub(super) has_seen_dependencies: bool,
-    /// The keys of the suspects, and those whose copies may have changed since the last look. Keys 64 apart share a bit.
+    /// A bit for each key with a suspect. `due_keys` has the bits of those that need a check. Keys
+    /// 64 apart share a bit.
     pub(super) keys: u64,
     pub(super) due_keys: u64,
 }

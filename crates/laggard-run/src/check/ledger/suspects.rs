@@ -1,5 +1,6 @@
-//! Finds the step in which a write is lost. A fact makes a write a suspect; the ledger then looks at it after each step that may
-//! have changed its copies, until a replica holds it again or nothing keeps it.
+//! Finds the step in which a write is lost. A fact makes a write a suspect. The ledger then checks
+//! it after each step that may have changed its copies, until a replica holds it again or no copy
+//! is left.
 
 use std::sync::Arc;
 
@@ -47,7 +48,8 @@ impl LossSuspects {
     #[inline]
     pub(super) fn any_is_due(&mut self, facts: usize, simulation: &Simulation) -> bool {
         let settings = simulation.settings();
-        // A silent step may have changed anything. So may a message of another key, where keys travel together.
+        // A step without facts may have changed any key. So may a message for another key, in
+        // protocols that send keys together.
         if facts == 0
             || settings.anti_entropy.is_some()
             || !settings.protocol.has_no_leader()

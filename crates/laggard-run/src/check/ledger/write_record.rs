@@ -24,7 +24,8 @@ pub struct WriteRecord {
     /// `None` if its client had given up before a replica accepted it.
     pub(super) request: Option<WriteRequest>,
     pub(super) reply: WriteReply,
-    /// Its place in the order of acknowledgements of its key, from 1, and the time.
+    /// Its rank among the acknowledged writes of its key, from 1, and the time of the
+    /// acknowledgement.
     pub acked: Option<(u64, SimTime)>,
     pub(super) reflected: ReflectionTimes,
     /// The number of its replicas that have yet to reflect it. A lost disk does not raise it again from 0.
@@ -33,7 +34,8 @@ pub struct WriteRecord {
     pub consistent: Option<SimTime>,
     /// A later write was made on top of it while it was not lost.
     pub superseded: bool,
-    /// The first write for which a replica dropped it, the relation of that write to it, and the position.
+    /// The first write for which a replica dropped this one, its causal order relative to this one,
+    /// and when that happened.
     pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
     /// Why it gave way, unless the other write was made on top of it.
     pub(super) overwrite_reason: Option<LossReason>,
@@ -57,7 +59,7 @@ pub(in crate::check) struct DroppedCopy {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct WriteRequest {
     pub(super) client: ClientId,
-    /// The replica, if the client counts as another one at each replica.
+    /// The replica, if the client counts as a different writer at each replica.
     pub(super) only_at: Option<NodeId>,
     pub(super) at: SimTime,
     /// The number of acknowledged writes of the key at that time.
@@ -90,7 +92,7 @@ pub(super) enum LossStatus {
     Reported,
 }
 
-/// By replica: since when it reflects a write. Every write has such a list, so a small cluster's needs no allocation.
+/// For each replica, the time since which it reflects a write. Small clusters need no allocation.
 #[derive(Debug, Clone)]
 pub(super) enum ReflectionTimes {
     Inline([SimTime; INLINE_REPLICAS]),
@@ -135,7 +137,7 @@ impl WriteRequest {
 }
 
 impl WriteRecord {
-    /// When the replica first held it, or a version that supersedes or beats it.
+    /// Returns when `node` first held this write, or a version that supersedes or beats it.
     #[inline]
     pub fn reflected(&self, node: NodeId) -> Option<SimTime> {
         let times: &[SimTime] = match &self.reflected {

@@ -118,8 +118,8 @@ impl<'a> CheckableHistory<'a> {
             forgotten,
         };
         let deleted = first_deletes(history);
-        // Nothing is the value before the first write, unless a delete, known or forgotten, may have left it. A delete
-        // that the replicas accepted later did not.
+        // An empty result is the value before the first write, unless a delete may have caused it.
+        // That can be a forgotten delete, but not one that was accepted after the read.
         let found_no_write = |read: &RunOperation| {
             let delete = deleted.get(&read.key);
             matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
@@ -175,8 +175,9 @@ impl<'a> CheckableHistory<'a> {
         checkable
     }
 
-    /// True if linearizable keys make the whole history linearizable. Touching writes to several keys may have an order
-    /// on each key, and none that all their sessions agree with.
+    /// Returns true if linearizable keys imply a linearizable history. That can fail if writes to
+    /// several keys share an instant: each key may have an order although no order suits all
+    /// sessions.
     pub(super) fn is_compositional(&self) -> bool {
         self.calls.iter().all(|call| call.slack == 0)
             || self.calls.windows(2).all(|pair| pair[0].key == pair[1].key)
@@ -316,7 +317,8 @@ impl<'a> CheckableHistory<'a> {
         format!("{order} explains what {} read", readers.join(" and "))
     }
 
-    /// Without a violation the model holds only if everything was seen and no search was given up.
+    /// Returns the verdict for a model without a known violation. It holds only if no operation is
+    /// forgotten and no search gave up.
     pub(super) fn not_violated(
         &self,
         subject: VerdictSubject,

@@ -100,7 +100,7 @@ impl ConsistencyChecker {
         let Some(pram) = pram.map(|judged| judged.verdict.clone()) else {
             return;
         };
-        // Without a read no client can tell anything.
+        // Without a read, no client can observe a violation.
         let unseen = pram == Verdict::Holds
             || matches!(&pram, Verdict::Unknown(why) if why.starts_with(NOTHING_READ));
         let is_broken = |judged: &PropertyVerdict| is_part(judged) && is_violated(judged);
@@ -153,7 +153,7 @@ impl ConsistencyChecker {
                 }
             }
         }
-        // A violation of a weaker model is one of the strongest, however long the search for that would take.
+        // A violation of a weaker model also violates linearizability, even if that search gave up.
         let weaker = judged
             .iter()
             .rfind(|judged| is_model(judged) && is_violated(judged))
@@ -216,8 +216,8 @@ impl ConsistencyChecker {
             .collect()
     }
 
-    /// `evidence` is that against the weaker model, if there is some. It contains the evidence against this one, which
-    /// replaces it.
+    /// Judges one model. `evidence` holds the operations that violate the weaker model, if any. The
+    /// search is narrowed to them, and its result replaces them.
     fn check_model(
         &mut self,
         model: ConsistencyModel,
@@ -267,7 +267,8 @@ impl ConsistencyChecker {
         judged
     }
 
-    /// If the strongest model has an order, the weaker ones have.
+    /// Judges a window by all three models. If it is sequentially consistent, the weaker models
+    /// hold too.
     fn check_window(calls: &[RegisterOperation]) -> [OrderSearchResult; 3] {
         let found = |model| decide(calls, model, STEPS);
         match found(ConsistencyModel::Sequential) {

@@ -1,5 +1,5 @@
-//! A run as Jepsen would have written it down: invocations and returns by processes, in the words of one model. What
-//! Knossos, and [`linear`](laggard_history::linear), judge.
+//! Converts a run into Jepsen's form: invocations and returns by processes, with the operations of
+//! one model. Knossos and [`linear`](laggard_history::linear) can check the result.
 //!
 //! ```text
 //! plain value   register   write, read; a deleted key, or one without a value, is nil
@@ -7,11 +7,12 @@
 //! counter       none
 //! ```
 //!
-//! What a key holds at first is written by a process of its own before anything else, so that the history is whole.
-//! A conditional write that was done is a write. A read without an answer did nothing: it failed.
+//! A separate process first writes the initial values, so that the history is complete. A
+//! successful conditional write is a write. A read without an answer counts as failed.
 //!
-//! The order of lines stands for time. So a write is invoked as early within its instant as its own client allows: then it
-//! overlaps the operations that it only touches. Lines cannot say that of two clients who both do several things at one instant.
+//! The order of the lines stands for time. So a write is invoked as early within its instant as its
+//! own client allows, which makes it overlap the operations that end at that instant. This cannot
+//! be exact if two clients both do several things at one instant.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -103,8 +104,13 @@ struct Thread {
 }
 
 impl RunHistory {
-    /// The operations on one key, or on all, in the words of their model. `simulation` stands at the end of the run.
-    /// Of all keys each value is a pair `[key value]` (Jepsen's independent tuples), of one key it stands alone.
+    /// Converts the operations on one key, or on all keys, into Jepsen's form. `simulation` must
+    /// stand at the end of the run. For all keys, each value is a pair `[key value]`, as in
+    /// Jepsen's independent tuples.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no single model covers the operations.
     pub fn modelled(
         &self,
         key: Option<KeyId>,
@@ -183,7 +189,8 @@ impl RunHistory {
 }
 
 impl Modelled {
-    /// Its operations. Lines are numbers of events, from 1, and stand for time.
+    /// Pairs the events into operations. The number of an event, from 1, serves as its line and its
+    /// time.
     pub fn recorded(&self) -> Vec<RecordedOperation> {
         let mut operations: Vec<RecordedOperation> = Vec::new();
         let mut open: BTreeMap<u64, usize> = BTreeMap::new();
@@ -298,7 +305,7 @@ pub(super) fn term(value: &Value) -> HistoryValue {
         Value::Number(number) => HistoryValue::Integer(*number),
         Value::Text(text) => HistoryValue::text(text),
         Value::Set(elements) => HistoryValue::set(elements.iter().map(term).collect()),
-        // Nothing reads as an update.
+        // A read never returns an update, so any text will do.
         Value::Update(update) => HistoryValue::text(&update.to_string()),
         Value::Tombstone => HistoryValue::Nil,
     }
@@ -356,7 +363,8 @@ fn invocations(
     operations.iter().map(invocation).collect()
 }
 
-/// Each operation's process, and how many threads there are, `more` included: one for what the keys hold at first.
+/// Returns the process of each operation, and the number of threads. `more` is 1 if an extra thread
+/// writes initial values.
 fn processes(operations: &[&RunOperation], invocations: &[u64], more: u64) -> (Vec<u64>, u64) {
     let mut threads: Vec<Thread> = Vec::new();
     let mut places = Vec::with_capacity(operations.len());

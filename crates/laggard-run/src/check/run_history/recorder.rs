@@ -51,8 +51,7 @@ impl Recorder {
         self.history.operations.weight() + self.history.faults.weight()
     }
 
-    /// Follows one fact. `simulation` and `ledger` stand at or a little after it: the ledger still remembers the
-    /// operation, and a partition that was made still stands.
+    /// Follows one fact. `simulation` and `ledger` must stand right after the step of the fact.
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
         match &fact.kind {
