@@ -66,7 +66,7 @@ impl History {
             let operations = &mut objects[index].operations;
             match (action(model, &operation)?, operation.outcome) {
                 (Some(action), HistoryOutcome::Ok) => {
-                    operations.push(completed(&operation, action))
+                    operations.push(completed(&operation, action));
                 }
                 (Some(action), HistoryOutcome::Unknown) => operations.push(Operation {
                     returned: None,
