@@ -1,8 +1,11 @@
-//! What the engine costs, as ratios within one run: `cargo bench --bench engine [-- --full] [--steps N] [--w1 | --seeks]`.
+//! Measures the speed of the engine relative to a plain event loop.
 //!
-//! Workload W1: five replicas, 1,000 Poisson writes a second to random coordinators, 100 keys,
-//! last-write-wins, exponential delays of mean 10 ms, eight messages a write. W2 adds nine reads at level ONE for each write. The rows are explained in
-//! `docs/performance.md`. Nothing here fails on time: the figures are for people.
+//! Run it with `cargo bench --bench engine [-- --full] [--steps N] [--w1 | --seeks]`. It only
+//! prints figures and never fails on time.
+//!
+//! Workload W1 has five replicas, 1,000 Poisson writes a second to random coordinators, 100 keys,
+//! last-write-wins, exponential delays with a mean of 10 ms, and eight messages per write. W2 adds
+//! nine reads at level ONE for each write.
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
 mod clock;
@@ -30,40 +33,39 @@ const SEEK_STEPS: u64 = 100_000;
 
 fn main() {
     let arguments: Vec<String> = std::env::args().collect();
-    if arguments
-        .iter()
-        .any(|argument| argument == "--memory-of-w1")
-    {
+    let has_flag = |flag: &str| arguments.iter().any(|argument| argument == flag);
+    let value_of = |flag: &str| {
+        let index = arguments.iter().position(|argument| argument == flag)?;
+        arguments.get(index + 1)
+    };
+    if has_flag("--memory-of-w1") {
         return print_peak_memory();
     }
-    let asked = arguments
-        .iter()
-        .position(|a| a == "--steps")
-        .and_then(|i| arguments.get(i + 1)?.parse().ok());
-    if arguments.iter().any(|argument| argument == "--seeks") {
+    if has_flag("--seeks") {
         return measure_seeks();
     }
-    let full = arguments.iter().any(|argument| argument == "--full");
+
+    let full = has_flag("--full");
+    let asked = value_of("--steps").and_then(|steps| steps.parse().ok());
     let messages: u64 = asked.unwrap_or(if full { 8_000_000 } else { 800_000 });
-    let rounds = 3;
-    if let Some(word) = arguments
-        .iter()
-        .position(|a| a == "--only")
-        .and_then(|i| arguments.get(i + 1))
-    {
+    if let Some(word) = value_of("--only") {
         return run_only(word, messages);
     }
+
+    let rounds = 3;
     println!("{messages} messages a row, median of {rounds} interleaved rounds, CPU time");
     compare_w1(messages, rounds);
-    compare("W2", &W2, (20_000, messages), rounds);
+    compare("W2", &W2, 20_000, messages, rounds);
     measure_short_runs();
-    if arguments.iter().any(|argument| argument == "--w1") {
+    if has_flag("--w1") {
         return;
     }
+
     compare(
         "W1 with delays of 100 s",
         &PENDING,
-        (1_600_000, messages.min(400_000)),
+        1_600_000,
+        messages.min(400_000),
         if full { 3 } else { 1 },
     );
     measure_seeks();
@@ -124,7 +126,7 @@ fn w2() -> Arc<Scenario> {
     Arc::new(scenario)
 }
 
-/// Rows with about 800,000 messages on their way: W1 with delays of 100 seconds.
+/// W1 with delays of 100 seconds, which keeps about 800,000 messages in flight.
 const PENDING: [(&str, Row); 4] = [
     ("800,000 pending: plain loop (= 1)", || {
         Box::new(Plain(PlainLoop::new(5, 1e11)))
@@ -140,7 +142,7 @@ const PENDING: [(&str, Row); 4] = [
     }),
 ];
 
-/// One row alone, for a profiler.
+/// Runs only the rows whose name contains `word`, for a profiler.
 fn run_only(word: &str, messages: u64) {
     for (name, row) in ROWS
         .iter()
@@ -172,8 +174,8 @@ fn compare_w1(messages: u64, rounds: usize) {
     }
 }
 
-/// The first row is the plain loop.
-fn compare(title: &str, rows: &[(&str, Row)], (warm_up, messages): (u64, u64), rounds: usize) {
+/// Prints the cost of each row, and its ratio to the first row, which is the plain loop.
+fn compare(title: &str, rows: &[(&str, Row)], warm_up: u64, messages: u64, rounds: usize) {
     let medians = interleave(rows, warm_up, messages, rounds);
     println!("\n{title:42} {:>10} {:>8}", "ns/message", "ratio");
     for ((name, _), cost) in rows.iter().zip(&medians) {
@@ -189,7 +191,7 @@ trait Subject {
     fn run_to(&mut self, messages: u64);
 }
 
-/// Nanoseconds a message of each row: the median over rounds in which every row has its turn.
+/// Returns each row's median cost in nanoseconds per message. The rows take turns in each round.
 fn interleave(rows: &[(&str, Row)], warm_up: u64, messages: u64, rounds: usize) -> Vec<f64> {
     let mut costs = vec![Vec::new(); rows.len()];
     for _ in 0..rounds {
@@ -213,7 +215,7 @@ impl Subject for Plain {
     }
 }
 
-/// The engine's queue and network alone, under a loop that does what the plain one does.
+/// The plain loop's workload on the engine's queue and network, without the rest of the engine.
 struct Bare {
     queue: EventQueue<Flight>,
     network: Network,
@@ -259,8 +261,10 @@ impl Bare {
     fn send(
         &mut self,
         now: SimTime,
-        (from, to): (NodeId, NodeId),
-        (kind, cause): (u64, u64),
+        from: NodeId,
+        to: NodeId,
+        kind: u64,
+        cause: u64,
         flight: Flight,
     ) {
         let name = MessageSeedKey {
@@ -292,8 +296,10 @@ impl Bare {
         for to in (0..self.replicas).map(NodeId::at).filter(|to| *to != from) {
             self.send(
                 now,
-                (from, to),
-                (0, op),
+                from,
+                to,
+                0,
+                op,
                 Flight::Write {
                     to,
                     from,
@@ -324,7 +330,7 @@ impl Subject for Bare {
                 } => {
                     self.messages += 1;
                     self.store(to, key, newer);
-                    self.send(now, (to, from), (1, op), Flight::Ack { to: from });
+                    self.send(now, to, from, 1, op, Flight::Ack { to: from });
                 }
                 Flight::Ack { to } => {
                     self.messages += 1;
@@ -360,7 +366,7 @@ impl Subject for Engine {
     }
 }
 
-/// The whole: replicas, faults, ledger, journal, keyframes.
+/// The simulation inside a timeline, with its ledger, journal and keyframes.
 struct Line(Timeline);
 
 impl Line {
@@ -377,7 +383,7 @@ impl Subject for Line {
     }
 }
 
-/// The laboratory as a screen has it: with all that a snapshot tells, verdicts and metrics too.
+/// The laboratory as the screen uses it, taking regular snapshots with verdicts and metrics.
 struct Watched {
     laboratory: Laboratory,
     looked: Duration,
@@ -402,7 +408,7 @@ impl Subject for Watched {
         let steps = steps_for(messages, self.laboratory.timeline().simulation().scenario());
         while steps > self.laboratory.timeline().position().step {
             self.laboratory.advance(SimTime(u64::MAX), 256);
-            // To ask for CPU time costs as much as dozens of steps.
+            // Use the wall clock, because reading the CPU time costs as much as dozens of steps.
             if wall_time().saturating_sub(self.looked) >= Duration::from_millis(50) {
                 let snapshot = self.laboratory.snapshot();
                 black_box((
@@ -457,7 +463,7 @@ fn measure_seeks() {
     );
 }
 
-/// Peak memory is a process's, so the run has one of its own.
+/// Measures peak memory in a child process, because the system reports it per process.
 fn report_memory() {
     let probe = std::env::current_exe().and_then(|program| {
         std::process::Command::new(program)

@@ -1,8 +1,9 @@
-//! What it costs to judge generated histories: 1 to 50 clients, up to 100,000 operations, one key and several,
-//! linearizable and not.
+//! Measures the time to check generated histories: 1 to 50 clients, up to 100,000 operations, one
+//! key or several, linearizable or not.
 //!
-//! `cargo bench --bench histories [-- --quick | --live]`; `--live` measures what judging a run costs each picture. Time is wall clock on as many threads as there are cores; memory is what the
-//! largest search kept.
+//! Run it with `cargo bench --bench histories [-- --quick | --live]`. `--live` measures only what
+//! checking a live run costs per frame. Times are wall time on all cores, and memory is that of the
+//! largest search.
 
 #![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
 #![expect(
@@ -17,7 +18,7 @@ use laggard_history::{
     linear::{Budget, ObjectVerdict, judge},
 };
 
-/// A source of numbers that is the same on every machine.
+/// A random number generator (`SplitMix64`) that gives the same numbers on every machine.
 struct Dice(u64);
 
 impl Dice {
@@ -30,12 +31,13 @@ impl Dice {
     }
 }
 
-/// What the operations are.
+/// The mix of operations in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Load {
     /// Reads and writes, every value written once.
     Unique,
-    /// Reads, writes and compare-and-set of five values; one in a hundred of unknown outcome.
+    /// Reads, writes and compare-and-set on five values. One operation in a hundred has an unknown
+    /// outcome.
     Etcd,
     /// Gets and appends, now and then a put.
     Append,
@@ -43,7 +45,7 @@ enum Load {
     Set,
 }
 
-/// What one key truly holds while the history is made.
+/// The true state of one key while the history is generated.
 #[derive(Clone, Default)]
 struct Held {
     value: i64,
@@ -90,12 +92,14 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
             takes_effect,
         });
     }
+
     let mut order: Vec<usize> = (0..calls.len()).collect();
     order.sort_by_key(|call| calls[*call].takes_effect);
     let mut held: Vec<Held> = vec![Held::default(); usize::try_from(keys).expect("few")];
     for call in order {
         answer(&mut calls[call].recorded, &mut held);
     }
+
     if lie == Lie::Late {
         let start = calls.len() * 9 / 10;
         for call in &mut calls[start..] {
@@ -107,6 +111,7 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
             }
         }
     }
+
     let model = match load {
         Load::Unique => ObjectModel::Register,
         Load::Etcd => ObjectModel::CasRegister,
@@ -122,7 +127,7 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
     History::new(model, initial, recorded).expect("known operations")
 }
 
-/// Something that was true once, or could have been.
+/// Returns a plausible but wrong result for a read.
 fn wrong(load: Load, result: &HistoryValue) -> HistoryValue {
     match (load, result) {
         (Load::Unique, _) => HistoryValue::Integer(1),
@@ -253,10 +258,12 @@ fn row(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) {
         None if spent > 0 => format!("unknown, {spent} keys"),
         None => "holds".to_owned(),
     };
-    #[expect(clippy::cast_precision_loss, reason = "figures for people")]
-    let count = count as f64;
-    let steps = judged.steps as f64;
-    let mib = judged.memory as f64 / 1_048_576.0;
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "the table shows only a few digits"
+    )]
+    let [count, steps, bytes] = [count as f64, judged.steps as f64, judged.memory as f64];
+    let mib = bytes / 1_048_576.0;
     println!(
         "{:<8} {clients:>7} {keys:>5} {count:>10} {:>9.0} {:>10.0} {:>9.1} {mib:>9.1}  {verdict}",
         format!("{load:?}"),
@@ -266,7 +273,8 @@ fn row(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) {
     );
 }
 
-/// What a picture costs that judges a run, and one that judges it again after a few more operations.
+/// Measures the cost of checking a live run for one frame: the first time, after a few more
+/// operations, and without any change.
 fn measure_live_judging() {
     use std::sync::Arc;
 

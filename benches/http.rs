@@ -1,10 +1,11 @@
-//! What the HTTP interface carries with its crowd beside it:
-//! `cargo bench --bench http [-- --seconds 60] [--listeners 200] [--screen]`.
-//! `--screen` serves beside the screen, in a terminal of 120×36, and also tells how the screen draws on.
+//! Measures the throughput of the HTTP interface under load.
 //!
-//! A third of all requests write, the others read, while partitions come and go and listeners follow the events. It tells
-//! requests a second, how much memory the server has at the middle and at the end, and whether it has counted every write
-//! that it had acknowledged. Nothing here fails on time: the figures are for people.
+//! Run it with `cargo bench --bench http [-- --seconds 60] [--listeners 200] [--screen]`. With
+//! `--screen`, the server runs beside the screen in a 120×36 terminal, and frames are counted too.
+//!
+//! A third of the requests write and the rest read, while partitions come and go and listeners
+//! follow the event stream. The benchmark prints the requests per second, the server's memory, and
+//! whether the server counted every write that it acknowledged. It never fails on time.
 
 #![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
 #![expect(
@@ -35,7 +36,7 @@ use tokio::{
 const ASKERS: usize = 32;
 const KEYS: usize = 100;
 
-/// What the crowd has seen.
+/// What the clients and listeners have received.
 #[derive(Debug, Default)]
 struct Counts {
     answered: Cell<u64>,
@@ -58,7 +59,7 @@ impl Line {
         Ok(Self(BufReader::new(stream)))
     }
 
-    /// Gives the status and the body.
+    /// Sends a request and returns the status and the body of the response.
     async fn ask(&mut self, method: &str, path: &str, body: &str) -> io::Result<(u16, String)> {
         let request = format!(
             "{method} {path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {}\r\n\r\n{body}",
@@ -137,7 +138,7 @@ async fn part_and_heal(address: String) -> io::Result<()> {
     }
 }
 
-/// A server on a free port; it ends with the measurement.
+/// A server on a free port. It is killed when this value is dropped.
 struct Server {
     process: Process,
     address: String,
@@ -145,14 +146,14 @@ struct Server {
 
 enum Process {
     Alone(Child),
-    /// In a terminal, with what its screen has done since somebody asked.
+    /// The program in a terminal, with the frames that it has drawn since the last report.
     Shown(
         Box<dyn portable_pty::Child + Send + Sync>,
         Arc<Mutex<Pictures>>,
     ),
 }
 
-/// How a screen draws on.
+/// The number of frames drawn, and the longest gap between two of them.
 struct Pictures {
     count: u32,
     last: Instant,
@@ -216,7 +217,7 @@ impl Server {
         let pictures = Arc::new(Mutex::new(Pictures::since(Instant::now())));
         let seen = Arc::clone(&pictures);
         thread::spawn(move || {
-            // The terminal stays open as long as somebody reads.
+            // Keep the terminal open for as long as this thread reads it.
             let _terminal = pair;
             let mut buffer = vec![0; 1 << 16];
             while let Ok(read @ 1..) = output.read(&mut buffer) {
@@ -238,7 +239,7 @@ impl Server {
         })
     }
 
-    /// What it holds in memory and has used of a core, where the system tells; and how its screen went on.
+    /// Describes the server's memory and CPU time, and the frames drawn since the last call.
     fn told(&self) -> String {
         let id = match &self.process {
             Process::Alone(child) => child.id(),
@@ -291,7 +292,7 @@ impl Drop for Server {
     }
 }
 
-/// What follows a word on the command line.
+/// Returns the number that follows the option `word` on the command line.
 fn number(arguments: &[String], word: &str) -> Option<u64> {
     arguments
         .get(arguments.iter().position(|it| it == word)? + 1)?
@@ -309,7 +310,8 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
     };
     let counts = Rc::new(Counts::default());
     let address = || server.address.clone();
-    // The preset leaves time to type: with its four seconds, tens of thousands of messages would be under way.
+    // Shorten the preset's latency of four seconds, or tens of thousands of messages would be in
+    // flight.
     Line::to(&server.address)
         .await?
         .ask("POST", "/set", "{latency: 20ms}")

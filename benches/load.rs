@@ -1,6 +1,6 @@
-//! How long a preset of 1,000 lines takes to load: the goal is 5 ms.
+//! Measures how long a preset takes to load. The goal is 5 ms for 1,000 lines.
 //!
-//! `cargo bench --bench load`. The best of many runs is the one that says most about the code.
+//! Run it with `cargo bench --bench load`. The best time is the least affected by other processes.
 
 #![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
 #![expect(
@@ -43,7 +43,7 @@ fn measure(what: &str, load: impl Fn() -> bool) {
     );
 }
 
-/// A preset whose script has a bit of everything, of about so many lines.
+/// Returns a preset of about `lines` lines whose script uses many kinds of steps.
 fn preset(lines: usize) -> String {
     let mut text = String::from(
         "title: Long\ncluster:\n  replicas: [ams, lon, nyc, sfo, tyo]\n  replication: {leaderless: {n: 3}}\n\

@@ -1,5 +1,5 @@
-//! The yardstick: workloads W1 and W2 as a straightforward dedicated loop over the standard library's heap, with
-//! nothing that they do not ask for: no faults, no causal contexts, no history.
+//! The baseline: workloads W1 and W2 as a simple loop over the standard library's heap, without
+//! faults, causal contexts or history.
 
 use std::{cmp::Reverse, collections::BinaryHeap};
 
@@ -139,7 +139,7 @@ impl PlainLoop {
 
     #[expect(
         clippy::disallowed_methods,
-        reason = "as one would write it in an hour; only its time is measured"
+        reason = "the baseline is only timed, so its results need not be the same on every machine"
     )]
     fn exponential(&mut self, mean: f64) -> u64 {
         (-mean * (1.0 - self.rng.random::<f64>()).ln()) as u64

@@ -1,9 +1,13 @@
-//! What a picture costs, and how soon a seek is on the screen: `cargo bench --bench screen [-- --quick] [--seeks]`.
+//! Measures how long a frame takes to draw, and how soon a seek appears on the screen.
 //!
-//! Time by the clock, in milliseconds. A *frame* is the picture built and the difference to the last one written
-//! into memory; a *snapshot* is what the actor hands out for it. The first frame of a snapshot computes
-//! the answers that it needs. A *seek* is from the key to the bytes: the journey, the
-//! snapshot, and the frame, with the ribbons where they are shown. Nothing here fails on time.
+//! Run it with `cargo bench --bench screen [-- --quick] [--seeks]`. Times are wall time in
+//! milliseconds. The benchmark never fails on time.
+//!
+//! - A *frame* is drawing the screen and writing its difference from the last frame to memory. The
+//!   first frame of a snapshot also computes the lazy parts of that snapshot.
+//! - A *snapshot* is the time that the actor takes to provide the state for a frame.
+//! - A *seek* lasts from the key press to the output: moving the playhead, the snapshot and the
+//!   frame.
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
 #[expect(dead_code, reason = "frames are too short for CPU time")]
@@ -36,7 +40,7 @@ use laggard_sim::{
 use ratatui::layout::Size;
 use strum::VariantArray;
 
-const SIZES: [(u16, u16); 2] = [(80, 24), (200, 55)];
+const SIZES: [Size; 2] = [Size::new(80, 24), Size::new(200, 55)];
 const VIEWS: [View; 4] = [
     View::Replicas,
     View::Timeline,
@@ -63,7 +67,7 @@ struct Stage {
 }
 
 impl Stage {
-    fn new(scenario: Scenario, (width, height): (u16, u16)) -> Self {
+    fn new(scenario: Scenario, size: Size) -> Self {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .start_paused(true)
@@ -80,7 +84,7 @@ impl Stage {
             runtime,
             handle,
             ui,
-            screen: Screen::new(Size::new(width, height)),
+            screen: Screen::new(size),
         }
     }
 
@@ -88,7 +92,7 @@ impl Stage {
         Arc::clone(&self.handle.snapshots.borrow())
     }
 
-    /// Asks, and waits for the snapshot that answers.
+    /// Sends a request and waits for the resulting snapshot.
     fn ask(&mut self, request: LaboratoryRequest) {
         self.handle.snapshots.mark_unchanged();
         self.handle.requests.send(request).expect("the actor lives");
@@ -119,7 +123,7 @@ impl Stage {
             .block_on(async { tokio::time::sleep(Duration::from_millis(millis)).await });
     }
 
-    /// One picture; bytes written.
+    /// Draws one frame and returns the number of bytes written.
     fn draw(&mut self) -> usize {
         let ui = &mut self.ui;
         let snapshot = Arc::clone(&self.handle.snapshots.borrow());
@@ -140,7 +144,7 @@ impl Stage {
     }
 }
 
-/// Times of many, in milliseconds.
+/// The durations of repeated measurements, in milliseconds.
 #[derive(Default)]
 struct Times(Vec<f64>);
 
@@ -160,7 +164,7 @@ impl Times {
     }
 }
 
-/// Values of people, two seconds apart, who compare notes every three.
+/// Returns a cluster with a latency of two seconds and anti-entropy every three seconds.
 fn slow(replicas: usize) -> Scenario {
     let mut scenario = Scenario::with_replicas(replicas);
     scenario.initial = vec![(KeyId(0), Value::text("blue"))];
@@ -210,7 +214,7 @@ fn measure_frames(frames: usize) {
                 }
                 println!(
                     "{replicas:>8} {:>8} {:12} {:>16} {:>16} {:>16} {:>8}",
-                    format!("{}x{}", size.0, size.1),
+                    format!("{}x{}", size.width, size.height),
                     view.name(),
                     still.told(),
                     moving.told(),
@@ -222,7 +226,7 @@ fn measure_frames(frames: usize) {
     }
 }
 
-/// Five replicas, 1,000 writes a second, a key of a hundred: nine steps a write.
+/// Returns five replicas with 1,000 writes a second to 100 keys. Each write takes nine steps.
 fn busy() -> Scenario {
     let mut scenario = Scenario::with_replicas(5);
     scenario.keys = (0..100).map(|number| format!("k{number}").into()).collect();
@@ -250,7 +254,7 @@ fn measure_seeks(seeks: usize) {
         "view", "random instant", "one event back", "a column back"
     );
     for view in [View::Replicas, View::Timeline, View::Operations] {
-        let mut stage = Stage::new(busy(), (120, 36));
+        let mut stage = Stage::new(busy(), Size::new(120, 36));
         stage.act(Action::PauseOrRun);
         let mut until = SimTime::ZERO;
         while stage.snapshot().end.step < SEEK_STEPS {

@@ -19,9 +19,9 @@ import numpy as np
 
 N, CORES, CHUNK, ROUNDS = 3, 2, 50_000, 3
 PARTIAL = [(r, w) for r in range(1, N) for w in range(1, N - r + 1)]
-# The share of a Pareto distribution, its scale in ms and its shape, and the rate of an exponential one.
+# Each fit is the share of a Pareto distribution, its scale in ms, its shape, and the rate of an exponential distribution.
 SSD, DISK = (0.9122, 0.235, 10, 1.66), (0.38, 1.05, 1.51, 0.183)
-# W, the three other legs, and the ms between two data centres.
+# For each store: the fit for writes, the fit for the three other legs, and the ms between data centres.
 FITS = {
     "lnkd-ssd": (SSD, SSD, 0),
     "lnkd-disk": (DISK, SSD, 0),

@@ -1,5 +1,5 @@
-//! What leaves the program, in the hands of others: its pictures in a browser, its recordings in asciinema's own player.
-//! Where there is no browser, or no player, these tests say that they were skipped.
+//! Checks exported SVG images in a real browser, and recordings in the asciinema player. Without a
+//! browser or the player, these tests print that they were skipped.
 
 use std::{
     env,
@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
 
 fn skip(why: &str) {
-    // Not through `eprintln!`, whose words a test that passes keeps to itself.
+    // Write directly, because the test harness hides the `eprintln!` output of a passing test.
     let _ = writeln!(io::stderr(), "skipped: {why}");
 }
 
@@ -34,7 +34,7 @@ fn browser() -> Option<PathBuf> {
     })
 }
 
-/// A folder of its own for a test.
+/// Returns an empty folder for one test.
 fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = fs::remove_dir_all(&folder);
@@ -42,11 +42,12 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
-/// Opens `page` in the browser and waits until one of its scripts calls `tell` with what it found. `player` is served as
-/// a script.
+/// Opens `page` in the browser and returns the value that one of its scripts passes to `tell`.
+/// `player` is served as `/player.js`.
 fn found(browser: &Path, folder: &Path, page: &str, player: &str) -> Value {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("an address");
+
     let mut profile = OsString::from("--user-data-dir=");
     profile.push(folder.join("profile"));
     let mut command = Command::new(browser);
@@ -60,7 +61,7 @@ fn found(browser: &Path, folder: &Path, page: &str, player: &str) -> Value {
         .args(["--disable-component-update", "--disable-sync"])
         .arg(profile);
     if rustix::process::geteuid().is_root() {
-        // Without it no such browser starts for root.
+        // Chromium refuses to run as root without this option.
         command.arg("--no-sandbox");
     }
     command.stdout(Stdio::null()).stderr(Stdio::null());
@@ -68,13 +69,15 @@ fn found(browser: &Path, folder: &Path, page: &str, player: &str) -> Value {
         .arg(format!("http://{address}/"))
         .spawn()
         .expect("a browser");
+
     let running = Pid::from_child(&browser);
-    // One that ends by itself must not be waited for.
+    // If the browser exits early, send an empty request so that the server below stops waiting.
     let end = thread::spawn(move || {
         let _ = browser.wait();
         TcpStream::connect(address)
             .and_then(|mut visit| visit.write_all(b"POST /found HTTP/1.1\r\n\r\n"))
     });
+
     let page = format!("<!doctype html><meta charset=\"utf-8\">{TELL}{page}");
     let found = listener.incoming().find_map(|visit| {
         let mut visit = BufReader::new(visit.ok()?);
@@ -91,6 +94,7 @@ fn found(browser: &Path, folder: &Path, page: &str, player: &str) -> Value {
         let _ = write!(visit.get_mut(), "{head}\r\nConnection: close\r\n\r\n{text}");
         (request == "/found").then(|| serde_json::from_slice(&body).expect("an answer"))
     });
+
     let _ = kill_process(running, Signal::KILL);
     let _ = end.join();
     found.expect("a visit")
@@ -132,7 +136,8 @@ fn export(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
-/// Every letter of a picture, against the cell that it belongs to: how many there are, and how far the worst is off.
+/// Measures how far each letter of an image is from the centre of its cell. Reports the number of
+/// letters and the greatest offset.
 const MEASURE: &str = "
   const texts = [...document.querySelectorAll('svg text')];
   let [letters, worst, where] = [0, 0, ''];
@@ -170,7 +175,8 @@ fn a_browser_draws_every_letter_in_its_column() {
     }
 }
 
-/// Goes to each marker, then plays to the end; each time waits until the terminal shows what it should, or time is up.
+/// Seeks to each marker, then plays to the end. Each time it waits until the terminal shows the
+/// expected frame, or until time is up.
 const PLAY: &str = "
   const rows = () => [...document.querySelectorAll('.ap-term-text .ap-line')].map(l => l.textContent.trimEnd());
   const shows = async wanted => {
@@ -194,7 +200,8 @@ const PLAY: &str = "
   })();
 ";
 
-/// What a terminal shows at each marker of a recording, and at its end.
+/// Returns the frames that a terminal shows at each marker of a recording and at its end, and the
+/// labels of the markers.
 fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
     let side = |cells| NonZero::new(cells).expect("a size above zero");
     let mut terminal = vt100::Parser::new(side(25), side(80), 0);

@@ -1,4 +1,5 @@
-//! The verbs that need no terminal: what they print, how they end, and what they say to bad input.
+//! The subcommands that need no terminal: their output, their exit status, and their messages for
+//! bad input.
 
 mod authors;
 mod telling;
@@ -32,12 +33,11 @@ fn laggard<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
 }
 
 fn piped(arguments: &[&str], input: &[u8]) -> Output {
-    let pipes = (Stdio::piped(), Stdio::piped(), Stdio::piped());
     let mut child = command()
         .args(arguments)
-        .stdin(pipes.0)
-        .stdout(pipes.1)
-        .stderr(pipes.2)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
         .spawn()
         .expect("a program");
     child
@@ -57,7 +57,7 @@ fn errors(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("UTF-8")
 }
 
-/// The output of a call that succeeds and complains of nothing.
+/// Returns the output of a command that must succeed and print nothing to standard error.
 #[track_caller]
 fn succeeds(arguments: &[&str]) -> String {
     let output = laggard(arguments);
@@ -69,7 +69,7 @@ fn succeeds(arguments: &[&str]) -> String {
     out(&output)
 }
 
-/// The message of a call that is refused, and that prints no result.
+/// Returns the error message of a command that must exit with status 2 and print no result.
 #[track_caller]
 fn refused<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> String {
     let output = laggard(arguments);
@@ -81,7 +81,7 @@ fn refused<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> String {
     message
 }
 
-/// An empty folder of the test's own.
+/// Returns an empty folder for one test.
 fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = fs::remove_dir_all(&folder);
@@ -142,7 +142,7 @@ fn json_is_an_object_a_line_with_steps_and_times_that_never_go_back() {
         assert!(moments.is_sorted(), "{name}");
         let totals = lines.last().expect("lines");
         assert_eq!(totals["exit"], Value::from(0), "{name}");
-        // Some stories end while replicas still differ.
+        // Some scripts end while the replicas still differ.
         assert!(totals["converged"].is_boolean(), "{name}");
         assert_eq!(
             totals["steps"].as_u64().max(moments[moments.len() - 1].1),
@@ -258,7 +258,7 @@ fn check_ends_with_the_worst_of_its_presets() {
             Some(status),
             "{presets:?}\n{out}{errors}"
         );
-        // The refused ones do not keep the others from being judged.
+        // A refused preset does not keep the others from being checked.
         let judged = presets.iter().filter(|name| **name != "refused").count();
         assert_eq!(out.matches(" hold\n").count(), judged, "{out}");
         assert_eq!(
@@ -269,7 +269,7 @@ fn check_ends_with_the_worst_of_its_presets() {
     }
 }
 
-/// A shell lists the lessons by the alphabet, and the README says `check presets/*.yaml`.
+/// `check presets/*.yaml` must pass, although a shell lists the lessons alphabetically.
 #[test]
 fn a_course_is_in_order_however_a_shell_lists_it() {
     let mut lessons: Vec<String> = laggard::presets::lesson_names()
@@ -320,7 +320,8 @@ fn every_built_in_preset_keeps_its_promises_under_check_and_under_another_seed()
 
 // The configuration file.
 
-/// What the screen says to a configuration file; it never opens here, where there is no terminal.
+/// Runs the program with this configuration file, and returns its exit status and error output. The
+/// screen never opens, because there is no terminal.
 fn configured(name: &str, text: Option<&[u8]>, arguments: &[&str]) -> (Option<i32>, String) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = fs::remove_dir_all(&folder);

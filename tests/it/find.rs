@@ -17,7 +17,7 @@ use laggard_sim::{
 };
 use strum::VariantArray;
 
-/// A search with 100,000 runs begins with the same runs.
+/// Enough runs for these goals. A longer search starts with the same runs.
 const RUNS: u64 = 4_000;
 const QUORUM: &str =
     "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
@@ -43,7 +43,7 @@ fn search(goal: &str, preset: &str, faults: &[FaultKind], runs: u64) -> SearchOu
         .unwrap_or_else(|why| panic!("{goal} in {preset}: {why}"))
 }
 
-/// The saved preset, read again. It passes `check`.
+/// Searches for `goal`, parses the resulting preset, and asserts that it passes `check`.
 fn found(goal: &str, preset: &str, faults: &[FaultKind]) -> Arc<Scenario> {
     let SearchOutcome::Found { preset: saved, .. } = search(goal, preset, faults, RUNS) else {
         panic!("{goal} is not found in {preset}")
@@ -86,7 +86,8 @@ fn shows(scenario: &Arc<Scenario>, kind: AnomalyKind) -> bool {
         .is_some()
 }
 
-/// Systems that can show the anomaly, each with the most commands that its script needs.
+/// Returns systems that can show the anomaly, each with the maximum number of commands that its
+/// script may have.
 fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
     match kind {
         AnomalyKind::StaleRead => &[("cassandra", 2), ("postgres", 2), ("dynamodb", 3)],

@@ -1,4 +1,5 @@
-//! `laggard grade`: honest answers pass, attempts to change the challenge are refused by name, and the screen agrees.
+//! Tests of `laggard grade`. Valid answers pass, a change to the challenge is refused with the name
+//! of the setting, and the grade agrees with the interactive verdict.
 
 use std::{
     fs,
@@ -31,7 +32,7 @@ fn grade(submission: &str) -> SubmissionGrade {
     challenge(CHALLENGE).grade(submission.as_bytes(), SEED)
 }
 
-/// A copy of the challenge with one change and a right script.
+/// Returns a copy of the challenge with one change, followed by a correct script.
 fn changed_copy(old: &str, new: &str) -> String {
     assert!(CHALLENGE.contains(old), "{old}");
     CHALLENGE.replace(old, new) + ANSWER

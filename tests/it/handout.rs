@@ -1,5 +1,5 @@
-//! What a teacher hands out: the sheet for the class, the answers apart, and the page in which the run can be dragged through.
-//! `tests/screen/handout.rs` opens that page in a browser.
+//! Tests of handouts: the worksheet, the separate answers, and the HTML page with a time slider.
+//! `screen/handout.rs` opens that page in a browser.
 
 use std::process::Command;
 
@@ -53,13 +53,11 @@ fn no_sheet_for_the_class_tells_an_answer() {
             })
             .collect();
         for explanation in prompts.split(Option::is_none).skip(1) {
-            let lead_in = usize::from(explanation.len() > 1);
-            telling.extend(
-                explanation[..explanation.len() - lead_in]
-                    .iter()
-                    .flatten()
-                    .cloned(),
-            );
+            let mut explanation = explanation;
+            if explanation.len() > 1 {
+                explanation = &explanation[..explanation.len() - 1];
+            }
+            telling.extend(explanation.iter().flatten().cloned());
         }
         telling.extend(prompts.last().cloned().flatten());
         let sheet = plain(&laggard(&format!("handout {name}")));
@@ -98,11 +96,11 @@ fn no_sheet_for_the_class_tells_an_answer() {
     }
 }
 
-/// Each element with its attributes, once every one is seen to end where it should.
+/// Returns the name and attributes of each element. Asserts that all tags are closed in order.
 fn elements(page: &str) -> Vec<(String, String)> {
     const EMPTY: [&str; 5] = ["!doctype", "meta", "link", "input", "path"];
     let tag = Regex::new(r#"<(/?)([!a-z0-9]+)((?:[^>"]|"[^"]*")*)>"#).expect("a pattern");
-    // A script is no markup.
+    // Leave out the script, which is not markup.
     let (markup, _) = page.split_once("<script>").expect("a script");
     let mut open = Vec::new();
     let mut found = Vec::new();
@@ -135,7 +133,7 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
     let count = |name: &str, with: &str| {
         elements
             .iter()
-            .filter(|it| it.0 == name && it.1.contains(with))
+            .filter(|(element, attributes)| element == name && attributes.contains(with))
             .count()
     };
     let script = laggard::presets::find("lesson-quorum")
@@ -145,7 +143,7 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
         |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
     let sentences = count_steps(|deed| matches!(deed, StepAction::Say(_)));
     let questions = count_steps(|deed| matches!(deed, StepAction::Predict { .. }));
-    // The reason for an answer is covered together with it.
+    // An answer and its explanation are hidden in the same element.
     assert_eq!(count("li", "data-at"), sentences);
     assert_eq!(
         (count("fieldset", ""), count("details", "data-at")),
@@ -190,7 +188,8 @@ fn a_sentence_that_compares_two_runs_has_both_below_it() {
     }
 }
 
-/// The addresses on the page are those of its pictures, and every part of a picture is there for a while.
+/// Every link on the page points to one of its moments, and every part of the drawing is visible
+/// for at least one moment.
 #[test]
 fn every_moment_that_the_page_speaks_of_is_in_it() {
     let page = laggard("handout 1 --format html");

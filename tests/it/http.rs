@@ -1,4 +1,4 @@
-//! The cluster answers HTTP: every line of `docs/http.md` is run by a shell, against the real program.
+//! Tests the HTTP interface of the real program. A shell runs every example in `docs/http.md`.
 
 mod access;
 mod conditions;
@@ -14,15 +14,15 @@ use std::{
     process::{Child, Command, Stdio},
 };
 
-/// What the page calls the server.
+/// The server address that the documentation uses.
 const TOLD: &str = "127.0.0.1:8080";
 
-/// What the page calls the secret of its session.
+/// The session secret that the documentation uses.
 const TOLD_SECRET: &str = "6f1d0c4be2a94753b8e07a5c39d2f148";
 /// The code of the class, as a header.
 const CLASS: &str = "Authorization: Bearer GREEN7";
 
-/// A server of its own, on a free port; it ends with the test. Time passes in it only for those who ask.
+/// A server on a free port, which is killed when dropped. Its clock advances only on request.
 struct Server {
     child: Child,
     address: String,
@@ -33,7 +33,7 @@ impl Server {
         Self::with_state(&[preset], None)
     }
 
-    /// A server that asks for codes, as in a network. The class has [`CLASS`].
+    /// Starts a server that requires access codes, as on a network. The class code is in [`CLASS`].
     fn start_for_class() -> Self {
         Self::start_with(&[
             "user-profile",
@@ -47,7 +47,7 @@ impl Server {
         Self::with_state(arguments, None)
     }
 
-    /// Without a folder for its state it keeps no journal.
+    /// Starts a server that keeps its journal in `state`. Without that folder it keeps no journal.
     fn with_state(arguments: &[&str], state: Option<&Path>) -> Self {
         let command = Command::new(env!("CARGO_BIN_EXE_laggard"));
         Self::spawn(command, arguments, state)
@@ -76,12 +76,12 @@ impl Server {
         }
     }
 
-    /// The status of the answer, and its body.
+    /// Sends a request and returns the status and the body of the response.
     fn ask(&self, request: &str, body: &str) -> (u16, String) {
         self.ask_with(request, "X: ", body)
     }
 
-    /// The same, with another header.
+    /// Like [`Self::ask`], with an extra header.
     fn ask_with(&self, request: &str, header: &str, body: &str) -> (u16, String) {
         let answer = self.answer(request, header, body);
         let (head, body) = answer.split_once("\r\n\r\n").expect("a head");
@@ -108,7 +108,7 @@ impl Server {
         answer
     }
 
-    /// Lets a phone join; gives its cookie.
+    /// Joins the class as a phone, and returns its `Cookie` header.
     fn join(&self, name: &str) -> String {
         let answer = self.answer("POST /join", "X: ", &format!(r#"{{"name": "{name}"}}"#));
         let (_, cookie) = answer
@@ -117,7 +117,7 @@ impl Server {
         format!("Cookie: {}", cookie.split(';').next().unwrap_or_default())
     }
 
-    /// What a shell prints for this line.
+    /// Runs a command from the documentation in a shell, and returns its output.
     fn answers(&self, line: &str) -> String {
         let line = line
             .replace(TOLD, &self.address)
@@ -150,7 +150,7 @@ fn header<'a>(answer: &'a str, name: &str) -> Option<&'a str> {
         .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
 }
 
-/// The commands of a page, each with what it says is answered.
+/// Returns the commands of a documentation page, each with its documented output.
 fn examples(page: &str) -> Vec<(String, Vec<String>)> {
     let mut examples: Vec<(String, Vec<String>)> = Vec::new();
     let mut inside = false;
@@ -169,7 +169,7 @@ fn examples(page: &str) -> Vec<(String, Vec<String>)> {
     examples
 }
 
-/// Whether these are the lines that are told; `...` stands for any.
+/// Returns true if `lines` match the documented output, in which `...` stands for any lines.
 fn matches(told: &[String], mut lines: &[&str]) -> bool {
     let mut skips = false;
     for line in told {
@@ -189,7 +189,7 @@ fn matches(told: &[String], mut lines: &[&str]) -> bool {
     lines.is_empty() || skips
 }
 
-#[expect(clippy::print_stderr, reason = "what is skipped is said")]
+#[expect(clippy::print_stderr, reason = "reports that a test was skipped")]
 fn has_curl() -> bool {
     let found = Command::new("curl").arg("--version").output().is_ok();
     if !found {
@@ -282,7 +282,7 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
             .answers(&line)
             .contains("laggard-client: session1")
     );
-    // A session has a client to itself, whatever names others take.
+    // A session gets its own client, even if another client has taken the next name.
     let line = format!(
         "curl 'http://{TOLD}/kv/user123.profile?client=session2'; curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile"
     );
@@ -291,7 +291,7 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
             .answers(&line)
             .contains("laggard-client: session3")
     );
-    // What no preset can say is not asked: the session could not be saved.
+    // A request that no preset could express is rejected, because the session could not be saved.
     let line =
         format!("curl -i 'http://{TOLD}/kv/user123.profile?level=9'; curl http://{TOLD}/metrics");
     let answer = without_a_judge.answers(&line);
@@ -371,7 +371,7 @@ fn who_says_what_an_answer_had_overwrites_that_and_nothing_else() {
     assert_eq!(server.ask(read, "").0, 300);
     let with = |context: &str| format!("Laggard-Context: {context}");
     let context = r#"{"ams":1,"lon":1}"#;
-    // What was answered a moment ago is known at once.
+    // A context from the previous response is valid at once.
     for context in [context, r#"{"ams":2,"lon":1}"#] {
         assert_eq!(
             server.ask_with(settled, &with(context), "both").0,
@@ -380,7 +380,7 @@ fn who_says_what_an_answer_had_overwrites_that_and_nothing_else() {
         );
     }
     assert_eq!(server.ask(read, ""), (200, "both".into()));
-    // Whoever had not seen that makes a conflict of it, not a loss.
+    // A write with an older context creates a sibling and loses nothing.
     assert_eq!(server.ask_with(settled, &with(context), "late").0, 200);
     assert_eq!(server.ask(read, ""), (300, r#"["both","late"]"#.into()));
     assert_eq!(
@@ -466,7 +466,7 @@ fn who_leaves_the_class_is_somebody_else_when_they_come_back() {
     );
     let third = server.join("𠮷野");
     assert_eq!(read(&third), 200);
-    // As programs write it that keep to ASCII.
+    // Some JSON encoders escape every character outside ASCII.
     assert_eq!(
         server.ask("POST /leave", r#""@\ud842\udfb7\u91ce""#),
         (200, "OK".into())

@@ -1,5 +1,5 @@
-//! `laggard judge` as a program: what it prints, how it ends, what it says to bad files. The examples of the document
-//! are run as they stand.
+//! Tests of `laggard judge`: its output, its exit status, and its messages for bad files. The
+//! examples in `docs/histories.md` are run as written.
 
 mod etcd;
 mod models;
@@ -35,7 +35,7 @@ fn judge(arguments: &[&str], input: &[u8]) -> Output {
     child.wait_with_output().expect("a program")
 }
 
-/// What it prints, if it ends so and complains of nothing.
+/// Returns the output of a command that must exit with `exit` and print nothing to standard error.
 #[track_caller]
 fn ends(exit: i32, arguments: &[&str], input: &str) -> String {
     let output = judge(arguments, input.as_bytes());
@@ -48,7 +48,7 @@ fn ends(exit: i32, arguments: &[&str], input: &str) -> String {
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
-/// What it says of what it refuses.
+/// Returns the error message for input that must be refused.
 #[track_caller]
 fn refused(arguments: &[&str], input: &[u8]) -> String {
     let output = judge(arguments, input);
@@ -81,7 +81,7 @@ fn the_examples_of_the_document_print_what_it_says() {
             assert_eq!(
                 &text[line + 1..end],
                 printed,
-                "run UPDATE_DOCS=1 cargo test --test judge"
+                "run UPDATE_DOCS=1 cargo test --test it judge::"
             );
             at = end;
         }
@@ -139,8 +139,8 @@ fn every_verdict_has_its_exit_status() {
     );
 }
 
-/// One process writes 1 and is answered; then another reads. It must see 1: nothing else was ever written, and nil was
-/// gone before it asked.
+/// One process writes 1 and gets its acknowledgement, and then another process reads. The read must
+/// return 1, because the write ended before the read began.
 #[test]
 fn every_way_to_write_a_history_down_is_judged_both_ways() {
     let lines = |before: &str, blank: &str| {
@@ -240,7 +240,8 @@ fn a_failed_write_that_was_read_is_named() {
         );
         assert!(told.contains(named), "{told}");
     }
-    // What failed explains an old value as well, but nothing that it did not write.
+    // A failed write is also named if its value was written before, but not if another value was
+    // read.
     let before = "2 :invoke :write 7\n2 :ok :write 7\n2 :invoke :write 8\n2 :ok :write 8\n";
     let told = ends(
         1,
@@ -259,8 +260,8 @@ fn a_failed_write_that_was_read_is_named() {
     assert!(!told.contains("would explain it"), "{told}");
 }
 
-/// Process 0 wrote x and then saw no y; process 1 wrote y and then saw no x. For either key alone the read may come first.
-/// Together each read comes before the other's write, and each write before its own process's read: a circle.
+/// Process 0 writes x and then misses y, while process 1 writes y and then misses x. For each key
+/// alone, the read can be ordered first. For both keys together, the required orders form a cycle.
 #[test]
 fn sequential_consistency_is_judged_of_all_keys_together() {
     let file = "assets/histories/two-keys.txt";
@@ -292,7 +293,7 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
     );
 }
 
-/// A history that takes the search of one key longer than a few steps.
+/// Returns a history of one key that takes the search many steps.
 fn hard(key: u32) -> String {
     let mut text = String::new();
     let event = |process: u32, kind: &str, f: &str, value: String| {

@@ -1,5 +1,5 @@
-//! `laggard --linear` over pipes: lines in, sentences out, the same each time, whatever the terminal and the
-//! environment are.
+//! Tests of `laggard --linear` over pipes. The same input gives the same output, whatever the
+//! terminal and the environment.
 
 use std::{
     fs,
@@ -21,7 +21,7 @@ fn command(arguments: &[&str]) -> Command {
 
 fn told(mut command: Command, input: &[u8]) -> Output {
     let mut child = command.spawn().expect("a program");
-    // Who is refused does not read.
+    // A program that refuses its arguments may exit without reading.
     let _ = child.stdin.take().expect("a pipe").write_all(input);
     child.wait_with_output().expect("a program")
 }

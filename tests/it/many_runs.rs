@@ -1,4 +1,5 @@
-//! `cures`, `sweep`, `merge` and `run --seeds` in the real program: the same bytes however the runs are cut, killed or joined.
+//! Tests of `cures`, `sweep`, `merge` and `run --seeds`. The output has the same bytes however the
+//! runs are sharded, interrupted or merged.
 #![cfg(unix)]
 
 mod cures;
@@ -12,7 +13,7 @@ use std::{
 
 use serde_json::Value;
 
-/// Loss makes the runs differ; the second axis has a value with a comma.
+/// A sweep in which message loss makes the runs differ. Its second axis has a value with a comma.
 const SWEEP: [&str; 6] = [
     "sweep",
     "quorum",
@@ -144,7 +145,8 @@ fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
 #[test]
 fn only_successful_operations_are_timed() {
     let row = objects(&printed(&[&["run", "quorum", "--seeds", "3..3", "--json"]])).remove(0);
-    // A round trip at QUORUM, none at ONE. The read that times out after 3 s is not among them.
+    // QUORUM takes a round trip and ONE takes no time. The read that times out after 3 s is not
+    // counted.
     assert_eq!(
         (&row["read_latencies"], &row["write_latencies"]),
         (&"2*0ms 1*800ms".into(), &"1*0ms 1*800ms".into())

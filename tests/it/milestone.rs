@@ -1,4 +1,5 @@
-//! The first milestone: three nodes, one partition, last-write-wins loses a write; seen, replayed and named.
+//! An end-to-end test of the libraries. Three replicas and one partition make last-write-wins lose
+//! a write, and the run can be replayed.
 
 use std::sync::Arc;
 

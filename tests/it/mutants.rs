@@ -1,7 +1,9 @@
-//! Valid presets with words exchanged, lines lost and lines said twice, given to the real program: whatever comes of it is
-//! refused or judged. Nothing panics, and no preset takes memory without a bound. How long it took is told, never asserted.
+//! Gives the real program valid presets in which words are replaced and lines are deleted or
+//! repeated. Each mutant must be refused or checked, without a panic and within a memory limit. Run
+//! times are printed but never asserted.
 //!
-//! `RUNS=50000 cargo test --release --test mutants -- --nocapture` plays more of them, `MUTANT=1234` shows that one.
+//! `RUNS=50000 cargo test --release --test it mutants -- --nocapture` runs more mutants, and
+//! `MUTANT=1234` prints one of them.
 
 use std::{
     env, fs,
@@ -20,9 +22,9 @@ use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use laggard_testkit::runs;
 use rand::Rng as _;
 
-/// What a preset may take at the most, in megabytes.
+/// The maximum memory that a preset may use, in megabytes.
 const MOST_MEMORY: u64 = 300;
-/// Words that a preset may have anywhere, and some that it may not.
+/// Replacement words, some of which are valid in a preset and some not.
 const POOL: &str = "0 1 2 3 4 7 64 500 1000 99999999 -1 0.5 0s 1ns 1ms 2s 10min 30d 3650d -3650d 100% 0% 50% one quorum all \
     a b c ams lon nyc oslo tokyo alice bob cart x on off ~ [] {} siblings gossip push pull settled converged none write read \
     delete crash restart freeze thaw isolate heal pareto: exponential: lognormal: normal: zone: skew: drift: +200ppm 10/s \
@@ -65,15 +67,15 @@ fn mutant(number: u64) -> String {
     text
 }
 
-/// What the program made of a mutant.
+/// The result of checking one mutant.
 #[derive(Debug)]
 struct Played {
     number: u64,
     exit: Option<i32>,
     errors: String,
-    /// Seconds of a core.
+    /// CPU time in seconds.
     time: f64,
-    /// Megabytes, where the system tells.
+    /// Peak memory in megabytes, or 0 if the system does not report it.
     memory: u64,
 }
 
@@ -124,10 +126,7 @@ fn play(number: u64) -> Played {
 }
 
 #[test]
-#[expect(
-    clippy::print_stdout,
-    reason = "who plays thousands wants to know which took longest"
-)]
+#[expect(clippy::print_stdout, reason = "prints the slowest mutants")]
 fn whatever_comes_of_a_preset_is_refused_or_judged() {
     if let Some(number) = env::var("MUTANT")
         .ok()
@@ -142,9 +141,11 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
             scope.spawn(|| {
-                while let Some(number) =
-                    Some(next.fetch_add(1, Ordering::Relaxed)).filter(|it| *it < count)
-                {
+                loop {
+                    let number = next.fetch_add(1, Ordering::Relaxed);
+                    if number >= count {
+                        break;
+                    }
                     let new = play(number);
                     let has_reason = !new.errors.contains("panicked")
                         && !new.errors.contains("this cannot be read");

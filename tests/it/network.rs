@@ -1,6 +1,6 @@
-//! Who may connect, and that nobody who does can slow the others: against the real program, by raw connections. Each test
-//! has a network of its own, with an address that is not this machine's loopback; where that may not be made, it is
-//! skipped, and says so.
+//! Tests access control and rate limits of the real program over raw connections. Each test runs in
+//! its own network namespace, with an address other than loopback. If it cannot create one, it
+//! prints that it was skipped.
 
 use std::{
     env,
@@ -10,14 +10,15 @@ use std::{
     time::Duration,
 };
 
-/// Private, and nobody's outside of the test.
+/// A private address that exists only in the test's network namespace.
 const ADDRESS: &str = "192.168.77.5";
 const NETWORK: &str = "ip link set lo up && ip address add 192.168.77.5/24 dev lo";
-/// The test runs inside of its network.
+/// This variable is set when the test runs inside its network namespace.
 const INSIDE: &str = "LAGGARD_NETWORK";
 
-/// Runs this test again inside a network of its own; whether this is that run.
-#[expect(clippy::print_stderr, reason = "what is skipped is said")]
+/// Returns true inside the network namespace. Outside, reruns `test` in a new namespace and returns
+/// false.
+#[expect(clippy::print_stderr, reason = "reports that a test was skipped")]
 fn is_inside(test: &str) -> bool {
     if env::var_os(INSIDE).is_some() {
         return true;
@@ -46,7 +47,7 @@ fn is_inside(test: &str) -> bool {
     let program = env::current_exe().expect("the test");
     let status = inside(&again)
         .arg(program)
-        .arg(test)
+        .arg(format!("network::{test}"))
         .env(INSIDE, "1")
         .status()
         .expect("a run");
@@ -54,7 +55,7 @@ fn is_inside(test: &str) -> bool {
     false
 }
 
-/// A server that is open to the network; it ends with the test.
+/// A server that is open to the network, and is killed when dropped.
 struct Server {
     child: Child,
     join: String,
@@ -103,7 +104,7 @@ fn connect(ip: &str) -> TcpStream {
     stream
 }
 
-/// Sends this as it is, and gives the whole answer.
+/// Sends `text` unchanged, and returns the whole response.
 fn tell(ip: &str, text: &str) -> String {
     let mut stream = connect(ip);
     stream.write_all(text.as_bytes()).expect("sent");
@@ -181,7 +182,7 @@ fn who_comes_from_the_network_brings_a_code() {
             "{opened}"
         );
     }
-    // A name of somebody else that leads here.
+    // A foreign host name that resolves to this server, as in DNS rebinding.
     let rebound =
         format!("{value}?code={admin} HTTP/1.1\r\nHost: example.org\r\nConnection: close\r\n\r\n");
     assert_eq!(status(&tell(ADDRESS, &rebound)), "403");
@@ -193,7 +194,7 @@ fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
         return;
     }
     let server = Server::start();
-    // One answer after the other, until there is one of another kind.
+    // Send requests on one connection until the status changes.
     let mut answers = BufReader::new(connect(ADDRESS));
     let mut next = || {
         answers
@@ -226,7 +227,7 @@ fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
         "{refused}"
     );
 
-    // Heads that never end take places, but only those of their address.
+    // Unfinished requests hold connection slots, but only those of their own address.
     let half = |_| {
         let mut stream = connect(ADDRESS);
         stream
@@ -277,7 +278,7 @@ fn what_nobody_should_send_is_answered_and_changes_nothing() {
         let answer = ask(ADDRESS, line, &more);
         assert_eq!(status(&answer), expected, "{line}: {answer}");
     }
-    // A body without end: what is answered can be read although more was sent.
+    // The response to an endless body must be readable, although the client keeps sending.
     let mut stream = connect(ADDRESS);
     let head =
         format!("{put} HTTP/1.1\r\nHost: {ADDRESS}\r\n{code}Transfer-Encoding: chunked\r\n\r\n");

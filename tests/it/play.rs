@@ -1,4 +1,4 @@
-//! `laggard play`: the search confirms every level, and plays the same games as a player.
+//! Tests of `laggard play`. The search confirms every level, and plays the same games as a player.
 
 use std::{collections::BTreeSet, fs, path::Path, sync::Arc};
 
@@ -94,7 +94,11 @@ fn fewest_moves(session: &mut GameSession) -> Option<usize> {
         session.choose(choice);
         let later = fewest_moves(session);
         session.choose(GameChoice::Undo);
-        Some(later? + usize::from(choice != GameChoice::Pass))
+        if choice == GameChoice::Pass {
+            later
+        } else {
+            Some(later? + 1)
+        }
     });
     fewest.min()
 }
@@ -362,10 +366,9 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
     let mut turns = 0;
     let calm = told(position.clone());
     while !position.offers().is_empty() {
-        position
-            .offers()
-            .iter()
-            .for_each(|offer| assert_eq!(told(position.play(*offer)), calm, "turn {turns}"));
+        for offer in position.offers() {
+            assert_eq!(told(position.play(*offer)), calm, "turn {turns}");
+        }
         position = position.pass();
         turns += 1;
     }

@@ -1,4 +1,5 @@
-//! Every preset that is shipped keeps what it promises: under its own seed, twice alike, and under other seeds.
+//! Every built-in preset meets its expectations, under its own seed and under others, and is
+//! deterministic.
 
 use std::sync::Arc;
 
@@ -17,7 +18,7 @@ fn go(scenario: &Arc<Scenario>, seed: Seed) -> (RunReport, Vec<Fact>) {
     (report, facts)
 }
 
-/// What does not hold, in words, with the command that shows it again.
+/// Describes each check that does not hold, with the command that reproduces it.
 fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
     let unmet = report
         .findings

@@ -1,5 +1,5 @@
-//! The real program in a real pseudo-terminal: the first minute a person has with it, and its manners as a guest of
-//! the terminal. Tests wait for what the screen shows; only those that count bytes over a period watch the clock.
+//! Tests the real program in a pseudo-terminal. Tests wait for what the screen shows. Only those
+//! that count output over a period use the clock.
 
 mod appearance;
 mod chromium;
@@ -76,7 +76,7 @@ fn start(command: CommandBuilder, width: u16, height: u16) -> Pty {
     pty
 }
 
-/// The program as the session's only one, on the projector's 80×24.
+/// Starts the program without a shell, in an 80×24 terminal.
 fn laggard(arguments: &[&str]) -> Pty {
     start(with(arguments), 80, 24)
 }
@@ -99,8 +99,8 @@ fn in_a_shell(line: &str) -> Pty {
     pty
 }
 
-/// What the run says by itself, in the place of an answer to a key: a story that gives up, a goal, a stop of the clock, a
-/// search that ends.
+/// Messages that the program can show on its own, in place of the response to a key: a failed
+/// script step, a goal, a stopped clock, or the end of a search.
 const UNASKED: [&str; 7] = [
     "! step ",
     "reached: ",
@@ -111,7 +111,8 @@ const UNASKED: [&str; 7] = [
     "! nothing went wrong within",
 ];
 
-/// Waits until every key typed so far has been answered: two more keys, which do nothing anywhere, say so.
+/// Waits until the program has handled every key typed so far. It sends two unbound keys and waits
+/// for their responses.
 fn answered(pty: &mut Pty) {
     for key in ["é", "ß"] {
         pty.send(key);
@@ -123,7 +124,7 @@ fn answered(pty: &mut Pty) {
     }
 }
 
-/// An empty folder of the test's own.
+/// Returns an empty folder for one test.
 fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = fs::remove_dir_all(&folder);
@@ -163,7 +164,7 @@ fn a_preset_may_be_a_file_or_a_built_in_name() {
     fs::write(&file, "title: My own\ncluster: {replicas: [hot, cold]}\n").expect("a file");
     laggard(&[file.to_str().expect("UTF-8")]).wait_text("My own");
     for (name, title) in laggard::presets::builtin_presets().take(3) {
-        // A long title is cut where the line is full.
+        // The header cuts off a long title.
         laggard(&[name]).wait_text(title.split(' ').next().unwrap_or_default());
     }
 }
@@ -207,7 +208,7 @@ fn looks(terminal: &Terminal) -> (usize, usize) {
     )
 }
 
-/// Something of everything on the screen: a diverged cluster with a partition and a lost link.
+/// Fills the screen with many kinds of content: a stale read, a partition and a cut link.
 fn busy(pty: &mut Pty) {
     pty.send(" w2r");
     pty.wait_text("STALE");
@@ -344,7 +345,7 @@ fn a_busy_screen_draws_at_most_thirty_frames_a_second() {
     let before = frames();
     thread::sleep(WHILE);
     let drawn = frames() - before;
-    // One frame at each end of the period may belong to its neighbour.
+    // Allow one extra frame at each end of the period.
     let limit = start.elapsed().as_millis() as usize * 30 / 1_000 + 2;
     assert!((1..=limit).contains(&drawn), "{drawn} frames");
 }

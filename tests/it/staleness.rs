@@ -1,5 +1,8 @@
-//! `laggard staleness`: the published figures, the samples of latency files, the simulation beside the model, and measured
-//! latencies in presets. `UPDATE_DOCS=1 cargo test --test staleness` writes the tables of `docs/staleness.md` anew.
+//! Tests of `laggard staleness` and of measured latencies: the published figures, the sample files,
+//! and the agreement of the simulation with the model.
+//!
+//! `UPDATE_DOCS=1 cargo test --test it staleness -- --test-threads=1` regenerates the tables in
+//! `docs/staleness.md`.
 
 use std::{
     env,
@@ -26,7 +29,8 @@ fn samples() -> PathBuf {
     Path::new(ROOT).join("assets/latencies")
 }
 
-/// Runs the program in the folder of the samples. Blanks divide `words`; `more` may hold blanks.
+/// Runs the program in the folder of the samples. `words` is split at spaces, and `more` is passed
+/// as it is.
 fn laggard(words: &str, more: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
     command
@@ -73,7 +77,7 @@ fn temporary_file(name: &str, text: &str) -> String {
     path.to_string_lossy().into_owned()
 }
 
-/// Holds the part of `docs/staleness.md` between two comments to `expected`.
+/// Asserts that the part of `docs/staleness.md` between the markers called `name` is `expected`.
 fn check_documented(name: &str, expected: &str) {
     let path = Path::new(ROOT).join("docs/staleness.md");
     let page = fs::read_to_string(&path).expect("the document");
@@ -91,7 +95,7 @@ fn check_documented(name: &str, expected: &str) {
         assert_eq!(
             &page[start..end],
             expected,
-            "run UPDATE_DOCS=1 cargo test --test staleness -- --test-threads=1"
+            "run UPDATE_DOCS=1 cargo test --test it staleness -- --test-threads=1"
         );
     }
 }
@@ -136,7 +140,7 @@ fn the_fits_give_the_figures_of_the_paper_and_of_the_documentation() {
             .map(|report| figures(report).map(rounded).join(" / "));
         writeln!(table, "| {read}, {write} | {} |", cells.join(" | ")).expect("memory");
     }
-    // The paper's headlines come from fewer trials.
+    // The figures in the paper's text come from fewer trials, so they get a wider tolerance.
     for (report, wait, expected) in [
         (ssd, 0, 0.974),
         (disk, 0, 0.439),
@@ -172,25 +176,37 @@ fn k_staleness_is_that_of_the_paper() {
     }
 }
 
-/// The unit and the series to ask for, or the format as which the sample is refused.
-fn reading_of(
-    sample: &str,
-    what: &'static str,
-) -> Result<(Option<LatencyUnit>, Option<&'static str>), &'static str> {
-    Ok(match sample {
-        "redis-latency-history.txt" => return Err("redis-cli --latency"),
-        "redis-latency-histogram.txt" => return Err("redis-cli latency histogram"),
-        "pg-stat-replication.csv" => return Err("pg_stat_replication"),
-        "smokeping.txt" => return Err("Smokeping"),
-        "mariadb-query-response-time.tsv" => return Err("MariaDB query_response_time"),
-        "wrk.txt" => return Err("wrk"),
-        "cassandra-proxyhistograms.txt" => (None, what.split(' ').next()),
-        "hdr-java-ns.hlog" => (Some(LatencyUnit::Ns), what.strip_prefix("tag ")),
-        "hdr-go-us.hlog" | "hdr-percentiles.hgrm" => (Some(LatencyUnit::Us), None),
-        "pgbench-rate.log" if what.contains("waits") => (None, Some("with-queue")),
-        "otlp-js.json" => (None, Some(what)),
-        _ => (None, None),
-    })
+/// Returns the name of the format, if the program must refuse this sample.
+fn refused_format(sample: &str) -> Option<&'static str> {
+    match sample {
+        "redis-latency-history.txt" => Some("redis-cli --latency"),
+        "redis-latency-histogram.txt" => Some("redis-cli latency histogram"),
+        "pg-stat-replication.csv" => Some("pg_stat_replication"),
+        "smokeping.txt" => Some("Smokeping"),
+        "mariadb-query-response-time.tsv" => Some("MariaDB query_response_time"),
+        "wrk.txt" => Some("wrk"),
+        _ => None,
+    }
+}
+
+/// Returns the unit of a sample that does not state its own.
+fn unit_of(sample: &str) -> Option<LatencyUnit> {
+    match sample {
+        "hdr-java-ns.hlog" => Some(LatencyUnit::Ns),
+        "hdr-go-us.hlog" | "hdr-percentiles.hgrm" => Some(LatencyUnit::Us),
+        _ => None,
+    }
+}
+
+/// Returns the series to select in a sample that has several, given the description of the row.
+fn series_of<'a>(sample: &str, description: &'a str) -> Option<&'a str> {
+    match sample {
+        "cassandra-proxyhistograms.txt" => description.split(' ').next(),
+        "hdr-java-ns.hlog" => description.strip_prefix("tag "),
+        "pgbench-rate.log" if description.contains("waits") => Some("with-queue"),
+        "otlp-js.json" => Some(description),
+        _ => None,
+    }
 }
 
 #[test]
@@ -199,10 +215,13 @@ fn every_sample_reads_as_expected_or_is_refused_by_name() {
         .lines()
         .skip(1);
     for row in rows.map(|row| row.split('\t').collect::<Vec<_>>()) {
-        let reading = reading_of(row[0], row[1]);
-        let (unit, series) = reading.unwrap_or_default();
-        let opened = Measurement::open(&samples().join(row[0]), unit, series);
-        if let Err(name) = reading {
+        let sample = row[0];
+        let opened = Measurement::open(
+            &samples().join(sample),
+            unit_of(sample),
+            series_of(sample, row[1]),
+        );
+        if let Some(name) = refused_format(sample) {
             assert!(
                 matches!(opened, Err(LatencyError::Refused { format, .. }) if format == name),
                 "{row:?}: {opened:?}"
@@ -325,10 +344,9 @@ fn the_ways_of_a_round_trip_and_wide_buckets_give_ranges() {
         (&["--back", &file], [0.75; 3]),
     ] {
         let found = fresh(&[&["--unit", "ms", "--file", &file], more].concat());
-        found
-            .into_iter()
-            .zip(expected)
-            .for_each(|(found, expected)| assert_near(found, expected, 0.01));
+        for (found, expected) in found.into_iter().zip(expected) {
+            assert_near(found, expected, 0.01);
+        }
     }
     let [low, _, high] = fresh(&["--file", "prometheus.txt", "--there", "50%"]);
     assert!(high - low > 0.02, "{low} to {high}");
@@ -401,7 +419,8 @@ fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
     assert_near(count(1, "fresh") + count(1, "stale"), 200.0, 0.0);
 }
 
-/// The paper assumes coordinators that hold no copy. Then 75 % of the reads at once are fresh, as with a file.
+/// The paper assumes that coordinators hold no copy. Then 75 % of immediate reads are fresh, as in
+/// the model for a latency file.
 #[test]
 fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
     let scenario = laggard_preset::parse("test", EXPONENTIAL.as_bytes()).expect("a preset");
@@ -414,7 +433,8 @@ fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
     let is_fresh = |seed| {
         probe.run(Seed(seed), others[0], others[1], &[SimDuration::ZERO]) == [ProbeOutcome::Fresh]
     };
-    let fresh: u32 = (0..10_000).map(|seed| u32::from(is_fresh(seed))).sum();
+    let fresh = (0..10_000).filter(|seed| is_fresh(*seed)).count();
+    let fresh = u32::try_from(fresh).expect("at most 10,000");
     assert_near(f64::from(fresh) / 10_000.0, 0.75, 0.015);
 }
 

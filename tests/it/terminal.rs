@@ -1,5 +1,6 @@
-//! What the real program cannot show: panics of a thread and of a spawned task (and of the main task, once more),
-//! and an event loop that hangs. A probe on the same terminal floor fails in these ways; `program.rs` has the rest.
+//! Checks that the terminal is restored after failures that the real program cannot be made to
+//! show: a panic in a thread or a task, and an event loop that hangs. A small probe program fails
+//! in these ways. `screen/guest.rs` covers the other ways to end.
 
 use std::env;
 
@@ -16,7 +17,8 @@ const ARGUMENTS: [&str; 4] = [
     "--quiet",
 ];
 
-/// Not a test of its own: the program the other tests run. Without the variable it does nothing.
+/// The entry point of the probe, which the other tests run as a child process. Without the
+/// environment variable it does nothing.
 #[test]
 fn the_probe_is_this_very_program() {
     if env::var_os(PROBE).is_some() {
@@ -24,7 +26,7 @@ fn the_probe_is_this_very_program() {
     }
 }
 
-/// The probe as the session's only program.
+/// Starts the probe without a shell.
 fn probe() -> Pty {
     let mut command = CommandBuilder::new(env::current_exe().expect("a path"));
     command.args(ARGUMENTS);
@@ -43,7 +45,7 @@ fn check_panic(key: &str, message: &str) {
     assert_eq!(pty.wait_exit(), 101);
     pty.wait_text(message);
     pty.assert_restored();
-    // Printed where it stays to be read.
+    // The message must come after leaving the alternate screen, so that it stays visible.
     let told = String::from_utf8_lossy(pty.look().raw()).into_owned();
     assert!(told.find("\x1b[?1049l") < told.find(message), "{told:?}");
 }

@@ -1,4 +1,5 @@
-//! `laggard run PRESET --why` and `--set` in the real program: kinds of mistakes that explanations by rule used to make.
+//! Tests of `laggard run PRESET --why` and `--set`. Many cover mistakes that rule-based
+//! explanations once made.
 
 mod names;
 mod prevention;
@@ -38,7 +39,7 @@ fn laggard(preset: &str, arguments: &[&str]) -> Output {
     child.wait_with_output().expect("a program")
 }
 
-/// What is said of `what`, and which changes prevent it.
+/// Returns the explanation of `what`, and the changes that prevent it.
 fn why(preset: &str, what: &str) -> (String, Vec<String>) {
     let output = laggard(preset, &["--why", what, "--json"]);
     assert!(output.status.success(), "{output:?}");
@@ -74,7 +75,7 @@ fn lost(preset: &str, set: &str) -> u64 {
 fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
     let ahead = include_str!("../cases/clock-decides-not-quorum.yaml");
     let unheard = include_str!("../cases/clock-decides-unheard.yaml");
-    // Whoever never heard of the other has nothing to push its clock ahead.
+    // A hybrid clock helps only if the second writer has received a message from the first.
     for (preset, hybrid_clocks_help) in [(ahead, true), (unheard, false)] {
         let (told, sets) = why(preset, "w2");
         assert!(told.contains("(v3)"), "{told}");
@@ -195,7 +196,8 @@ fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
     assert_eq!(sets, ["if_version.slow=last"]);
 }
 
-/// The lines of a run; the stopped messages that they tell of, one by one or as a count; and those of its events.
+/// Returns the number of printed lines, the number of dropped messages that those lines report, and
+/// the number of messages that the run really dropped.
 fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
     let output = laggard(preset, &["--seed", &seed.to_string()]);
     let text = String::from_utf8(output.stdout).expect("UTF-8");
@@ -210,11 +212,10 @@ fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
     let stopped = text.lines().filter(|line| line.contains("stopped it"));
     let mut died = 0;
     laggard_lab::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
-        died += u64::from(
-            Narrator { timeline }
-                .line(fact)
-                .is_some_and(|line| line.category == EventCategory::Died),
-        );
+        let line = Narrator { timeline }.line(fact);
+        if line.is_some_and(|line| line.category == EventCategory::Died) {
+            died += 1;
+        }
     });
     (
         text.lines().count(),

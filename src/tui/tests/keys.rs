@@ -173,7 +173,7 @@ fn check_effect(stage: &mut Stage, what: &str, keys: &str, effect: Effect, delay
         Effect::Shows(words) => wait(stage, what, |text| has_line(text, words)),
         Effect::Hides(words) => wait(stage, what, |text| !has_line(text, words)),
         Effect::Moves(columns) => {
-            assert_eq!(cursor_column(stage) - column_before, columns, "{what}")
+            assert_eq!(cursor_column(stage) - column_before, columns, "{what}");
         }
         Effect::Redraws | Effect::Copies => panic!("{what}: {}", stage.status()),
     }

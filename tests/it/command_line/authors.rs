@@ -1,8 +1,8 @@
-//! What first authors meet: a lesson to begin with, and what `check` says to what they write.
+//! What a new author sees: the lesson template, and the messages of `check`.
 
 use super::{Path, command, errors, file, folder, fs, laggard, out};
 
-/// The findings of a preset that does not hold.
+/// Returns the output of `check` for a preset that must fail.
 fn found(folder: &Path, text: &str) -> String {
     let output = laggard(["check", &file(folder, "lesson.yaml", text)]);
     assert_eq!(
@@ -82,7 +82,7 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
         "{told}"
     );
     assert!(!told.contains("step 1, the claim"), "{told}");
-    // Nobody is taught by what is no lesson.
+    // The rule applies only to lessons.
     let other =
         format!("{LESSON}{story}").replace("lesson: {minutes: 1, predict: P, rule: R}\n", "");
     let output = laggard(["check", &file(&folder, "other.yaml", other)]);

@@ -1,4 +1,4 @@
-//! The verbs that tell what there is: presets, systems, the schema, the manual.
+//! The subcommands that print information: `list`, `systems`, `schema`, `completions` and `man`.
 
 use std::{fs, path::Path};
 

@@ -1,4 +1,4 @@
-//! Who is let in: hosts, other sites and codes.
+//! Access control: host names, cross-site requests and access codes.
 
 use std::{
     io::{Read as _, Write as _},
@@ -113,7 +113,8 @@ fn wrong_codes_from_its_address_lock_no_phone_out() {
         200,
         "a latecomer has the right code"
     );
-    // More guessers than may wait: the server refuses the last ones at once.
+    // Send more wrong guesses than may wait in the queue, so that the server refuses the last ones
+    // at once.
     let (refusal, refusals) = mpsc::channel();
     for guess in 100..220 {
         let mut stream = TcpStream::connect(&server.address).expect("somebody listens");

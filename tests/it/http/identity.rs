@@ -1,4 +1,4 @@
-//! Nobody speaks for another, and nobody takes the places of the others.
+//! A client cannot impersonate another, or use up the session slots that others need.
 
 use serde_json::json;
 
@@ -10,7 +10,7 @@ fn in_session(secret: &str) -> String {
     format!("{CLASS}\r\nLaggard-Session: {secret}")
 }
 
-/// The headers of a new phone, if it gets a place.
+/// Joins the class as a new phone. Returns its headers, or `None` if it gets no session slot.
 fn join(server: &Server, name: &str) -> Option<String> {
     let answer = server.answer("POST /join", CLASS, &json!({"name": name}).to_string());
     let cookie = header(&answer, "set-cookie")?

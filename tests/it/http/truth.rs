@@ -1,4 +1,5 @@
-//! What the cluster says of itself is what somebody finds out who sees only the answers.
+//! The server's own verdict must agree with that of an outside checker, which sees only the
+//! responses.
 
 use std::{
     fmt::Write as _,
@@ -14,12 +15,12 @@ use crate::http::Server;
 const SESSIONS: u64 = 10;
 const OPERATIONS: usize = 50;
 
-/// One of these.
+/// Picks one of `words` at random.
 fn any<'a>(lot: &mut RandomStream, words: &[&'a str]) -> &'a str {
     words[lot.index(words.len())]
 }
 
-/// Lets something befall the cluster, or time pass, or nothing.
+/// Randomly isolates a replica, heals the network, lets time pass, or does nothing.
 fn meddle(server: &Server, lot: &mut RandomStream) {
     let replica = any(lot, &["oslo", "lima", "tokyo"]);
     let (what, body) = match lot.index(10) {
@@ -29,11 +30,11 @@ fn meddle(server: &Server, lot: &mut RandomStream) {
         5 => ("wait", "10s"),
         _ => return,
     };
-    // That nothing is there to heal is an answer, too.
+    // Ignore the status, because healing fails if there is no partition.
     server.ask(&format!("POST /{what}"), body);
 }
 
-/// Has a client do one operation, and writes down what it saw, as Jepsen would.
+/// Performs one random operation, and returns its two lines of a Jepsen history.
 fn operate(server: &Server, lot: &mut RandomStream, levels: &[&str], value: usize) -> String {
     let process = lot.index(4);
     let at = any(lot, &["oslo", "lima", "tokyo"]);
@@ -64,7 +65,7 @@ fn operate(server: &Server, lot: &mut RandomStream, levels: &[&str], value: usiz
     line("invoke", &asked) + &line(end, &answer)
 }
 
-/// Whether there is one order that explains it all.
+/// Returns the verdict of `laggard judge` on whether `history` is linearizable.
 fn judged(history: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
     command.args(["judge", "--model", "register", "--json", "-"]);
@@ -90,7 +91,7 @@ fn who_sees_only_the_answers_finds_the_same_violations() {
     for seed in 0..SESSIONS {
         let server = Server::start("user-profile");
         let mut lot = Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
-        // Every other class has learned that quorums overlap.
+        // Half of the sessions use only quorums.
         let levels: &[&str] = if seed % 2 == 0 {
             &["quorum"]
         } else {
@@ -110,7 +111,9 @@ fn who_sees_only_the_answers_finds_the_same_violations() {
         let outside = judged(&history);
         let inside = &own["verdict"];
         assert_eq!(*inside, *outside, "session {seed}: {own}\n{history}");
-        violated += u64::from(outside == "violated");
+        if outside == "violated" {
+            violated += 1;
+        }
     }
     assert!(
         (1..SESSIONS).contains(&violated),

@@ -29,7 +29,8 @@ fn entry(key: &str, value: &str, revision: u64) -> Value {
     json!({"Key": key, "Value": {"Value": value}, "ModRevision": revision})
 }
 
-/// Requests with their responses, one after another; `slack` lets neighbours overlap.
+/// Formats requests and their responses as a report. A `slack` above 0 makes neighbouring calls
+/// overlap.
 fn report(calls: &[(Value, Value)], slack: u64) -> String {
     let call = |(n, (input, output)): (u64, &(Value, Value))| {
         let start = 100 * n - slack * (n % 3);

@@ -1,4 +1,5 @@
-//! Histories that `judge` once accused or refused wrongly: stores that were not empty, transactions, counters.
+//! Regression tests for histories that `judge` once rejected wrongly: stores that were not empty at
+//! the start, transactions and counters.
 
 use std::fmt::Write as _;
 
@@ -6,8 +7,8 @@ use super::{ends, judge, refused};
 
 const MODELS: [&str; 5] = ["register", "cas-register", "kv", "set", "counter"];
 
-/// A log of operations that follow each other, from `process function value` with semicolons between. A process with `?`
-/// never learns the outcome, one with `!` fails.
+/// Builds a log of consecutive operations from entries of the form `process function value`,
+/// separated by semicolons. A `?` after the process marks an unknown outcome, and a `!` a failure.
 fn log(operations: &str) -> String {
     let mut text = String::new();
     for operation in operations.split("; ") {

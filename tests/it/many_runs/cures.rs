@@ -1,4 +1,4 @@
-//! The table of cures: its order, its prices, and that each line can be played again.
+//! The table of `laggard cures`: its order, its costs, and that each row can be reproduced.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ struct CureLine {
     changes: Vec<String>,
 }
 
-/// Columns stand at least two blanks apart. A table leaves out those that are zero in all its lines.
+/// Returns the non-zero cells of a row, after `skipped` cells. Columns are at least two spaces
+/// apart. Zeros are dropped because a table omits a column that is zero in every row.
 fn figures(line: &str, skipped: usize) -> Vec<String> {
     let cells = line
         .split("  ")

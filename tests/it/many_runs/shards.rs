@@ -1,4 +1,4 @@
-//! Shards on disk: kills, damage, attempts at the same time, and merging.
+//! Tests of shard files: killed processes, damaged files, concurrent attempts and merging.
 
 use std::{
     fs,
@@ -88,7 +88,7 @@ fn an_attempt_keeps_the_whole_rows_of_the_longest_part_and_plays_the_rest() {
     let whole = printed(&arguments);
     let complete = files(&folder, "jsonl").remove(0);
     let lines: Vec<&str> = whole.split_inclusive('\n').collect();
-    // No run gives this count, so it shows that the row is not played again.
+    // No run produces this count, so it shows that the row was kept and not played again.
     let marked = whole.replacen("\"split_brain\":0", "\"split_brain\":7", 1);
     let torn = &marked[..lines[..6].concat().len() + 40];
     let with_zeros = format!("{}{}", lines[..2].concat(), "\0".repeat(9_000));

@@ -1,11 +1,10 @@
-//! How the screen looks and what it heeds, as people keep it: the configuration file, the modes, the terminal's own
-//! background.
+//! How the configuration file, the flags and the terminal's background colour affect the screen.
 
 use std::fs;
 
 use super::{folder, start, with};
 
-/// A configuration file of the test's own.
+/// Returns a command that runs the program with `text` as its configuration file.
 fn configured(name: &str, text: &str, arguments: &[&str]) -> portable_pty::CommandBuilder {
     let folder = folder(name);
     fs::create_dir_all(folder.join("laggard")).expect("a folder");
@@ -44,7 +43,7 @@ fn the_screen_looks_as_its_file_says_unless_environment_or_flags_say_otherwise()
 // The terminal's background.
 
 const QUESTION: &[u8] = b"\x1b]11;?\x07";
-/// Blue letters of keys, in the 256 colours of the light and of the dark theme.
+/// The colour of key names in the light and in the dark theme, as 256-colour escape codes.
 const LIGHT: &str = "38;5;24";
 const DARK: &str = "38;5;81";
 
@@ -75,7 +74,7 @@ fn asked(arguments: &[&str]) -> super::Pty {
     pty
 }
 
-/// None of the answer has come through as a key.
+/// Asserts that no part of the terminal's reply was taken for a key press, then quits.
 fn untouched(pty: &mut super::Pty) {
     assert!(
         !pty.look().text().contains("does nothing here"),
@@ -143,7 +142,7 @@ fn whoever_names_a_theme_or_a_background_is_not_asked() {
     assert!(!says(&pty.look(), "\x1b]11;?"));
 }
 
-// What is switched on.
+// Modes and the clipboard.
 
 #[test]
 fn the_big_mode_and_the_remote_are_switched_on_by_flags() {
@@ -183,7 +182,7 @@ fn y_hands_the_chosen_line_to_the_terminal() {
     pty.wait_text("Share this run");
     pty.send("\r");
     pty.wait_text("copied the command");
-    // laggard quorum --seed
+    // The text is "laggard quorum --seed" in Base64.
     pty.wait("the request", |terminal| {
         says(terminal, "\x1b]52;c;bGFnZ2FyZCBxdW9ydW0gLS1zZWVk")
     });

@@ -1,4 +1,5 @@
-//! A browser that a test drives by Chromium's own protocol, over two pipes: no package, no port.
+//! Drives Chromium by its `DevTools` protocol over two pipes, which needs no extra package and no
+//! port.
 
 use std::{
     env,
@@ -18,11 +19,12 @@ pub(super) struct Browser {
     number: u64,
 }
 
-/// So many pictures a page may take to become what is waited for: it only ends tests that fail.
+/// The number of animation frames to wait for a condition. Only failing tests reach it.
 const PATIENCE: u32 = 3_000;
 
 impl Browser {
-    /// One that looks like a phone; `None` where there is none.
+    /// Starts a browser with the screen size of a phone. Returns `None` if Chromium is not
+    /// installed.
     pub(super) fn phone(profile: &Path) -> Option<Self> {
         let names = ["chromium", "chromium-browser", "google-chrome", "chrome"];
         let folders: Vec<PathBuf> = env::split_paths(&env::var_os("PATH")?).collect();
@@ -32,7 +34,7 @@ impl Browser {
                 .map(|folder| folder.join(name))
                 .find(|file| file.is_file())
         })?;
-        // It takes orders from its third file and answers in its fourth.
+        // Chromium reads commands from file descriptor 3 and writes responses to 4.
         let mut command = Command::new("sh");
         command
             .args([
@@ -116,7 +118,7 @@ impl Browser {
         found["result"]["value"].clone()
     }
 
-    /// Waits until this is so on the page.
+    /// Waits until the JavaScript expression `condition` is true on the page.
     #[track_caller]
     pub(super) fn wait(&mut self, condition: &str) {
         let found = self.run(&format!(
@@ -153,7 +155,7 @@ impl Browser {
         ));
     }
 
-    /// Saves what the page looks like.
+    /// Saves a screenshot of the page.
     pub(super) fn picture(&mut self, file: &Path) {
         let picture = self.call("Page.captureScreenshot", &json!({"format": "png"}));
         let mut command = Command::new("base64");
@@ -172,7 +174,7 @@ impl Browser {
         assert!(decoder.wait().expect("an end").success());
     }
 
-    /// Takes the network away, or gives it back.
+    /// Simulates losing the network if `lost` is true, and restores it otherwise.
     pub(super) fn lose_network(&mut self, lost: &Value) {
         let how = json!({"offline": lost, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1});
         self.call("Network.emulateNetworkConditions", &how);

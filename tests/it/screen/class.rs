@@ -1,5 +1,5 @@
-//! A class takes part by phone: a browser as small as one opens the address that the QR code on the screen holds, over a
-//! network that the test makes for itself.
+//! A class takes part by phone. In a private network namespace, a phone-sized browser opens the
+//! address in the QR code on the screen.
 
 use std::{
     env, fs,
@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::{Pty, Terminal, chromium::Browser, folder, laggard, with};
 
-/// News take ten minutes, so that every read elsewhere is stale.
+/// Messages take ten minutes, so every read at the other replica is stale.
 const PRESET: &str = "\
 title: A colour for the class
 cluster: {replicas: [oslo, lima], replication: {leaderless: {n: 2, write: one, read: one}}}
@@ -31,18 +31,18 @@ script:
     answer: b
 ";
 
-/// Set where the test runs again, in a network of its own.
+/// This variable is set when the test runs inside its network namespace.
 const INSIDE: &str = "LAGGARD_TEST_NETWORK";
-/// A bridge is there wherever a new network may be made; nothing need hang on it.
+/// Sets up the network. A bridge can be created in any namespace, and needs no attached device.
 const NETWORK: &str = "ip link set lo up && ip link add wlan9 type bridge && ip addr add 10.1.2.3/24 dev wlan9 \
                        && ip link set wlan9 up";
 
 pub(super) fn skip(why: &str) {
-    // Not through `eprintln!`, whose words a test that passes keeps to itself.
+    // Write directly, because the test harness hides the `eprintln!` output of a passing test.
     let _ = writeln!(io::stderr(), "skipped: {why}");
 }
 
-/// What a camera reads off the terminal.
+/// Decodes the QR code on the screen, as a camera would.
 fn scanned(terminal: &Terminal) -> Option<String> {
     const PIXELS: usize = 4;
     let half = |x: usize, half: usize| {
@@ -74,7 +74,8 @@ fn scanned(terminal: &Terminal) -> Option<String> {
         .map(|(_, text)| text)
 }
 
-/// Runs a test again in a network of its own, where that may be made; whether this is in there.
+/// Returns true inside the network namespace. Outside, reruns `test` in a new namespace if it can
+/// create one, and returns false.
 fn is_inside(test: &str) -> bool {
     if env::var_os(INSIDE).is_some() {
         return true;
@@ -92,9 +93,11 @@ fn is_inside(test: &str) -> bool {
         return false;
     }
     let mut again = inside("exec \"$@\"");
-    again
-        .arg(env::current_exe().expect("a path"))
-        .args(["--exact", test, "--nocapture"]);
+    again.arg(env::current_exe().expect("a path")).args([
+        "--exact",
+        &format!("screen::{test}"),
+        "--nocapture",
+    ]);
     let run = again.env(INSIDE, "1").output().expect("a test");
     let told = String::from_utf8_lossy(&run.stderr);
     told.lines()
@@ -135,7 +138,7 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     votes(&mut phone, &mut screen);
 
     phone.lose_network(&json!(true));
-    // It wakes where there is no network.
+    // The phone wakes up without a network.
     phone.run("document.dispatchEvent(new Event('visibilitychange'))");
     phone.wait_text("trying again");
     phone.lose_network(&json!(false));
@@ -156,7 +159,8 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     screen.wait_text("Nobody has joined yet");
 }
 
-/// The link has no frame, as answers have, and one tap does not leave.
+/// Leaves the class. The link has no border, unlike the answer buttons, and it asks for
+/// confirmation.
 fn leaves(phone: &mut Browser) {
     let frame = phone.run("getComputedStyle(document.getElementById('leave')).borderTopWidth");
     assert_eq!(frame, "0px");
@@ -211,7 +215,7 @@ fn no_terminal_gets_the_admin_code_and_a_private_file_has_it() {
                 .expect("an answer")
                 .starts_with("HTTP/1.1 200")
         );
-        // All bytes, also those above the screen, which Ctrl-Z and the end uncover.
+        // Check all output, including the main screen, which Ctrl-Z or quitting would reveal.
         assert!(
             !String::from_utf8_lossy(pty.look().raw()).contains(code.trim()),
             "{arguments:?}"
@@ -250,7 +254,8 @@ fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
     }
 }
 
-/// The story begins anew and writes green in Oslo. The phone writes its own key, and reads the story's.
+/// The script restarts and writes green in Oslo. The phone writes its own key and reads the
+/// script's key.
 fn takes_part_in_the_story(phone: &mut Browser, screen: &mut Pty) {
     screen.send("n");
     phone.wait_text("your own key: @Ada");
@@ -284,7 +289,7 @@ fn votes(phone: &mut Browser, screen: &mut Pty) {
     phone.wait_text("You read: blue. True was: green.");
 }
 
-/// Draws a picture as a browser does, and gives a letter for each of its pixels.
+/// Renders an SVG image in the browser, and returns its width and a `w` or `b` for each pixel.
 const PIXELS: &str = "(async () => {
     const picture = new Image();
     picture.src = 'data:image/svg+xml,' + encodeURIComponent(svg);

@@ -1,4 +1,4 @@
-//! The first minute: a stale read, all agree, a lost write, and every moment again.
+//! A new user's first minute: a stale read, convergence, a lost write, and rewinding.
 
 use crate::screen::{Pty, Terminal, answered, laggard, shows};
 
@@ -95,13 +95,13 @@ fn see_a_write_lost(pty: &mut Pty) -> u32 {
     pty.wait("a write in Oslo", |terminal| {
         versions(terminal).contains(&3)
     });
-    // There stands somebody else.
+    // Another client is connected to the third replica.
     pty.send("3w");
     pty.wait_text("Neither write saw the other.");
     pty.send("P");
     pty.wait_text("The partition has healed.");
     pty.send("g");
-    // The clock stood while both wrote.
+    // The clock was paused during both writes, so their timestamps are equal.
     pty.wait("a lost write that stops the clock", |terminal| {
         shows(
             terminal,

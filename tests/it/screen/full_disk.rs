@@ -1,5 +1,5 @@
-//! Where no file can grow, as on a full disk: what could not be written is told until it is heeded, what was written
-//! before stays whole, and nothing half-written is left.
+//! Simulates a full disk by limiting file sizes. A failed write shows a warning until the user
+//! dismisses it, earlier data stays intact, and no partial file is left.
 
 use std::{
     fs,
@@ -10,7 +10,7 @@ use std::{
 
 use crate::screen::{LAGGARD, Pty, answered, folder, in_terminal, shows, start};
 
-/// The program where no file may be longer than so many blocks of 512 bytes.
+/// Starts the program with a file size limit of `blocks` blocks of 512 bytes.
 fn with_little_room(folder: &Path, blocks: u32) -> Pty {
     let mut command = in_terminal("sh");
     command.args(["-c", &format!("ulimit -f {blocks}; exec '{LAGGARD}'")]);
@@ -29,7 +29,7 @@ fn files(folder: &Path) -> Vec<String> {
         .collect()
 }
 
-/// The warning outlasts other answers, and goes with Esc.
+/// Checks that `warning` stays after other keys, and dismisses it with Esc.
 fn heed(pty: &mut Pty, warning: &str) {
     pty.wait_text(warning);
     answered(pty);
@@ -66,7 +66,8 @@ fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
         &mut pty,
         "a kill would lose the last commands: file size limit reached",
     );
-    // It is known by now; and each of several is heeded by itself.
+    // The journal's warning is not repeated, and each of the two new warnings is dismissed
+    // separately.
     pty.send("w:save\r:screenshot\r");
     heed(&mut pty, "(laggard-favorite-color.yaml)");
     heed(
@@ -103,7 +104,7 @@ fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
     let pictures: Result<Vec<(f64, String, String)>, _> =
         cast.lines().skip(1).map(serde_json::from_str).collect();
     assert!(pictures.expect("whole lines").len() > 1);
-    // The key begins a new one.
+    // The command starts a new recording.
     pty.send(":record\r");
     pty.wait_text("recording laggard-favorite-color-2.cast");
 }
@@ -134,7 +135,7 @@ fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
             assert_eq!(output.status.code(), Some(2), "{command}: {output:?}");
             files(&folder)
         };
-        // No room at all, and room for the beginning.
+        // First with no space at all, then with space for the start of the file.
         assert_eq!([fails("0"), fails("1")].concat(), [""; 0], "{command}");
         assert!(
             run_with_room(&folder, "unlimited", &arguments)

@@ -1,5 +1,5 @@
-//! A good guest of the terminal: it gives everything back however it ends, stops and goes on with the shell, and is
-//! silent when nothing happens.
+//! The program restores the terminal however it ends, supports the shell's job control, and writes
+//! nothing while it is idle.
 
 use std::{
     fs,
@@ -48,7 +48,8 @@ fn a_panic_is_printed_on_the_restored_terminal() {
     );
 }
 
-/// In the middle of an animation.
+/// Sends `signal` during an animation, and checks the exit status and that the terminal is
+/// restored.
 fn check_signal(signal: Signal, status: u32) {
     let mut pty = laggard(&[]);
     pty.send(":slower\r:slower\r:slower\r:slower\rw");
@@ -102,7 +103,7 @@ fn a_terminal_that_cannot_draw_is_told_of_plain_lines_and_not_touched() {
         );
         assert!(!told.contains('\x1b'), "{told:?}");
     }
-    // One that says in another way what it can.
+    // Without `TERM`, `COLORTERM` is enough to show that the terminal can draw.
     let mut command = with(&[]);
     command.env_remove("TERM");
     command.env("COLORTERM", "truecolor");
@@ -127,7 +128,7 @@ fn control_z_returns_to_the_shell_and_fg_repaints() {
     pty.send("w");
     pty.wait_text("Ann wrote");
     pty.send("q");
-    // The shell's third prompt: by then the program is gone, not only its picture.
+    // Wait for the shell's third prompt, which shows that the program has really exited.
     let prompts = |terminal: &Terminal| terminal.text().matches("ready>").count();
     pty.wait("the shell", |terminal| {
         !terminal.alternate() && prompts(terminal) == 3
@@ -186,7 +187,7 @@ fn a_hung_up_terminal_ends_the_program() {
     assert!(ended, "process {pid} outlives its terminal");
 }
 
-/// A zombie nobody collects counts as ended.
+/// Returns true if the process is gone or is a zombie.
 #[cfg(target_os = "linux")]
 fn has_ended(pid: i32) -> bool {
     fs::read_to_string(format!("/proc/{pid}/stat")).map_or(true, |stat| {
@@ -223,11 +224,11 @@ fn every_picture_is_wrapped_in_synchronized_output() {
             .filter(|bytes| *bytes == marker)
             .count()
     };
-    // The way out ends it once more, in case a picture was cut short.
+    // On exit the program ends synchronized output once more, in case a frame was cut short.
     assert_eq!(count(b"\x1b[?2026h") + 1, count(b"\x1b[?2026l"));
 }
 
-/// Not a byte, not a wake-up.
+/// Asserts that the program writes nothing and never wakes up for a while.
 fn check_idle(pty: &Pty) {
     #[cfg(target_os = "linux")]
     let wakes = at_rest(pty);
@@ -273,7 +274,7 @@ fn context_switches(pty: &Pty) -> u64 {
     statuses.map(count).sum()
 }
 
-/// Counts once the program has finished what it was doing.
+/// Waits until the number of context switches stops rising, and returns it.
 #[cfg(target_os = "linux")]
 fn at_rest(pty: &Pty) -> u64 {
     let mut last = context_switches(pty);
@@ -291,7 +292,7 @@ fn at_rest(pty: &Pty) -> u64 {
 #[test]
 fn who_waits_long_for_a_verdict_is_told_that_something_goes_on() {
     let folder = folder("long-check");
-    // A minute's work, also where it goes fast.
+    // This takes at least a minute, even on a fast machine.
     let preset = "title: Busy\ncluster: {replicas: 1000}\nworkload: {rate: 10000/s, reads: 0%}\n\
                   script: [{pause: 1h}]\n";
     fs::write(folder.join("busy.yaml"), preset).expect("a file");

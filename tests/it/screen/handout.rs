@@ -1,4 +1,4 @@
-//! The page that a teacher hands out, in a browser as small as a phone: opened as a file, without a network.
+//! Opens an HTML handout as a local file in a phone-sized browser, without a network.
 
 use std::process::Command;
 
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{LAGGARD, chromium::Browser, class::skip, folder};
 
-/// The words of the picture that is seen.
+/// A JavaScript expression for the texts that are visible in the drawing.
 const SEEN: &str =
     "[...document.querySelectorAll('#run [data-s]')].filter(part => part.style.display !== 'none')
   .flatMap(part => [...part.querySelectorAll('text')].map(text => text.textContent))";
@@ -28,7 +28,7 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
     // Rome has missed Ann's second write.
     browser.open(&format!("file://{}#t=2s", page.display()));
     browser.wait(&format!("{SEEN}.includes('behind')"));
-    // Where it asks, the picture does not answer.
+    // At a question, the drawing does not give the answer away.
     browser.run("location.hash = '#t=2.5s'");
     browser.wait(&format!("!{SEEN}.includes('behind')"));
     browser

@@ -1,5 +1,5 @@
-//! A kill at any moment loses no acknowledged write, a full disk confirms none that it cannot keep, and a terminal that takes
-//! no output stops no client.
+//! Durability of the server. A kill loses no acknowledged write, a full disk refuses writes that it
+//! cannot keep, and a blocked terminal does not stall clients.
 
 use std::{collections::BTreeSet, net::TcpListener, path::Path, sync::mpsc, thread};
 
@@ -28,7 +28,8 @@ script:
   - say: Goodbye.
 ";
 
-/// A screen with a server in a folder of its own, after the commands of a shell in `limits`.
+/// Returns a command that runs the screen with a server in `folder`, after the shell commands in
+/// `limits`.
 fn command(folder: &Path, address: &str, limits: &str) -> CommandBuilder {
     std::fs::write(folder.join("kills.yaml"), PRESET).expect("a file");
     let mut command = in_terminal("sh");
@@ -41,7 +42,8 @@ fn command(folder: &Path, address: &str, limits: &str) -> CommandBuilder {
     command
 }
 
-/// The port stays the same after a kill. An address of its own on the loopback keeps other tests from taking it meanwhile.
+/// Returns a free address that the test can reuse after a kill. Each test has its own loopback
+/// address, so no other test takes the port in the meantime.
 fn free_address(host: u8) -> String {
     let listener = TcpListener::bind(format!("127.0.34.{host}:0"))
         .or_else(|_| TcpListener::bind("127.0.0.1:0"));
@@ -100,11 +102,13 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
             });
         }
         drop(sender);
-        // The hand presses keys that the screen answers, and keys that the kill interrupts.
+        // The user also writes by key. The test waits for every fourth such write, and the kill may
+        // interrupt the others.
         pty.send(format!("W\x15hand{round}\r"));
         if round % 4 == 0 {
             let value = format!("hand{round}");
-            // Among so many operations, the line of the write is on the screen only for a while.
+            // With so many operations, the write's line may scroll off the screen, so also try to
+            // read the value.
             let is_readable = || {
                 let read = request(&address, "GET /kv/x", "", "");
                 read.is_some_and(|(_, answer)| answer.trim_end().ends_with(&value))
@@ -292,7 +296,8 @@ fn a_terminal_that_takes_no_output_stops_no_client() {
     let folder = folder("kills-stalled");
     let address = free_address(4);
     let pty = start(command(&folder, &address, ""), 200, 55);
-    // While the test looks at the terminal, nothing reads the program's output. New sizes make whole pictures, which fill it.
+    // Holding the terminal's lock stops the reading of the program's output. Each resize causes a
+    // full frame, which fills the output buffer.
     let stalled = pty.look();
     for number in 0..400 {
         pty.set_size(200 - number % 2, 55);

@@ -4,7 +4,8 @@ use crate::screen::{Pty, with};
 
 #[test]
 fn a_table_of_cures_keeps_every_line_of_figures_whole_at_80_columns() {
-    // Few columns stand beside their names, many below them.
+    // The first table has few columns, which fit beside the row names. The second has many, which
+    // go below them.
     for preset in ["postgres-saved-profile", "redis-failover"] {
         let pty = Pty::start(with(&["cures", preset, "--seeds", "1..16"]), 80, 200);
         assert_eq!(pty.wait_exit(), 0);

@@ -2,24 +2,30 @@
 
 use crate::screen::{Pty, Terminal, laggard, shows};
 
-/// Where the words begin, from 0.
-fn place(terminal: &Terminal, words: &str) -> (usize, usize) {
+/// A cell of the screen, counted from 0.
+#[derive(Clone, Copy)]
+struct Cell {
+    x: usize,
+    y: usize,
+}
+
+/// Returns the cell at which `words` begin.
+fn place(terminal: &Terminal, words: &str) -> Cell {
     let text = terminal.text();
     let found = text.lines().enumerate().find_map(|(y, line)| {
         let before = line.split_once(words)?.0;
-        Some((before.chars().count(), y))
+        Some(Cell {
+            x: before.chars().count(),
+            y,
+        })
     });
     found.unwrap_or_else(|| panic!("{words} is not on the screen:\n{text}"))
 }
 
-fn click_at(pty: &mut Pty, (x, y): (usize, usize)) {
-    pty.send(format!("\x1b[<0;{0};{1}M\x1b[<0;{0};{1}m", x + 1, y + 1));
-}
-
 #[track_caller]
 fn click(pty: &mut Pty, words: &str) {
-    let at = place(&pty.look(), words);
-    click_at(pty, at);
+    let Cell { x, y } = place(&pty.look(), words);
+    pty.send(format!("\x1b[<0;{0};{1}M\x1b[<0;{0};{1}m", x + 1, y + 1));
 }
 
 fn wheel(pty: &mut Pty, button: u8, times: usize) {
@@ -98,7 +104,7 @@ fn a_click_or_a_drag_on_the_ribbons_travels_in_time() {
     });
     pty.send("\t");
     pty.wait_text("the replicas last differed for");
-    let (x, y) = place(&pty.look(), "blue v1");
+    let Cell { x, y } = place(&pty.look(), "blue v1");
     pty.send(format!("\x1b[<0;{};{}M", x + 1, y + 1));
     pty.wait_text("past");
     pty.send(format!("\x1b[<32;80;{}M", y + 1));

@@ -1,4 +1,5 @@
-//! Sizes that change all the time, random keys, floods and pastes: the program lives and answers.
+//! The program survives and stays responsive under constant resizing, random keys, floods of input
+//! and pastes.
 
 use std::{env, fs, time::Instant};
 
@@ -48,7 +49,8 @@ impl Noise {
     }
 }
 
-/// Ten thousand random bytes, but for those that end or stop the program.
+/// Returns thousands of random bytes, leaving out `but` and the bytes that quit or suspend the
+/// program.
 fn noise(seed: u64, but: &[u8]) -> Vec<u8> {
     let mut noise = Noise(seed);
     let endings = b"q\x03\x1a\x1c";
@@ -70,11 +72,11 @@ fn check_noise(name: &str, seed: u64, but: &[u8]) {
     let mut pty = start(command, 80, 24);
     for bytes in noise(seed, but).chunks(50) {
         pty.send(bytes);
-        // A lone Esc is rare in noise (what follows makes it another key), and without it the first line that is
-        // opened takes all the rest.
+        // Send Esc explicitly. Random bytes rarely contain a lone Esc, and without one the first
+        // prompt that opens would swallow all remaining input.
         pty.send("\x1b\x1b");
     }
-    // Out of half an escape sequence, half a character, and whatever is open.
+    // Cancel any partial escape sequence or character, and close whatever is open.
     pty.send("\x1b\x1b\x1b\x1b");
     answered(&mut pty);
     pty.send("?");
@@ -82,7 +84,7 @@ fn check_noise(name: &str, seed: u64, but: &[u8]) {
     pty.send("\x03");
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
-    // Sessions, pictures and recordings are what keys ask for; nothing else is left behind.
+    // Keys can save sessions, screenshots and recordings. No other file may be left.
     let left = fs::read_dir(&folder)
         .expect("a folder")
         .map(|file| file.expect("a file").file_name());
@@ -96,7 +98,7 @@ fn check_noise(name: &str, seed: u64, but: &[u8]) {
     assert!(left.iter().all(asked), "{left:?}");
 }
 
-// Through help one may run `quit` by its name: so one noise never opens help, the other never presses Enter.
+// Help can run `quit` by name. So one test never opens help, and the other never presses Enter.
 
 #[test]
 fn thousands_of_random_bytes_without_help_leave_a_program_that_answers_and_no_file_unasked() {
@@ -111,13 +113,15 @@ fn thousands_of_random_bytes_without_enter_leave_a_program_that_answers_and_no_f
 /// Keys that mean something, some more often than others.
 const KEYS: &str = "1234567890hjklwrwrwrWRxcCfFdDpPPpioOaAnNnnn,.;[]<>>>>gGzZtTvVuUeE!@#$%&*bBmMyYsSJKLQXHI/:?'\"{}()-+=~| \t\r";
 
-/// Random keys in one preset after the other, each on a terminal of its own. `NOISE=0..2000 cargo test --release --test program
-/// sessions_of_noise -- --nocapture` plays these sessions, for most of an hour, and tells the slowest answers; time fails nothing.
+/// Sends random keys to one preset after another, each in its own terminal.
+///
+/// `NOISE=0..2000 cargo test --release --test it sessions_of_noise -- --nocapture` runs that range
+/// of sessions, which takes most of an hour. The slowest responses are printed but never asserted.
 #[test]
 #[expect(
     clippy::print_stdout,
     clippy::disallowed_methods,
-    reason = "who plays hundreds wants to know which answered late"
+    reason = "times the responses and prints the slowest"
 )]
 fn sessions_of_noise_end_as_they_should_in_bounded_memory() {
     let asked = env::var("NOISE").ok().and_then(|range| {
@@ -181,8 +185,8 @@ fn sessions_of_noise_end_as_they_should_in_bounded_memory() {
 fn an_unfinished_escape_sequence_does_not_freeze_the_screen() {
     let mut pty = laggard(&[]);
     pty.send(":faster\r:faster\r:faster\r:faster\rw");
-    // The sequence begins while earlier keys are still being handled: whoever handles them reads on and finds half
-    // a sequence.
+    // The sequence starts while earlier keys are still being handled, so the reader finds only half
+    // of it.
     pty.send([b'l'; 1000]);
     pty.send("\x1b[");
     pty.wait("the message's arrival", |terminal| {
@@ -217,7 +221,7 @@ fn what_only_looks_like_the_beginning_of_a_sequence_takes_no_key_away() {
     for beginning in ["\x1b[<", "\x1b[", "\x1bO", "\x1b[<0;5"] {
         pty.send(beginning);
         answered(&mut pty);
-        // Away with the answer, so that the next is a new one.
+        // Clear the message, so that the next one is recognizably new.
         pty.send("2");
         pty.wait("no answer", |terminal| {
             !shows(terminal, &["does nothing here"])

@@ -1,4 +1,4 @@
-//! Pictures and recordings that keys ask for, in the real program.
+//! Screenshots and recordings made by key in the real program.
 
 use std::fs;
 
@@ -19,7 +19,8 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
     pty.wait_text("recording laggard-favorite-color.cast");
     pty.send("w");
     pty.wait_text("behind");
-    // A picture is recorded right after it is shown: once later keys are answered, it has been.
+    // A frame is recorded right after it is shown, so it is in the file once later keys are
+    // handled.
     answered(&mut pty);
     let files = || {
         let names = fs::read_dir(&folder)
@@ -29,13 +30,13 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
         names.sort();
         names
     };
-    // Before it is stopped, as after a kill, what was recorded is whole.
+    // The file must be valid before the recording stops, as it would be after a kill.
     let cast = files()
         .into_iter()
         .find(|name| name.extension().is_some_and(|ending| ending == "cast"));
     let cast = cast.expect("a recording");
     let recorded = fs::read(&cast).expect("a recording");
-    // The picture of the last key may be being written at this very moment.
+    // The last frame may still be incomplete.
     let whole = recorded
         .iter()
         .rposition(|byte| *byte == b'\n')
@@ -48,7 +49,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
         recorded.contains("\"version\":2") && recorded.contains("behind"),
         "{recorded}"
     );
-    // It plays: what it wrote, written to another terminal, shows the same.
+    // Replaying the recording in another terminal shows the same screen.
     let side = |cells| std::num::NonZero::new(cells).expect("a size above zero");
     let mut parser = vt100::Parser::new(side(24), side(80), 0);
     for line in recorded.lines().skip(1) {
@@ -81,7 +82,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
 
 #[test]
 fn where_nothing_can_be_written_the_key_says_so() {
-    // Where there is no such folder there is nothing to try.
+    // The test needs `/proc` as a folder that nobody can write to.
     if !Path::new("/proc/self").is_dir() {
         return;
     }

@@ -1,4 +1,4 @@
-//! Programs ask the cluster that people look at.
+//! HTTP clients use the cluster while the screen shows it.
 
 use std::{
     io::{Read as _, Write as _},
@@ -16,7 +16,7 @@ pub(super) fn request(
     body: &str,
 ) -> Option<(u16, String)> {
     let mut stream = TcpStream::connect(address).ok()?;
-    // Generous: it only ends tests that fail.
+    // Only failing tests reach this timeout.
     stream
         .set_read_timeout(Some(Duration::from_secs(120)))
         .ok()?;

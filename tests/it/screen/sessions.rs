@@ -1,4 +1,4 @@
-//! What was improvised is kept: saved as a preset with a key, and taken up again after a kill.
+//! A session can be saved as a preset, and resumed after a kill.
 
 use std::{
     fs,
@@ -10,7 +10,8 @@ use rustix::process::Signal;
 
 use crate::screen::{Pty, folder, start, with};
 
-/// The program with a working directory and a state folder of the test's own.
+/// Returns a command that runs the program with `folder` as its working directory and for its
+/// state.
 fn at_home(folder: &Path, arguments: &[&str]) -> CommandBuilder {
     let mut command = with(arguments);
     command.cwd(folder);
@@ -26,7 +27,7 @@ fn journals(folder: &Path) -> Vec<PathBuf> {
     )
 }
 
-/// Three replicas, stopped at the start: green at the first, the second isolated, a new key at the third.
+/// Pauses the clock, writes a value, starts a partition, and writes a new key at the third replica.
 fn improvise(pty: &mut Pty) {
     pty.send(" wp");
     pty.wait_text("PARTITION");

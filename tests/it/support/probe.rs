@@ -1,4 +1,4 @@
-//! The smallest program on the terminal floor: it fails in every way a key asks for.
+//! A minimal program on top of the `terminal` module. Its keys make it panic or hang.
 
 use std::process;
 use std::thread;
@@ -10,7 +10,7 @@ use laggard::terminal::screen::Screen;
 use ratatui::layout::Position;
 use ratatui::style::Style;
 
-/// Runs until it is told to end; never returns.
+/// Runs the probe until it is asked to end, and then exits the process.
 pub(crate) fn main() -> ! {
     let mut guard = TerminalGuard::enter(MouseCapture::On).expect("a terminal");
     let runtime = tokio::runtime::Builder::new_current_thread()

@@ -1,5 +1,5 @@
-//! A program in a pseudo-terminal: keys and signals in, a screen and bytes out. Tests wait for what the
-//! screen shows, never for the clock.
+//! Runs a program in a pseudo-terminal. Tests send keys and signals, and wait for what the screen
+//! shows.
 
 use std::io::{Read, Write};
 use std::num::NonZeroU16;
@@ -10,28 +10,32 @@ use std::time::Duration;
 use portable_pty::{CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::process::{Pid, Signal, kill_process};
 
-/// Generous: it only ends tests that fail.
+/// How long to wait for a condition. Only failing tests reach it.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// What the terminal knows.
+/// The state of the emulated terminal.
 pub(crate) struct Terminal {
     parser: vt100::Parser,
     raw: Vec<u8>,
-    /// How many of these bytes the parser has seen: a picture is shown once it is whole.
+    /// The number of bytes that the parser has processed. A frame is processed only once it is
+    /// complete.
     drawn: usize,
     exit: Option<u32>,
-    /// Nobody holds the other side any more and every byte that was written has been read.
+    /// True once the program's side is closed and all its output has been read.
     drained: bool,
 }
 
 impl Terminal {
-    /// More bytes from the program. Those of a picture that is still being drawn wait for its end, as in any terminal
-    /// that knows synchronized output: whoever looks never sees half a picture.
+    /// Receives output from the program. An unfinished frame is held back until it ends, as in a
+    /// terminal with synchronized output, so tests never see half a frame.
     fn read(&mut self, bytes: &[u8]) {
         self.raw.extend_from_slice(bytes);
         let begun = last(&self.raw, b"\x1b[?2026h");
         let ended = last(&self.raw, b"\x1b[?2026l");
-        let whole = begun.filter(|_| begun > ended).unwrap_or(self.raw.len());
+        let whole = match begun {
+            Some(start) if begun > ended => start,
+            _ => self.raw.len(),
+        };
         self.draw(whole);
     }
 
@@ -47,7 +51,7 @@ impl Terminal {
         self.parser.screen().contents()
     }
 
-    /// Whether the program's own screen is up.
+    /// Returns true while the alternate screen is active.
     pub(crate) fn alternate(&self) -> bool {
         self.parser.screen().alternate_screen()
     }
@@ -62,9 +66,27 @@ impl Terminal {
     }
 }
 
+/// The terminal, shared with the threads that read the output and wait for the exit.
+struct SharedTerminal {
+    state: Mutex<Terminal>,
+    changed: Condvar,
+}
+
+impl SharedTerminal {
+    fn lock(&self) -> MutexGuard<'_, Terminal> {
+        self.state.lock().expect("no panic")
+    }
+
+    /// Changes the terminal and wakes the test that waits for it.
+    fn update(&self, change: impl FnOnce(&mut Terminal)) {
+        change(&mut self.lock());
+        self.changed.notify_all();
+    }
+}
+
 /// A running program and its terminal.
 pub(crate) struct Pty {
-    terminal: Arc<(Mutex<Terminal>, Condvar)>,
+    terminal: Arc<SharedTerminal>,
     master: Box<dyn MasterPty + Send>,
     keyboard: Box<dyn Write + Send>,
     pid: Pid,
@@ -83,43 +105,38 @@ impl Pty {
         let mut child = pair.slave.spawn_command(command).expect("a program");
         let pid = i32::try_from(child.process_id().expect("a process")).expect("a small number");
         let parser = vt100::Parser::new(side(height), side(width), 0);
-        let terminal = Arc::new((
-            Mutex::new(Terminal {
+        let terminal = Arc::new(SharedTerminal {
+            state: Mutex::new(Terminal {
                 parser,
                 raw: Vec::new(),
                 drawn: 0,
                 exit: None,
                 drained: false,
             }),
-            Condvar::new(),
-        ));
+            changed: Condvar::new(),
+        });
+
+        let shared = Arc::clone(&terminal);
+        thread::spawn(move || {
+            let mut chunk = vec![0; 65_536];
+            while let Ok(count @ 1..) = output.read(&mut chunk) {
+                shared.update(|terminal| terminal.read(&chunk[..count]));
+            }
+            shared.update(|terminal| {
+                terminal.draw(terminal.raw.len());
+                terminal.drained = true;
+            });
+        });
+
         let shared = Arc::clone(&terminal);
         let slave = pair.slave;
         thread::spawn(move || {
-            let mut chunk = vec![0; 65_536];
-            while let Ok(count) = output.read(&mut chunk) {
-                if count == 0 {
-                    break;
-                }
-                let mut terminal = shared.0.lock().expect("no panic");
-                terminal.read(&chunk[..count]);
-                shared.1.notify_all();
-            }
-            let mut terminal = shared.0.lock().expect("no panic");
-            let all = terminal.raw.len();
-            terminal.draw(all);
-            terminal.drained = true;
-            drop(terminal);
-            shared.1.notify_all();
-        });
-        let shared = Arc::clone(&terminal);
-        thread::spawn(move || {
             let status = child.wait().expect("a status");
-            // Our own handle on the terminal keeps it from hanging up before its last bytes are read.
+            // Holding this handle until now kept the terminal from hanging up too early.
             drop(slave);
-            shared.0.lock().expect("no panic").exit = Some(status.exit_code());
-            shared.1.notify_all();
+            shared.update(|terminal| terminal.exit = Some(status.exit_code()));
         });
+
         let pid = Pid::from_raw(pid).expect("not zero");
         Self {
             terminal,
@@ -130,7 +147,7 @@ impl Pty {
         }
     }
 
-    /// Types.
+    /// Sends `keys` as keyboard input.
     pub(crate) fn send(&mut self, keys: impl AsRef<[u8]>) {
         self.keyboard
             .write_all(keys.as_ref())
@@ -143,7 +160,7 @@ impl Pty {
         self.set_size(width, height);
     }
 
-    /// Tells only the program of a new size.
+    /// Reports a new size to the program, without resizing the emulated screen.
     pub(crate) fn set_size(&self, width: u16, height: u16) {
         self.master
             .resize(pty_size(width, height))
@@ -161,7 +178,7 @@ impl Pty {
 
     /// The terminal as it is now.
     pub(crate) fn look(&self) -> MutexGuard<'_, Terminal> {
-        self.terminal.0.lock().expect("no panic")
+        self.terminal.lock()
     }
 
     /// Waits until the condition holds.
@@ -169,7 +186,7 @@ impl Pty {
     pub(crate) fn wait(&self, what: &str, mut holds: impl FnMut(&Terminal) -> bool) {
         let (terminal, timeout) = self
             .terminal
-            .1
+            .changed
             .wait_timeout_while(self.look(), PATIENCE, |terminal| !holds(terminal))
             .expect("no panic");
         assert!(
@@ -187,8 +204,8 @@ impl Pty {
         self.wait(text, |terminal| terminal.text().contains(text));
     }
 
-    /// Waits for the end, and for the last byte, and returns the exit status. The end alone is not enough: what the
-    /// program wrote on its way out may still lie in the kernel.
+    /// Waits until the program has exited and all its output has been read, and returns the exit
+    /// status.
     #[track_caller]
     pub(crate) fn wait_exit(&self) -> u32 {
         self.wait("the end", |terminal| {
@@ -217,18 +234,18 @@ impl Pty {
         );
     }
 
-    /// Whether the line discipline is another than at the start.
+    /// Returns true if the line discipline has changed since the start.
     pub(crate) fn is_raw(&self) -> bool {
         modes(&*self.master) != self.modes_before
     }
 }
 
-/// Nothing outlives its test.
+/// Kills the program, so that it does not outlive its test.
 impl Drop for Pty {
     fn drop(&mut self) {
         if self
             .terminal
-            .0
+            .state
             .lock()
             .is_ok_and(|terminal| terminal.exit.is_none())
         {
@@ -237,7 +254,7 @@ impl Drop for Pty {
     }
 }
 
-/// Where the marker stands for the last time.
+/// Returns the index of the last occurrence of `marker`.
 fn last(bytes: &[u8], marker: &[u8]) -> Option<usize> {
     bytes
         .windows(marker.len())

@@ -36,7 +36,8 @@ fn versions_count_the_writes_of_their_key_in_the_order_of_acceptance() {
 
 #[test]
 fn a_version_keeps_its_name_while_a_replica_holds_it() {
-    // Replica c keeps the second version of x. The ledger forgets it among all that b lacks.
+    // Replica c keeps the second version of x. The ledger forgets that write, because b lacks too
+    // many later ones.
     let scenario = scenario(
         "
 title: Long ago

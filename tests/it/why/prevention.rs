@@ -1,4 +1,5 @@
-//! Which settings the experiments try, and what counts as prevented. `laggard run --set` confirms each prevention.
+//! Tests which settings a diagnosis tries, and what counts as a prevention. A run with `--set`
+//! confirms each prevention.
 
 use laggard_lab::diagnosis::{
     ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan,
@@ -84,11 +85,12 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
         let mut helped = 0;
         for mut line in runs(preset).filter(loses) {
             let findings = about_first(AnomalyKind::LostWrite, &mut line);
-            helped += usize::from(
-                settings
-                    .iter()
-                    .all(|setting| result_of(&findings, setting) == Some(FREE)),
-            );
+            if settings
+                .iter()
+                .all(|setting| result_of(&findings, setting) == Some(FREE))
+            {
+                helped += 1;
+            }
             for tried in findings
                 .tried
                 .iter()

@@ -1,4 +1,5 @@
-//! When was it decided? Runs whose turning point is known by construction, and the anomalies of all shipped presets.
+//! Tests of recurrence surveys, on runs whose turning point is known by construction and on the
+//! anomalies of all built-in presets.
 
 use std::sync::Arc;
 
@@ -218,7 +219,8 @@ script:
   - read: {by: ben, key: x}
 ";
     for (_, curve) in curves(preset) {
-        // Each of the two messages is the first in half of the runs, whatever their times on the line.
+        // Each of the two messages arrives first in half of the runs, whatever their times were in
+        // the original run.
         assert!(curve.moments[0].returns().abs_diff(50) <= 15, "{curve:?}");
     }
 }

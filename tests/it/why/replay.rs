@@ -1,4 +1,5 @@
-//! The run beside the line is the run that `laggard run --set` plays: a client does one thing at a time in both.
+//! The comparison run gives the same results as `laggard run --set`. In both, a client has one
+//! operation open at a time.
 
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
     drop(laboratory.run_to_completion(1_000, 100_000, |_| {}));
 }
 
-/// The script is over, and the clock stands.
+/// Plays the whole script with a comparison run beside it, and leaves the clock stopped.
 fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Laboratory {
     let first_stale_read = StaleReadAction::Ignore;
     let clock = ClockState::Stopped;
@@ -36,7 +37,7 @@ fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Labora
     );
     for _ in &scenario.script {
         perform(&mut laboratory, LaboratoryRequest::NextStep);
-        // The other run follows each picture.
+        // The comparison run catches up at each snapshot.
         drop(laboratory.snapshot());
     }
     laboratory
@@ -77,7 +78,8 @@ script:
 
 #[test]
 fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_times() {
-    // An `until` that ends sooner than on the line is the one thing that the two ways do differently.
+    // The two methods differ only if an `until` step ends sooner than in the original run, so use a
+    // pause.
     let github =
         include_str!("../../cases/github-2018.yaml").replace("until: converged", "pause: 20s");
     let cases = [

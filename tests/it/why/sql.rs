@@ -1,4 +1,5 @@
-//! Explanations under PostgreSQL and MariaDB: the cures in the words of the database, their prices, and the orders that repair.
+//! Explanations for PostgreSQL and MariaDB: the fixes in the database's own terms, their costs, and
+//! the administrator's orders that repair a standby.
 
 use laggard_lab::{
     diagnosis::{

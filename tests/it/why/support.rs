@@ -1,4 +1,4 @@
-//! A preset's text in, a finished run under each of twenty seeds out.
+//! Helpers that run the text of a preset under twenty seeds.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub(crate) fn runs(preset: &str) -> impl Iterator<Item = Timeline> {
     seeds().map(move |seed| laggard_lab::run(&scenario, seed, |_, _| {}).timeline)
 }
 
-/// As `laggard run --set` plays it.
+/// Reruns a preset with `change`, as `laggard run --set` does.
 pub(crate) fn run_with(line: &Timeline, change: &PresetChange) -> Timeline {
     let changed = line
         .simulation()

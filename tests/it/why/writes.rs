@@ -1,4 +1,4 @@
-//! What became of a write that is not lost.
+//! Tests of the history of a single write.
 
 use std::sync::Arc;
 
