@@ -82,7 +82,7 @@ const ROWS: [(&str, Row); 10] = [
         Box::new(Engine::new(5, DELAY))
     }),
     ("timeline: ledger, journal, keyframes", || {
-        Box::new(Line::new(5, DELAY))
+        Box::new(WithTimeline::new(5, DELAY))
     }),
     ("looked at: a snapshot every 50 ms", || {
         Box::new(Watched::new(5, DELAY))
@@ -96,7 +96,9 @@ const ROWS: [(&str, Row); 10] = [
     ("500 replicas: simulation", || {
         Box::new(Engine::new(500, DELAY))
     }),
-    ("500 replicas: timeline", || Box::new(Line::new(500, DELAY))),
+    ("500 replicas: timeline", || {
+        Box::new(WithTimeline::new(500, DELAY))
+    }),
     ("500 replicas: looked at", || {
         Box::new(Watched::new(500, DELAY))
     }),
@@ -113,7 +115,7 @@ const W2: [(&str, Row); 3] = [
         })
     }),
     ("W2: timeline", || {
-        Box::new(Line(Timeline::new(w2(), Seed(42))))
+        Box::new(WithTimeline(Timeline::new(w2(), Seed(42))))
     }),
 ];
 
@@ -138,7 +140,7 @@ const PENDING: [(&str, Row); 4] = [
         Box::new(Engine::new(5, SimDuration::secs(100)))
     }),
     ("800,000 pending: timeline", || {
-        Box::new(Line::new(5, SimDuration::secs(100)))
+        Box::new(WithTimeline::new(5, SimDuration::secs(100)))
     }),
 ];
 
@@ -367,15 +369,15 @@ impl Subject for Engine {
 }
 
 /// The simulation inside a timeline, with its ledger, journal and keyframes.
-struct Line(Timeline);
+struct WithTimeline(Timeline);
 
-impl Line {
+impl WithTimeline {
     fn new(replicas: usize, delay: SimDuration) -> Self {
         Self(Timeline::new(w1(replicas, delay), Seed(42)))
     }
 }
 
-impl Subject for Line {
+impl Subject for WithTimeline {
     fn run_to(&mut self, messages: u64) {
         while steps_for(messages, self.0.simulation().scenario()) > self.0.position().step {
             self.0.step_within(SimTime(u64::MAX));
@@ -479,8 +481,8 @@ fn report_memory() {
 }
 
 fn print_peak_memory() {
-    let mut line = Line::new(5, DELAY);
-    line.run_to(1_000_000);
+    let mut subject = WithTimeline::new(5, DELAY);
+    subject.run_to(1_000_000);
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
     println!("{}", peak.map_or("unknown here", str::trim));

@@ -5,7 +5,7 @@
 //! checking a live run costs per frame. Times are wall time on all cores, and memory is that of the
 //! largest search.
 
-#![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
+#![expect(clippy::print_stdout, reason = "a benchmark prints its results")]
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the wall clock"
@@ -19,15 +19,15 @@ use laggard_history::{
 };
 
 /// A random number generator (`SplitMix64`) that gives the same numbers on every machine.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
-    fn below(&mut self, most: u64) -> u64 {
+impl Rng {
+    fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % most
+        (mixed ^ (mixed >> 31)) % bound
     }
 }
 
@@ -59,22 +59,22 @@ struct Call {
 }
 
 fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> History {
-    let mut dice = Dice(clients * 1_000 + keys);
+    let mut rng = Rng(clients * 1_000 + keys);
     let mut free = vec![0_u64; usize::try_from(clients).expect("few")];
     let mut calls: Vec<Call> = Vec::new();
     for n in 0..count {
         let client = (0..free.len())
             .min_by_key(|client| free[*client])
             .expect("a client");
-        let invoked = free[client] + dice.below(10);
-        let takes_effect = invoked + 1 + dice.below(50);
-        let returned = takes_effect + 1 + dice.below(50);
+        let invoked = free[client] + rng.below(10);
+        let takes_effect = invoked + 1 + rng.below(50);
+        let returned = takes_effect + 1 + rng.below(50);
         free[client] = returned + 1;
         let mut recorded = RecordedOperation {
             process: client.to_string(),
             function: String::new(),
             key: Some(HistoryValue::Integer(
-                i64::try_from(dice.below(keys)).expect("few"),
+                i64::try_from(rng.below(keys)).expect("few"),
             )),
             argument: HistoryValue::Nil,
             result: HistoryValue::Nil,
@@ -86,7 +86,7 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
                 returned: Some(2 * calls.len() + 2),
             },
         };
-        ask(load, n, &mut recorded, &mut dice);
+        ask(load, n, &mut recorded, &mut rng);
         calls.push(Call {
             recorded,
             takes_effect,
@@ -147,17 +147,17 @@ enum Lie {
     Late,
 }
 
-fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, dice: &mut Dice) {
+fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, rng: &mut Rng) {
     let number = |n: u64| HistoryValue::Integer(i64::try_from(n).expect("small"));
-    let roll = dice.below(100);
+    let roll = rng.below(100);
     let (function, argument) = match load {
         Load::Unique if roll < 50 => ("read", HistoryValue::Nil),
         Load::Unique => ("write", number(n + 1)),
         Load::Etcd if roll < 34 => ("read", HistoryValue::Nil),
-        Load::Etcd if roll < 67 => ("write", number(dice.below(5))),
+        Load::Etcd if roll < 67 => ("write", number(rng.below(5))),
         Load::Etcd => (
             "cas",
-            HistoryValue::List(vec![number(dice.below(5)), number(dice.below(5))]),
+            HistoryValue::List(vec![number(rng.below(5)), number(rng.below(5))]),
         ),
         Load::Append if roll < 40 => ("get", HistoryValue::Nil),
         Load::Append if roll < 41 => ("put", HistoryValue::Text(String::new())),
@@ -167,7 +167,7 @@ fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, dice: &mut Dice) {
     };
     function.clone_into(&mut recorded.function);
     recorded.argument = argument;
-    if load == Load::Etcd && dice.below(100) == 0 {
+    if load == Load::Etcd && rng.below(100) == 0 {
         recorded.outcome = HistoryOutcome::Unknown;
         recorded.returned = None;
         recorded.lines.returned = None;

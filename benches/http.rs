@@ -7,7 +7,7 @@
 //! follow the event stream. The benchmark prints the requests per second, the server's memory, and
 //! whether the server counted every write that it acknowledged. It never fails on time.
 
-#![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
+#![expect(clippy::print_stdout, reason = "a benchmark prints its results")]
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the wall clock"
@@ -50,9 +50,9 @@ fn add(count: &Cell<u64>, more: u64) {
 }
 
 /// One connection that stays open.
-struct Line(BufReader<TcpStream>);
+struct Connection(BufReader<TcpStream>);
 
-impl Line {
+impl Connection {
     async fn to(address: &str) -> io::Result<Self> {
         let stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
@@ -87,7 +87,7 @@ impl Line {
 }
 
 async fn keep_asking(address: String, asker: usize, counts: Rc<Counts>) -> io::Result<()> {
-    let mut line = Line::to(&address).await?;
+    let mut connection = Connection::to(&address).await?;
     for number in asker.. {
         let path = format!("/kv/key{}", number * 7 % KEYS);
         let (method, body) = if number % 3 == 0 {
@@ -95,7 +95,7 @@ async fn keep_asking(address: String, asker: usize, counts: Rc<Counts>) -> io::R
         } else {
             ("GET", String::new())
         };
-        let (status, _) = line.ask(method, &path, &body).await?;
+        let (status, _) = connection.ask(method, &path, &body).await?;
         add(&counts.answered, 1);
         match (method, status) {
             ("PUT", 200) => add(&counts.acknowledged, 1),
@@ -121,19 +121,20 @@ async fn listen(address: String, counts: Rc<Counts>) -> io::Result<()> {
             &counts.events,
             buffer[..read]
                 .windows(4)
-                .filter(|it| it == b"\nid:")
+                .filter(|item| item == b"\nid:")
                 .count() as u64,
         );
     }
 }
 
 async fn part_and_heal(address: String) -> io::Result<()> {
-    let mut line = Line::to(&address).await?;
+    let mut connection = Connection::to(&address).await?;
     loop {
-        line.ask("POST", "/partition", "[[oslo], [lima, tokyo]]")
+        connection
+            .ask("POST", "/partition", "[[oslo], [lima, tokyo]]")
             .await?;
         sleep(Duration::from_millis(700)).await;
-        line.ask("POST", "/heal", "all").await?;
+        connection.ask("POST", "/heal", "all").await?;
         sleep(Duration::from_millis(300)).await;
     }
 }
@@ -149,18 +150,18 @@ enum Process {
     /// The program in a terminal, with the frames that it has drawn since the last report.
     Shown(
         Box<dyn portable_pty::Child + Send + Sync>,
-        Arc<Mutex<Pictures>>,
+        Arc<Mutex<Frames>>,
     ),
 }
 
 /// The number of frames drawn, and the longest gap between two of them.
-struct Pictures {
+struct Frames {
     count: u32,
     last: Instant,
     longest: Duration,
 }
 
-impl Pictures {
+impl Frames {
     fn since(now: Instant) -> Self {
         Self {
             count: 0,
@@ -169,11 +170,11 @@ impl Pictures {
         }
     }
 
-    fn more(&mut self, pictures: u32) {
-        if pictures > 0 {
+    fn more(&mut self, frames: u32) {
+        if frames > 0 {
             self.longest = self.longest.max(self.last.elapsed());
             self.last = Instant::now();
-            self.count += pictures;
+            self.count += frames;
         }
     }
 }
@@ -214,8 +215,8 @@ impl Server {
         command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
         let child = pair.slave.spawn_command(command).expect("a program");
         let mut output = pair.master.try_clone_reader().expect("a reader");
-        let pictures = Arc::new(Mutex::new(Pictures::since(Instant::now())));
-        let seen = Arc::clone(&pictures);
+        let frames = Arc::new(Mutex::new(Frames::since(Instant::now())));
+        let seen = Arc::clone(&frames);
         thread::spawn(move || {
             // Keep the terminal open for as long as this thread reads it.
             let _terminal = pair;
@@ -223,7 +224,7 @@ impl Server {
             while let Ok(read @ 1..) = output.read(&mut buffer) {
                 let ends = buffer[..read]
                     .windows(8)
-                    .filter(|it| it == b"\x1b[?2026l")
+                    .filter(|item| item == b"\x1b[?2026l")
                     .count();
                 seen.lock()
                     .expect("no panic")
@@ -234,13 +235,13 @@ impl Server {
             sleep(Duration::from_millis(20)).await;
         }
         Ok(Self {
-            process: Process::Shown(child, pictures),
+            process: Process::Shown(child, frames),
             address,
         })
     }
 
     /// Describes the server's memory and CPU time, and the frames drawn since the last call.
-    fn told(&self) -> String {
+    fn usage(&self) -> String {
         let id = match &self.process {
             Process::Alone(child) => child.id(),
             Process::Shown(child, _) => child.process_id().unwrap_or_default(),
@@ -257,21 +258,21 @@ impl Server {
             .split(' ')
             .skip(13)
             .take(2)
-            .filter_map(|it| it.parse().ok())
+            .filter_map(|field| field.parse().ok())
             .collect();
-        let told = format!(
+        let usage = format!(
             "memory {memory}, {} s of a core",
             times.iter().sum::<u64>() / 100
         );
-        let Process::Shown(_, pictures) = &self.process else {
-            return told;
+        let Process::Shown(_, frames) = &self.process else {
+            return usage;
         };
-        let mut pictures = pictures.lock().expect("no panic");
-        pictures.longest = pictures.longest.max(pictures.last.elapsed());
-        let Pictures { count, longest, .. } =
-            std::mem::replace(&mut *pictures, Pictures::since(Instant::now()));
+        let mut frames = frames.lock().expect("no panic");
+        frames.longest = frames.longest.max(frames.last.elapsed());
+        let Frames { count, longest, .. } =
+            std::mem::replace(&mut *frames, Frames::since(Instant::now()));
         format!(
-            "{told}; {count} pictures, the longest wait {} ms",
+            "{usage}; {count} frames, the longest wait {} ms",
             longest.as_millis()
         )
     }
@@ -295,14 +296,14 @@ impl Drop for Server {
 /// Returns the number that follows the option `word` on the command line.
 fn number(arguments: &[String], word: &str) -> Option<u64> {
     arguments
-        .get(arguments.iter().position(|it| it == word)? + 1)?
+        .get(arguments.iter().position(|item| item == word)? + 1)?
         .parse()
         .ok()
 }
 
 async fn measure(arguments: &[String]) -> io::Result<()> {
     let seconds = number(arguments, "--seconds").unwrap_or(60);
-    let screen = arguments.iter().any(|it| it == "--screen");
+    let screen = arguments.iter().any(|item| item == "--screen");
     let server = if screen {
         Server::beside_the_screen().await?
     } else {
@@ -312,7 +313,7 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
     let address = || server.address.clone();
     // Shorten the preset's latency of four seconds, or tens of thousands of messages would be in
     // flight.
-    Line::to(&server.address)
+    Connection::to(&server.address)
         .await?
         .ask("POST", "/set", "{latency: 20ms}")
         .await?;
@@ -330,12 +331,12 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
         let rate = u128::from(counts.answered.get() - before) * 1_000 / start.elapsed().as_millis();
         println!(
             "part {part} of 4: {rate} requests a second; {}",
-            server.told()
+            server.usage()
         );
     }
     trouble.abort();
     askers.iter().for_each(tokio::task::JoinHandle::abort);
-    let (_, metrics) = Line::to(&server.address)
+    let (_, metrics) = Connection::to(&server.address)
         .await?
         .ask("GET", "/metrics", "")
         .await?;

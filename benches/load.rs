@@ -2,7 +2,7 @@
 //!
 //! Run it with `cargo bench --bench load`. The best time is the least affected by other processes.
 
-#![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
+#![expect(clippy::print_stdout, reason = "a benchmark prints its results")]
 #![expect(
     clippy::disallowed_methods,
     reason = "a benchmark reads the wall clock"

@@ -158,7 +158,7 @@ impl Times {
     }
 
     /// `median / worst`.
-    fn told(mut self) -> String {
+    fn summary(mut self) -> String {
         let middle = median(&mut self.0);
         format!("{middle:.2} / {:.2}", self.0.last().copied().unwrap_or(0.0))
     }
@@ -216,9 +216,9 @@ fn measure_frames(frames: usize) {
                     "{replicas:>8} {:>8} {:12} {:>16} {:>16} {:>16} {:>8}",
                     format!("{}x{}", size.width, size.height),
                     view.name(),
-                    still.told(),
-                    moving.told(),
-                    snapshot.told(),
+                    still.summary(),
+                    moving.summary(),
+                    snapshot.summary(),
                     bytes / frames
                 );
             }
@@ -287,7 +287,7 @@ fn measure_seeks(seeks: usize) {
                 });
             }
             assert!(stage.snapshot().is_in_past(), "the keys go back");
-            times.told()
+            times.summary()
         };
         let back = press(Action::StepBack);
         let column = if view == View::Timeline {
@@ -298,7 +298,7 @@ fn measure_seeks(seeks: usize) {
         println!(
             "{:12} {:>18} {back:>18} {column:>18}",
             view.name(),
-            random.told()
+            random.summary()
         );
     }
 }

@@ -214,7 +214,7 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
             .collect();
         rows.join("\n").trim_end().to_owned()
     };
-    let mut pictures = Vec::new();
+    let mut frames = Vec::new();
     let mut labels = Vec::new();
     for line in recording.lines().skip(1) {
         let event: Value = serde_json::from_str(line).expect("JSON");
@@ -232,7 +232,7 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
             }
             Some("m") => {
                 labels.push(data.to_owned());
-                pictures.push(shown(&terminal));
+                frames.push(shown(&terminal));
             }
             _ => panic!("{line}"),
         }
@@ -243,16 +243,16 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
         (24, 0),
         "below the picture"
     );
-    pictures.push(shown(&terminal));
-    (pictures, labels)
+    frames.push(shown(&terminal));
+    (frames, labels)
 }
 
 #[test]
-fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
+fn a_player_shows_the_frame_of_each_marker_and_plays_to_the_end() {
     let recording = export(&["favorite-color", "--format", "cast", "--size", "80x24"]);
-    let (pictures, labels) = moments(&recording);
+    let (frames, labels) = moments(&recording);
     assert_eq!(labels.len(), 5);
-    for (label, picture) in labels.iter().zip(&pictures) {
+    for (label, picture) in labels.iter().zip(&frames) {
         let words = picture
             .replace('\n', " ")
             .split_whitespace()
@@ -265,13 +265,13 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
         .position(|label| label.ends_with('?'))
         .expect("a question");
     assert!(
-        !pictures[asked].contains("Ben read"),
+        !frames[asked].contains("Ben read"),
         "asked before it is answered\n{}",
-        pictures[asked]
+        frames[asked]
     );
     assert!(
-        pictures.last().is_some_and(|last| last.contains("4.0 s")),
-        "{pictures:?}"
+        frames.last().is_some_and(|last| last.contains("4.0 s")),
+        "{frames:?}"
     );
     let Some(browser) = browser() else {
         return skip("no Chromium on the PATH: does the recording play?");
@@ -282,26 +282,26 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
         );
     };
     // The player draws half blocks as shapes, so they are missing from its text.
-    let without_blocks = |picture: &String| {
-        let picture = picture.replace('▄', " ");
-        picture
+    let without_blocks = |frame: &String| {
+        let frame = frame.replace('▄', " ");
+        frame
             .lines()
             .map(str::trim_end)
             .collect::<Vec<_>>()
             .join("\n")
     };
-    let pictures: Vec<String> = pictures.iter().map(without_blocks).collect();
+    let frames: Vec<String> = frames.iter().map(without_blocks).collect();
     let script = PathBuf::from(player).join("dist/bundle/asciinema-player.min.js");
     let json = |value: Value| value.to_string().replace('<', "\\u003c");
     let page = format!(
         "<div id=\"player\"></div><script src=\"/player.js\"></script>\
          <script>const recording = {}, wanted = {};{PLAY}</script>",
         json(recording.into()),
-        json(pictures.clone().into()),
+        json(frames.clone().into()),
     );
     let player = fs::read_to_string(script).expect("the player");
     assert_eq!(
         found(&browser, &folder("player"), &page, &player),
-        json!(pictures)
+        json!(frames)
     );
 }

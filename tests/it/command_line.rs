@@ -106,12 +106,12 @@ fn json_lines(text: &str) -> Vec<Value> {
 #[test]
 fn every_preset_runs_twice_to_the_same_bytes_for_people_and_for_programs() {
     for (name, title) in builtin_presets() {
-        let told = succeeds(&["run", name]);
+        let printed = succeeds(&["run", name]);
         assert!(
-            told.starts_with(&title) && told.contains("  holds    "),
-            "{told}"
+            printed.starts_with(&title) && printed.contains("  holds    "),
+            "{printed}"
         );
-        assert_eq!(told, succeeds(&["run", name]));
+        assert_eq!(printed, succeeds(&["run", name]));
         assert_eq!(
             succeeds(&["run", name, "--json"]),
             succeeds(&["run", name, "--json"])
@@ -288,7 +288,7 @@ fn a_course_is_in_order_however_a_shell_lists_it() {
 }
 
 #[test]
-fn what_fails_is_named_with_its_line() {
+fn a_failed_check_is_named_with_its_line() {
     let folder = folder("named");
     for (text, word, line) in [
         (FAILS, "  FAILS ", "(line 2)"),
@@ -296,11 +296,11 @@ fn what_fails_is_named_with_its_line() {
     ] {
         let preset = file(&folder, "preset.yaml", text);
         for verb in ["run", "check"] {
-            let told = out(&laggard([verb, &*preset]));
-            let finding = told
+            let printed = out(&laggard([verb, &*preset]));
+            let finding = printed
                 .lines()
-                .find(|told| told.starts_with(word))
-                .unwrap_or_else(|| panic!("{told}"));
+                .find(|printed| printed.starts_with(word))
+                .unwrap_or_else(|| panic!("{printed}"));
             assert!(finding.contains(line), "{finding}");
         }
     }
@@ -309,11 +309,14 @@ fn what_fails_is_named_with_its_line() {
 #[test]
 fn every_built_in_preset_keeps_its_promises_under_check_and_under_another_seed() {
     let names: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
-    let told = succeeds(&[&["check"], &names[..]].concat());
+    let printed = succeeds(&[&["check"], &names[..]].concat());
     assert_eq!(
-        told.lines().filter(|line| line.starts_with("ok ")).count(),
+        printed
+            .lines()
+            .filter(|line| line.starts_with("ok "))
+            .count(),
         names.len(),
-        "{told}"
+        "{printed}"
     );
     succeeds(&["check", "lossy-network", "--seed", "1007"]);
 }
@@ -342,12 +345,12 @@ fn configured(name: &str, text: Option<&[u8]>, arguments: &[&str]) -> (Option<i3
 
 #[test]
 fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_opens() {
-    let (status, told) = configured(
+    let (status, printed) = configured(
         "config-wrong",
         Some(b"thme: light\nmotion: reducde\n"),
         &["quorum"],
     );
-    assert_eq!(status, Some(2), "{told}");
+    assert_eq!(status, Some(2), "{printed}");
     for words in [
         "DIR/laggard/config.yaml:1:1",
         "did you mean `theme`?",
@@ -355,16 +358,19 @@ fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_o
         "did you mean `reduced`?",
         "correct DIR/laggard/config.yaml or move it away",
     ] {
-        assert!(told.contains(words), "no {words} in {told}");
+        assert!(printed.contains(words), "no {words} in {printed}");
     }
-    assert!(!told.contains("no terminal"), "{told}");
-    let (status, told) = configured("config-binary", Some(&[0xff, 0xfe, 0, 1]), &[]);
+    assert!(!printed.contains("no terminal"), "{printed}");
+    let (status, printed) = configured("config-binary", Some(&[0xff, 0xfe, 0, 1]), &[]);
     assert!(
-        status == Some(2) && told.contains("config.yaml` is UTF-16 text"),
-        "{told}"
+        status == Some(2) && printed.contains("config.yaml` is UTF-16 text"),
+        "{printed}"
     );
-    let (status, told) = configured("config-huge", Some(&vec![b'x'; 2 << 20]), &[]);
-    assert!(status == Some(2) && told.contains("is too large"), "{told}");
+    let (status, printed) = configured("config-huge", Some(&vec![b'x'; 2 << 20]), &[]);
+    assert!(
+        status == Some(2) && printed.contains("is too large"),
+        "{printed}"
+    );
 }
 
 #[test]
@@ -373,41 +379,44 @@ fn a_configuration_that_is_right_or_missing_is_no_obstacle() {
         ("config-none", None),
         ("config-right", Some(&b"theme: light\nbig: on\n"[..])),
     ] {
-        let (status, told) = configured(name, text, &["quorum"]);
+        let (status, printed) = configured(name, text, &["quorum"]);
         assert!(
-            status == Some(2) && told.contains("there is no terminal to draw on"),
-            "{name}: {told}"
+            status == Some(2) && printed.contains("there is no terminal to draw on"),
+            "{name}: {printed}"
         );
     }
 }
 
 #[test]
-fn what_needs_no_screen_reads_no_configuration() {
-    let (status, told) = configured("config-unread", Some(b"thme: light\n"), &["list"]);
-    assert_eq!((status, &*told), (Some(0), ""));
+fn a_command_without_a_screen_reads_no_configuration() {
+    let (status, printed) = configured("config-unread", Some(b"thme: light\n"), &["list"]);
+    assert_eq!((status, &*printed), (Some(0), ""));
 }
 
 // Bad usage.
 
 #[test]
-fn an_unknown_word_is_told_the_nearest_preset_or_command() {
-    let told = refused(["frobnicate"]);
+fn an_unknown_word_suggests_the_nearest_preset_or_command() {
+    let printed = refused(["frobnicate"]);
     assert!(
-        told.contains("no preset is called `frobnicate`") && told.contains("`laggard list`"),
-        "{told}"
+        printed.contains("no preset is called `frobnicate`") && printed.contains("`laggard list`"),
+        "{printed}"
     );
-    let told = refused(["split_brian"]);
-    assert!(told.contains("did you mean `split-brain`?"), "{told}");
+    let printed = refused(["split_brian"]);
+    assert!(printed.contains("did you mean `split-brain`?"), "{printed}");
     for arguments in [&["chekc"][..], &["chekc", "quorum"]] {
-        let told = refused(arguments);
-        assert!(told.contains("did you mean `laggard check`?"), "{told}");
+        let printed = refused(arguments);
+        assert!(
+            printed.contains("did you mean `laggard check`?"),
+            "{printed}"
+        );
     }
-    let told = refused(["quorum", "cart"]);
-    assert!(told.contains("one preset at a time"), "{told}");
-    let told = refused(["run", "frobnicate"]);
+    let printed = refused(["quorum", "cart"]);
+    assert!(printed.contains("one preset at a time"), "{printed}");
+    let printed = refused(["run", "frobnicate"]);
     assert!(
-        told.contains("no preset is called `frobnicate`") && told.contains("`laggard list`"),
-        "{told}"
+        printed.contains("no preset is called `frobnicate`") && printed.contains("`laggard list`"),
+        "{printed}"
     );
 }
 
@@ -429,8 +438,8 @@ fn bad_usage_is_refused_with_what_would_be_right() {
         (&[""], "no preset"),
         (&["check", ""], "no preset"),
     ] {
-        let told = refused(arguments);
-        assert!(told.contains(word), "{arguments:?}: {told}");
+        let printed = refused(arguments);
+        assert!(printed.contains(word), "{arguments:?}: {printed}");
     }
 }
 
@@ -441,11 +450,11 @@ fn arguments_that_are_no_text_are_refused() {
         &[b"run", b"\xff.yaml"],
         &[b"check", b"a\x1b[2J\xc3"],
     ] {
-        let told = refused(arguments.iter().map(|bytes| OsStr::from_bytes(bytes)));
-        assert!(!told.contains('\x1b'), "{told:?}");
+        let printed = refused(arguments.iter().map(|bytes| OsStr::from_bytes(bytes)));
+        assert!(!printed.contains('\x1b'), "{printed:?}");
     }
-    let told = refused(["check", "a\x1b[2Jb"]);
-    assert!(!told.contains('\x1b'), "{told:?}");
+    let printed = refused(["check", "a\x1b[2Jb"]);
+    assert!(!printed.contains('\x1b'), "{printed:?}");
 }
 
 // Bad input.
@@ -458,22 +467,22 @@ fn check_bad(name: &str, text: impl AsRef<[u8]>, line: usize, words: &[&str]) {
         text,
     );
     for verb in ["run", "check"] {
-        let told = refused([verb, &*preset]);
+        let printed = refused([verb, &*preset]);
         let place = if line > 0 {
             format!("{name}.yaml:{line}:")
         } else {
             format!("{name}.yaml")
         };
-        assert!(told.contains(&place), "no {place} in {told}");
+        assert!(printed.contains(&place), "no {place} in {printed}");
         for word in words {
-            assert!(told.contains(word), "no {word} in {told}");
+            assert!(printed.contains(word), "no {word} in {printed}");
         }
-        assert!(told.len() < 5_000, "{} bytes of message", told.len());
+        assert!(printed.len() < 5_000, "{} bytes of message", printed.len());
     }
 }
 
 #[test]
-fn a_mistake_in_a_preset_is_told_with_its_line_and_what_was_expected() {
+fn a_mistake_in_a_preset_is_reported_with_its_line_and_a_hint() {
     check_bad(
         "unknown-field",
         "title: A\nclustre: {}\n",
@@ -513,7 +522,7 @@ fn a_mistake_in_a_preset_is_told_with_its_line_and_what_was_expected() {
 }
 
 #[test]
-fn a_slip_of_habit_is_told_with_what_to_write() {
+fn a_common_yaml_mistake_is_reported_with_its_correction() {
     for (name, script, column, words) in [
         ("tab", "\t- say: hi", 1, "indent with blanks"),
         (
@@ -562,7 +571,7 @@ fn a_slip_of_habit_is_told_with_what_to_write() {
 }
 
 #[test]
-fn what_is_no_preset_at_all_is_refused() {
+fn a_file_that_is_not_a_preset_is_refused() {
     check_bad("empty", "", 0, &["title"]);
     check_bad("binary", b"\x7fELF\x02\x01\x01\x00\x00\xff\xfe\x00", 0, &[]);
     check_bad("not-text", b"title: \xff\xfe\n", 1, &["UTF-8"]);
@@ -586,7 +595,7 @@ fn what_is_no_preset_at_all_is_refused() {
 }
 
 #[test]
-fn what_cannot_be_read_whole_is_refused_at_once() {
+fn a_huge_or_unreadable_file_is_refused_at_once() {
     let folder = folder("unreadable");
     let huge = folder.join("huge.yaml");
     // A sparse file: nothing is written.
@@ -604,16 +613,16 @@ fn what_cannot_be_read_whole_is_refused_at_once() {
         ),
     ] {
         for verb in ["run", "check"] {
-            let told = refused([verb, path]);
-            assert!(told.contains(word), "{told}");
-            assert!(told.len() < 5_000, "{} bytes of message", told.len());
+            let printed = refused([verb, path]);
+            assert!(printed.contains(word), "{printed}");
+            assert!(printed.len() < 5_000, "{} bytes of message", printed.len());
         }
     }
 }
 
 #[test]
 fn a_run_says_each_sentence_before_what_follows_it() {
-    let told = succeeds(&["run", "favorite-color"]);
+    let printed = succeeds(&["run", "favorite-color"]);
     let order = [
         "They all say blue.",
         "ann wrote color=green",
@@ -628,11 +637,12 @@ fn a_run_says_each_sentence_before_what_follows_it() {
     let places: Vec<usize> = order
         .iter()
         .map(|words| {
-            told.find(words)
-                .unwrap_or_else(|| panic!("no {words:?}\n{told}"))
+            printed
+                .find(words)
+                .unwrap_or_else(|| panic!("no {words:?}\n{printed}"))
         })
         .collect();
-    assert!(places.is_sorted(), "{places:?}\n{told}");
+    assert!(places.is_sorted(), "{places:?}\n{printed}");
 }
 
 #[test]
@@ -660,10 +670,10 @@ fn a_workload_of_years_gets_a_warning_before_it_begins() {
             .expect("a pipe")
             .write_all(years)
             .expect("it reads");
-        let told = BufReader::new(child.stderr.take().expect("a pipe"))
+        let printed = BufReader::new(child.stderr.take().expect("a pipe"))
             .lines()
             .map_while(Result::ok);
-        let kinds: Vec<_> = told
+        let kinds: Vec<_> = printed
             .take(2)
             .filter_map(|line| Some(line.split_once(':')?.0.to_owned()))
             .collect();

@@ -445,7 +445,7 @@ fn a_wrong_challenge_or_argument_ends_with_2_and_no_results() {
             ("none/a.txt", ""),
         ],
     );
-    for (arguments, told) in [
+    for (arguments, printed) in [
         ("level.yaml ann.yaml", "laggard play"),
         ("lesson-quorum ann.yaml", "no challenge"),
         ("ann.yaml challenge.yaml", "title"),
@@ -459,7 +459,7 @@ fn a_wrong_challenge_or_argument_ends_with_2_and_no_results() {
             "{arguments}"
         );
         assert!(
-            String::from_utf8_lossy(&output.stderr).contains(told),
+            String::from_utf8_lossy(&output.stderr).contains(printed),
             "{output:?}"
         );
     }

@@ -31,7 +31,7 @@ fn its_answers_apart() {
 
 /// A sentence after a question explains its answer, unless it leads into the next question.
 #[test]
-fn no_sheet_for_the_class_tells_an_answer() {
+fn no_worksheet_reveals_an_answer() {
     let covered = Regex::new("(?s)<details.*?</details>").expect("a pattern");
     let plain = |text: &str| {
         text.replace("&#39;", "'")
@@ -42,7 +42,7 @@ fn no_sheet_for_the_class_tells_an_answer() {
     };
     for name in lesson_names() {
         let scenario = laggard::presets::find(&name).expect("built in");
-        let mut telling = vec![scenario.lesson.as_ref().expect("a lesson").rule.clone()];
+        let mut spoilers = vec![scenario.lesson.as_ref().expect("a lesson").rule.clone()];
         let prompts: Vec<_> = scenario
             .script
             .iter()
@@ -57,14 +57,14 @@ fn no_sheet_for_the_class_tells_an_answer() {
             if explanation.len() > 1 {
                 explanation = &explanation[..explanation.len() - 1];
             }
-            telling.extend(explanation.iter().flatten().cloned());
+            spoilers.extend(explanation.iter().flatten().cloned());
         }
-        telling.extend(prompts.last().cloned().flatten());
+        spoilers.extend(prompts.last().cloned().flatten());
         let sheet = plain(&laggard(&format!("handout {name}")));
         let answers = plain(&laggard(&format!("handout {name} --answers")));
         let page = plain(&laggard(&format!("handout {name} --format html")));
         let open_page = covered.replace_all(&page, "");
-        for text in &telling {
+        for text in &spoilers {
             assert!(
                 !sheet.contains(text) && !open_page.contains(text),
                 "{name} tells: {text}"
@@ -126,7 +126,7 @@ fn elements(page: &str) -> Vec<(String, String)> {
 }
 
 #[test]
-fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
+fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
     let page = laggard("export lesson-quorum --format html");
     assert!(page.len() < 300_000, "{} bytes", page.len());
     let elements = elements(&page);
@@ -141,8 +141,8 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
         .script;
     let count_steps =
         |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
-    let sentences = count_steps(|deed| matches!(deed, StepAction::Say(_)));
-    let questions = count_steps(|deed| matches!(deed, StepAction::Predict { .. }));
+    let sentences = count_steps(|action| matches!(action, StepAction::Say(_)));
+    let questions = count_steps(|action| matches!(action, StepAction::Predict { .. }));
     // An answer and its explanation are hidden in the same element.
     assert_eq!(count("li", "data-at"), sentences);
     assert_eq!(
@@ -227,7 +227,7 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
 }
 
 #[test]
-fn what_is_no_lesson_is_refused() {
+fn an_unknown_lesson_or_a_wrong_option_is_refused() {
     let refused = |arguments: &[&str]| {
         let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
             .args(arguments)

@@ -15,10 +15,10 @@ use std::{
 };
 
 /// The server address that the documentation uses.
-const TOLD: &str = "127.0.0.1:8080";
+const DOCUMENTED_ADDRESS: &str = "127.0.0.1:8080";
 
 /// The session secret that the documentation uses.
-const TOLD_SECRET: &str = "6f1d0c4be2a94753b8e07a5c39d2f148";
+const DOCUMENTED_SECRET: &str = "6f1d0c4be2a94753b8e07a5c39d2f148";
 /// The code of the class, as a header.
 const CLASS: &str = "Authorization: Bearer GREEN7";
 
@@ -120,7 +120,7 @@ impl Server {
     /// Runs a command from the documentation in a shell, and returns its output.
     fn answers(&self, line: &str) -> String {
         let line = line
-            .replace(TOLD, &self.address)
+            .replace(DOCUMENTED_ADDRESS, &self.address)
             .replace("curl ", "curl -sS --noproxy '*' ");
         let output = Command::new("sh")
             .args(["-c", &line])
@@ -170,9 +170,9 @@ fn examples(page: &str) -> Vec<(String, Vec<String>)> {
 }
 
 /// Returns true if `lines` match the documented output, in which `...` stands for any lines.
-fn matches(told: &[String], mut lines: &[&str]) -> bool {
+fn matches(documented: &[String], mut lines: &[&str]) -> bool {
     let mut skips = false;
-    for line in told {
+    for line in documented {
         if line == "..." {
             skips = true;
             continue;
@@ -214,14 +214,14 @@ fn every_line_of_the_page_is_answered_as_it_says() {
         curls.clone().count(),
         "none is left out"
     );
-    let mut secret = TOLD_SECRET.to_owned();
-    for (line, told) in curls {
-        let answer = server.answers(&line.replace(TOLD_SECRET, &secret));
+    let mut secret = DOCUMENTED_SECRET.to_owned();
+    for (line, documented) in curls {
+        let answer = server.answers(&line.replace(DOCUMENTED_SECRET, &secret));
         secret = header(&answer, "laggard-session").map_or(secret, str::to_owned);
-        let answer = answer.replace(&secret, TOLD_SECRET);
+        let answer = answer.replace(&secret, DOCUMENTED_SECRET);
         assert!(
-            matches(told, &answer.lines().collect::<Vec<_>>()),
-            "{line}\ntold: {told:#?}\nanswered: {answer}"
+            matches(documented, &answer.lines().collect::<Vec<_>>()),
+            "{line}\ntold: {documented:#?}\nanswered: {answer}"
         );
     }
 }
@@ -258,25 +258,27 @@ fn each_address_takes_the_methods_that_the_document_names() {
 }
 
 #[test]
-fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() {
+fn a_failed_condition_and_an_unknown_session_are_refused() {
     if !has_curl() {
         return;
     }
     let server = Server::start("dynamodb-global");
     let status = |options: &str| {
         let line = format!(
-            "curl -o /dev/null -w '%{{http_code}}' {options} 'http://{TOLD}/kv/new?client=ada&at=us1'"
+            "curl -o /dev/null -w '%{{http_code}}' {options} 'http://{DOCUMENTED_ADDRESS}/kv/new?client=ada&at=us1'"
         );
         server.answers(&line)
     };
     let without_a_judge = Server::start("user-profile");
-    let line =
-        format!("curl -i -X PUT -d '{{}}' -H 'If-Match: \"w7\"' http://{TOLD}/users/new/profile");
+    let line = format!(
+        "curl -i -X PUT -d '{{}}' -H 'If-Match: \"w7\"' http://{DOCUMENTED_ADDRESS}/users/new/profile"
+    );
     assert!(
         without_a_judge.answers(&line).starts_with("HTTP/1.1 501 "),
         "reading again would not help"
     );
-    let line = format!("curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile");
+    let line =
+        format!("curl -i -H 'Laggard-Session: new' http://{DOCUMENTED_ADDRESS}/kv/user123.profile");
     assert!(
         without_a_judge
             .answers(&line)
@@ -284,7 +286,7 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
     );
     // A session gets its own client, even if another client has taken the next name.
     let line = format!(
-        "curl 'http://{TOLD}/kv/user123.profile?client=session2'; curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile"
+        "curl 'http://{DOCUMENTED_ADDRESS}/kv/user123.profile?client=session2'; curl -i -H 'Laggard-Session: new' http://{DOCUMENTED_ADDRESS}/kv/user123.profile"
     );
     assert!(
         without_a_judge
@@ -292,15 +294,16 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
             .contains("laggard-client: session3")
     );
     // A request that no preset could express is rejected, because the session could not be saved.
-    let line =
-        format!("curl -i 'http://{TOLD}/kv/user123.profile?level=9'; curl http://{TOLD}/metrics");
+    let line = format!(
+        "curl -i 'http://{DOCUMENTED_ADDRESS}/kv/user123.profile?level=9'; curl http://{DOCUMENTED_ADDRESS}/metrics"
+    );
     let answer = without_a_judge.answers(&line);
     assert!(
         answer.starts_with("HTTP/1.1 400 ") && answer.contains("\nlaggard_refused_total 0\n"),
         "{answer}"
     );
     let nothing = without_a_judge.answers(&format!(
-        "curl -X DELETE 'http://{TOLD}/users/user123/profile?at=oslo'; curl -i 'http://{TOLD}/users/user123/profile?at=oslo'"
+        "curl -X DELETE 'http://{DOCUMENTED_ADDRESS}/users/user123/profile?at=oslo'; curl -i 'http://{DOCUMENTED_ADDRESS}/users/user123/profile?at=oslo'"
     ));
     assert!(
         nothing.contains("HTTP/1.1 404 ") && nothing.contains("laggard-replica: oslo"),
@@ -326,7 +329,7 @@ fn counters_count_and_sets_grow_where_they_are() {
     let server = Server::start("counter");
     let ask = |options: &str| {
         server.answers(&format!(
-            "curl -w ' %{{http_code}}' {options} 'http://{TOLD}/kv/likes?at=ams'"
+            "curl -w ' %{{http_code}}' {options} 'http://{DOCUMENTED_ADDRESS}/kv/likes?at=ams'"
         ))
     };
     for (options, expected) in [
@@ -347,15 +350,18 @@ fn counters_count_and_sets_grow_where_they_are() {
         assert!(ask(options).ends_with(status), "{options}");
     }
     let server = Server::start("cart-or-set");
-    let ask =
-        |options: &str| server.answers(&format!("curl {options} 'http://{TOLD}/kv/cart?at=ams'"));
+    let ask = |options: &str| {
+        server.answers(&format!(
+            "curl {options} 'http://{DOCUMENTED_ADDRESS}/kv/cart?at=ams'"
+        ))
+    };
     ask(r#"-X PATCH -d '{"add": "jam"}'"#);
     ask(r#"-X PATCH -d '{"remove": "pen"}'"#);
     assert_eq!(ask(""), "[\"book\",\"jam\"]\n");
 }
 
 #[test]
-fn who_says_what_an_answer_had_overwrites_that_and_nothing_else() {
+fn a_write_with_a_context_replaces_only_the_versions_in_it() {
     let server = Server::start("siblings");
     let settled = "PUT /kv/note?at=ams";
     for (request, body) in [
@@ -390,7 +396,7 @@ fn who_says_what_an_answer_had_overwrites_that_and_nothing_else() {
 }
 
 #[test]
-fn time_passes_for_whoever_waits_and_no_longer() {
+fn time_passes_only_while_a_request_waits() {
     let server = Server::start("user-profile");
     let read = "GET /kv/user123.profile?level=quorum";
     for (request, body, seconds) in [
@@ -412,14 +418,14 @@ fn time_passes_for_whoever_waits_and_no_longer() {
 }
 
 #[test]
-fn who_has_that_version_already_is_not_told_it_again() {
+fn a_read_of_a_version_that_the_client_has_gets_304() {
     if !has_curl() {
         return;
     }
     let server = Server::start("user-profile");
     let status = |tag: &str| {
         server.answers(&format!(
-            "curl -o /dev/null -w '%{{http_code}}' -H 'If-None-Match: {tag}' 'http://{TOLD}/kv/user123.profile'"
+            "curl -o /dev/null -w '%{{http_code}}' -H 'If-None-Match: {tag}' 'http://{DOCUMENTED_ADDRESS}/kv/user123.profile'"
         ))
     };
     assert_eq!(
@@ -429,7 +435,7 @@ fn who_has_that_version_already_is_not_told_it_again() {
 }
 
 #[test]
-fn who_leaves_the_class_is_somebody_else_when_they_come_back() {
+fn a_phone_that_leaves_and_rejoins_is_a_new_client() {
     let server = Server::start("user-profile");
     let read = |phone: &str| server.ask_with("POST /class", phone, "{}").0;
     let first = server.join("ada");
@@ -474,7 +480,7 @@ fn who_leaves_the_class_is_somebody_else_when_they_come_back() {
 }
 
 #[test]
-fn who_finds_no_room_is_told_what_there_is_no_room_for() {
+fn a_request_beyond_a_limit_gets_507_and_the_limit() {
     let named =
         |letter: char, many: usize| (0..many).map(move |number| format!("{letter}{number}"));
     let clients: Vec<String> = named('c', 1_000)
@@ -505,10 +511,10 @@ fn who_finds_no_room_is_told_what_there_is_no_room_for() {
             "The class is full: 1000 take part at most",
         ),
     ] {
-        let (status, told) = server.ask(request, body);
+        let (status, response) = server.ask(request, body);
         assert!(
-            status == 507 && told.contains(why),
-            "{request}: {status} {told}"
+            status == 507 && response.contains(why),
+            "{request}: {status} {response}"
         );
     }
     assert_eq!(server.ask("POST /leave", "c7").0, 200);
@@ -522,7 +528,7 @@ fn who_finds_no_room_is_told_what_there_is_no_room_for() {
 }
 
 #[test]
-fn what_cannot_be_understood_is_answered_with_what_to_send() {
+fn a_malformed_body_is_answered_with_an_example() {
     let server = Server::start("counter");
     for (request, body, try_this) in [
         ("POST /join", "[]", r#"{\"name\": \"ada\"}"#),
@@ -549,10 +555,10 @@ fn what_cannot_be_understood_is_answered_with_what_to_send() {
         ("POST /skew", "{replica: oslo}", "{replica: oslo, by: 5s}"),
         ("POST /crash", "[]", "the name of a replica"),
     ] {
-        let (status, told) = server.ask(request, body);
+        let (status, response) = server.ask(request, body);
         assert!(
-            status == 400 && told.contains(try_this),
-            "{request} {body}: {status} {told}"
+            status == 400 && response.contains(try_this),
+            "{request} {body}: {status} {response}"
         );
         for ours in [
             "invalid type",
@@ -564,7 +570,7 @@ fn what_cannot_be_understood_is_answered_with_what_to_send() {
             "struct",
             "Never",
         ] {
-            assert!(!told.contains(ours), "{request} {body}: {told}");
+            assert!(!response.contains(ours), "{request} {body}: {response}");
         }
     }
 }

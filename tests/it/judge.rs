@@ -233,31 +233,32 @@ fn a_failed_write_that_was_read_is_named() {
     let named = "Process 0 write 7 on lines 1-2 would explain it; but that failed, which means that it did not happen, \
                  and yet it was read.";
     for consistency in ["linearizable", "sequential"] {
-        let told = ends(
+        let printed = ends(
             1,
             &["-", "--model", "register", "--consistency", consistency],
             text,
         );
-        assert!(told.contains(named), "{told}");
+        assert!(printed.contains(named), "{printed}");
     }
     // A failed write is also named if its value was written before, but not if another value was
     // read.
     let before = "2 :invoke :write 7\n2 :ok :write 7\n2 :invoke :write 8\n2 :ok :write 8\n";
-    let told = ends(
+    let printed = ends(
         1,
         &["-", "--model", "register"],
         &(before.to_owned() + text),
     );
     assert!(
-        told.contains("7 was old by then") && told.contains("Process 0 write 7 on lines 5-6 would"),
-        "{told}"
+        printed.contains("7 was old by then")
+            && printed.contains("Process 0 write 7 on lines 5-6 would"),
+        "{printed}"
     );
-    let told = ends(
+    let printed = ends(
         1,
         &["-", "--model", "register"],
         &text.replace(":read 7", ":read 9"),
     );
-    assert!(!told.contains("would explain it"), "{told}");
+    assert!(!printed.contains("would explain it"), "{printed}");
 }
 
 /// Process 0 writes x and then misses y, while process 1 writes y and then misses x. For each key
@@ -266,11 +267,14 @@ fn a_failed_write_that_was_read_is_named() {
 fn sequential_consistency_is_judged_of_all_keys_together() {
     let file = "assets/histories/two-keys.txt";
     let sequential = ["--model", "register", "--consistency", "sequential"];
-    let told = ends(1, &[&[file][..], &sequential].concat(), "");
-    assert!(told.contains("These 4 operations have no order"), "{told}");
+    let printed = ends(1, &[&[file][..], &sequential].concat(), "");
     assert!(
-        told.ends_with("violated: not sequentially consistent\n"),
-        "{told}"
+        printed.contains("These 4 operations have no order"),
+        "{printed}"
+    );
+    assert!(
+        printed.ends_with("violated: not sequentially consistent\n"),
+        "{printed}"
     );
     let text = fs::read_to_string(file).expect("a history");
     for key in ["x", "y"] {
@@ -278,8 +282,11 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
             .lines()
             .filter(|line| line.contains(&format!("{key:?}")))
             .collect();
-        let told = ends(0, &[&["-"][..], &sequential].concat(), &lines.join("\n"));
-        assert!(told.ends_with("holds: sequentially consistent\n"), "{told}");
+        let printed = ends(0, &[&["-"][..], &sequential].concat(), &lines.join("\n"));
+        assert!(
+            printed.ends_with("holds: sequentially consistent\n"),
+            "{printed}"
+        );
         ends(1, &["-", "--model", "register"], &lines.join("\n"));
     }
     // A write of unknown outcome may come after what its process did later.
@@ -319,10 +326,10 @@ fn hard(key: u32) -> String {
 #[test]
 fn a_spent_budget_is_unknown_and_says_how_to_raise_it() {
     let arguments = ["-", "--model", "cas-register", "--steps", "500"];
-    let told = ends(3, &arguments, &hard(0));
+    let printed = ends(3, &arguments, &hard(0));
     assert!(
-        told.contains("the search took its 500 steps; --steps allows more"),
-        "{told}"
+        printed.contains("the search took its 500 steps; --steps allows more"),
+        "{printed}"
     );
     let stale = [
         "assets/histories/stale-read.edn",
@@ -332,10 +339,10 @@ fn a_spent_budget_is_unknown_and_says_how_to_raise_it() {
         "sequential",
     ];
     ends(0, &stale, "");
-    let told = ends(3, &[&stale[..], &["--steps", "1"]].concat(), "");
+    let printed = ends(3, &[&stale[..], &["--steps", "1"]].concat(), "");
     assert!(
-        told.contains("the search took its 1 steps; --steps allows more"),
-        "{told}"
+        printed.contains("the search took its 1 steps; --steps allows more"),
+        "{printed}"
     );
 }
 
@@ -349,20 +356,20 @@ fn one_violated_key_ends_the_race_and_json_says_which() {
         first,
         ends(1, &["-", "--model", "cas-register", "--json"], &text)
     );
-    let told: Value = serde_json::from_str(&first).expect("JSON");
+    let printed: Value = serde_json::from_str(&first).expect("JSON");
     assert_eq!(
-        (&told["verdict"], &told["exit"]),
+        (&printed["verdict"], &printed["exit"]),
         (&Value::from("violated"), &Value::from(1))
     );
-    let verdicts: Vec<&str> = told["keys"]
+    let verdicts: Vec<&str> = printed["keys"]
         .as_array()
         .expect("keys")
         .iter()
         .filter_map(|key| key["verdict"].as_str())
         .collect();
     assert_eq!(verdicts, ["unknown", "unknown", "violated", "unknown"]);
-    assert_eq!(told["keys"][2]["key"], "\"k\"");
-    let witness = &told["keys"][2]["witness"];
+    assert_eq!(printed["keys"][2]["key"], "\"k\"");
+    let witness = &printed["keys"][2]["witness"];
     assert_eq!(witness["smallest"], true);
     assert_eq!(witness["operations"][0]["did"], "read 7");
     assert_eq!(witness["words"].as_array().map(Vec::len), Some(2));
@@ -383,13 +390,14 @@ fn many_keys_are_summed_up_and_the_violated_are_shown() {
             "[0 :invoke :read [{key} nil]][0 :ok :read [{key} {read}]]"
         );
     }
-    let told = ends(1, &["-", "--model", "register"], &text);
-    assert!(told.contains("  violated  key 77\n"), "{told}");
+    let printed = ends(1, &["-", "--model", "register"], &text);
+    assert!(printed.contains("  violated  key 77\n"), "{printed}");
     assert!(
-        told.ends_with("violated: not linearizable; of 200 keys 199 hold, 1 violated, 0 unknown\n"),
-        "{told}"
+        printed
+            .ends_with("violated: not linearizable; of 200 keys 199 hold, 1 violated, 0 unknown\n"),
+        "{printed}"
     );
-    assert!(told.lines().count() < 10, "{told}");
+    assert!(printed.lines().count() < 10, "{printed}");
 }
 
 #[test]

@@ -19,7 +19,7 @@ fn command(arguments: &[&str]) -> Command {
     command
 }
 
-fn told(mut command: Command, input: &[u8]) -> Output {
+fn converse(mut command: Command, input: &[u8]) -> Output {
     let mut child = command.spawn().expect("a program");
     // A program that refuses its arguments may exit without reading.
     let _ = child.stdin.take().expect("a pipe").write_all(input);
@@ -31,7 +31,7 @@ const LESSON: &[u8] =
 
 #[test]
 fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
-    let plain = told(command(&["--linear"]), LESSON);
+    let plain = converse(command(&["--linear"]), LESSON);
     assert_eq!((plain.status.code(), &*plain.stderr), (Some(0), &b""[..]));
     let text = String::from_utf8(plain.stdout.clone()).expect("UTF-8");
     for words in [
@@ -55,7 +55,7 @@ fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
         .env("TERM", "dumb")
         .env("LC_ALL", "C")
         .env("LAGGARD_THEME", "nonsense");
-    let other = told(other, LESSON);
+    let other = converse(other, LESSON);
     assert_eq!((other.status.code(), other.stdout), (Some(0), plain.stdout));
 }
 
@@ -95,7 +95,7 @@ fn quit_and_the_end_of_the_input_end_it_well() {
         b"status",
         b"\xff\xfe\n\x00\x1b[2J\nw\r\n",
     ] {
-        let output = told(command(&["--linear"]), input);
+        let output = converse(command(&["--linear"]), input);
         let text = String::from_utf8(output.stdout).expect("UTF-8");
         assert_eq!(
             (output.status.code(), &*output.stderr),
@@ -110,7 +110,7 @@ fn quit_and_the_end_of_the_input_end_it_well() {
 }
 
 #[test]
-fn what_makes_no_sense_without_a_screen_or_together_is_refused() {
+fn conflicting_arguments_are_refused() {
     for (arguments, words) in [
         (&["--linear", "-"][..], "standard input has the commands"),
         (&["--linear", "no-such-preset"], "no-such-preset"),
@@ -118,7 +118,7 @@ fn what_makes_no_sense_without_a_screen_or_together_is_refused() {
         (&["--linear", "--big"], "cannot be used with"),
         (&["--mouse", "--no-mouse"], "cannot be used with"),
     ] {
-        let output = told(command(arguments), b"");
+        let output = converse(command(arguments), b"");
         let message = String::from_utf8(output.stderr).expect("UTF-8");
         assert_eq!(output.status.code(), Some(2), "{message}");
         assert!(
@@ -139,7 +139,7 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
     )
     .expect("a file");
     let answers = |lines: &[u8]| {
-        let output = told(command(&["--linear", file.to_str().expect("UTF-8")]), lines);
+        let output = converse(command(&["--linear", file.to_str().expect("UTF-8")]), lines);
         assert_eq!(output.status.code(), Some(0));
         String::from_utf8(output.stdout).expect("UTF-8")
     };
@@ -158,16 +158,16 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
         ("1", "c is selected"),
         ("pick 1", "1 is selected"),
     ] {
-        let told = answers(line.as_bytes());
-        let told = told.strip_prefix(&greeting).expect("the greeting first");
-        assert!(told.contains(answer), "{line}: {told}");
+        let printed = answers(line.as_bytes());
+        let printed = printed.strip_prefix(&greeting).expect("the greeting first");
+        assert!(printed.contains(answer), "{line}: {printed}");
     }
     assert!(!answers(b"open-preset quorum").contains("are keys or commands too: pick n"));
 }
 
 #[test]
 fn an_explanation_ends_with_its_key() {
-    let output = told(
+    let output = converse(
         command(&["sessions", "--linear"]),
         b"write x key=zz\nprevious-key\nwhy 2\ntell-back\n",
     );
@@ -181,7 +181,7 @@ fn an_explanation_ends_with_its_key() {
 #[test]
 fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
     let lines = b"set loss 1\nlink-faults 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
-    let told = String::from_utf8(told(command(&["--linear"]), lines).stdout).expect("UTF-8");
+    let printed = String::from_utf8(converse(command(&["--linear"]), lines).stdout).expect("UTF-8");
     for (words, times) in [
         (
             "`1` has no unit; write `100%` or `1%`, whichever is meant",
@@ -193,16 +193,20 @@ fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
         ),
         ("loss on all links", 2),
     ] {
-        assert_eq!(told.matches(words).count(), times, "{words} in {told}");
+        assert_eq!(
+            printed.matches(words).count(),
+            times,
+            "{words} in {printed}"
+        );
     }
 }
 
 #[test]
-fn the_status_tells_every_value_that_the_replicas_keep() {
+fn the_status_lists_every_value_that_the_replicas_keep() {
     let preset = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/conflict-in-words.yaml");
     for seed in (1..=20).map(|seed: u8| seed.to_string()) {
         let arguments = ["--linear", "--seed", &seed, preset.to_str().expect("UTF-8")];
-        let output = told(command(&arguments), b"n\nwait 10s\nstatus\n");
+        let output = converse(command(&arguments), b"n\nwait 10s\nstatus\n");
         let text = String::from_utf8(output.stdout).expect("UTF-8");
         let (_, status) = text.rsplit_once("CONVERGED on x").expect("a status");
         assert!(status.contains("2 values"), "{status}");

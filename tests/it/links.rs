@@ -29,7 +29,7 @@ fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Lab
     laboratory
 }
 
-fn link_into_the_story(name: &str, seed: Seed) -> (Laboratory, String) {
+fn link_to_the_middle(name: &str, seed: Seed) -> (Laboratory, String) {
     let scenario = laggard::presets::find(name).expect("built in");
     let half = LaboratoryRequest::RunScriptTo(scenario.script.len().div_ceil(2));
     let mut shared = laboratory(scenario, seed, half);
@@ -40,7 +40,7 @@ fn link_into_the_story(name: &str, seed: Seed) -> (Laboratory, String) {
 #[test]
 fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
     for (seed, (name, _)) in (0..).map(Seed).zip(builtin_presets()) {
-        let (mut shared, link) = link_into_the_story(name, seed);
+        let (mut shared, link) = link_to_the_middle(name, seed);
         let parsed = RunLink::parse(&link).expect("a link");
         assert_eq!(
             parsed.words,
@@ -67,7 +67,7 @@ fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
 
 #[test]
 fn a_link_that_is_cut_off_never_opens_an_earlier_moment() {
-    let (_, link) = link_into_the_story("quorum", Seed(1));
+    let (_, link) = link_to_the_middle("quorum", Seed(1));
     for end in link.find("moment=").expect("a moment") + "moment=".len()..link.len() {
         let text = RunLink::parse(&link[..end]).and_then(|link| link.preset_text());
         assert_eq!(text, Err(LinkError::Damaged("moment".into())), "{end}");

@@ -237,8 +237,7 @@ fn systems_with_different_protocols_can_be_compared() {
 }
 
 #[test]
-fn a_table_over_systems_names_the_settings_that_a_system_lacks_and_redis_clients_find_their_primary()
- {
+fn a_sweep_over_systems_names_missing_settings_and_routes_redis_writes() {
     let workload = [
         "--set",
         "script=[]",

@@ -23,7 +23,7 @@ use laggard_testkit::runs;
 use rand::Rng as _;
 
 /// The maximum memory that a preset may use, in megabytes.
-const MOST_MEMORY: u64 = 300;
+const MAX_MEMORY_MB: u64 = 300;
 /// Replacement words, some of which are valid in a preset and some not.
 const POOL: &str = "0 1 2 3 4 7 64 500 1000 99999999 -1 0.5 0s 1ns 1ms 2s 10min 30d 3650d -3650d 100% 0% 50% one quorum all \
     a b c ams lon nyc oslo tokyo alice bob cart x on off ~ [] {} siblings gossip push pull settled converged none write read \
@@ -152,7 +152,7 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
                     let is_fine = matches!(new.exit, Some(0..=3)) && has_reason;
                     assert!(is_fine, "MUTANT={number} shows it\n{new:?}");
                     assert!(
-                        new.memory <= MOST_MEMORY,
+                        new.memory <= MAX_MEMORY_MB,
                         "MUTANT={number} takes {} MB",
                         new.memory
                     );

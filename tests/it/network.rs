@@ -125,8 +125,8 @@ fn status(answer: &str) -> &str {
 }
 
 #[test]
-fn who_comes_from_the_network_brings_a_code() {
-    if !is_inside("who_comes_from_the_network_brings_a_code") {
+fn a_server_on_the_network_requires_a_code() {
+    if !is_inside("a_server_on_the_network_requires_a_code") {
         return;
     }
     let server = Server::start();
@@ -189,8 +189,8 @@ fn who_comes_from_the_network_brings_a_code() {
 }
 
 #[test]
-fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
-    if !is_inside("who_asks_or_connects_too_much_is_told_and_others_are_answered") {
+fn a_flooding_address_is_refused_and_others_are_answered() {
+    if !is_inside("a_flooding_address_is_refused_and_others_are_answered") {
         return;
     }
     let server = Server::start();
@@ -252,8 +252,8 @@ fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
 }
 
 #[test]
-fn what_nobody_should_send_is_answered_and_changes_nothing() {
-    if !is_inside("what_nobody_should_send_is_answered_and_changes_nothing") {
+fn malformed_requests_get_errors_and_change_nothing() {
+    if !is_inside("malformed_requests_get_errors_and_change_nothing") {
         return;
     }
     let server = Server::start();

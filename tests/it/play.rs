@@ -190,7 +190,7 @@ fn the_search_plays_as_many_games_as_one_counts_by_hand() {
 }
 
 #[test]
-fn a_released_message_arrives_before_the_story_goes_on() {
+fn a_released_message_arrives_before_the_script_continues() {
     let scenario = preset(&small_level(&format!(
         "least: 1, {STALE}, moves: 2, allow: [hold, release]"
     )));
@@ -262,7 +262,7 @@ fn check_refuses_what_a_level_claims_wrongly() {
 }
 
 #[test]
-fn a_story_that_is_cut_off_proves_nothing() {
+fn a_run_that_is_cut_off_proves_nothing() {
     let text = small_level(&format!("least: never, {STALE}, moves: 1, allow: [drop]"))
         .replace("1s,", "3650d,");
     let results = check_level(&preset(&text));
@@ -353,7 +353,7 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
         "pause: 1s",
         "pause: 200ms, read: {by: ben, key: x}, pause: 1s",
     ));
-    let told = |position: GamePosition| {
+    let timed_answers = |position: GamePosition| {
         let timeline = position.finish().run.timeline;
         timeline
             .history()
@@ -364,10 +364,10 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
     };
     let mut position = first_position(&scenario);
     let mut turns = 0;
-    let calm = told(position.clone());
+    let calm = timed_answers(position.clone());
     while !position.offers().is_empty() {
         for offer in position.offers() {
-            assert_eq!(told(position.play(*offer)), calm, "turn {turns}");
+            assert_eq!(timed_answers(position.play(*offer)), calm, "turn {turns}");
         }
         position = position.pass();
         turns += 1;
@@ -376,7 +376,7 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
 }
 
 #[test]
-fn the_end_of_a_move_does_not_undo_a_fault_of_the_story() {
+fn the_end_of_a_move_does_not_undo_a_fault_of_the_script() {
     let play = format!("least: never, {STALE}, moves: 1, allow: [{{do: crash, at: [b], for: 3s}}]");
     let first = first_position(&preset(
         &small_level(&play).replace("pause: 1s", "pause: 1s, destroy: b, pause: 5s"),

@@ -81,7 +81,7 @@ fn every_preset_keeps_its_expectations_under_other_seeds() {
 }
 
 #[test]
-fn a_lossy_network_tells_another_story_under_every_seed() {
+fn a_lossy_network_gives_different_facts_under_another_seed() {
     let scenario = preset("lossy-network");
     assert!(go(&scenario, Seed(1)).1 != go(&scenario, Seed(2)).1);
 }

@@ -34,7 +34,7 @@ use crate::support::pty::{Pty, Terminal};
 
 const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
 /// A period over which bytes and wake-ups are counted.
-const WHILE: Duration = Duration::from_secs(2);
+const IDLE_PERIOD: Duration = Duration::from_secs(2);
 
 fn in_terminal(program: &str) -> CommandBuilder {
     let mut command = CommandBuilder::new(program);
@@ -170,7 +170,7 @@ fn a_preset_may_be_a_file_or_a_built_in_name() {
 }
 
 #[test]
-fn a_bad_preset_is_told_before_the_terminal_is_taken() {
+fn a_bad_preset_is_reported_before_the_screen_opens() {
     let folder = folder("bad");
     let file = folder.join("bad.yaml");
     fs::write(&file, "title: Bad\nclustre: {}\n").expect("a file");
@@ -312,7 +312,7 @@ fn without_motion_nothing_is_drawn_between_two_events() {
     answered(&mut pty);
     assert!(shows(&pty.look(), &["running"]), "{}", pty.look().text());
     let before = pty.look().raw().len();
-    thread::sleep(WHILE);
+    thread::sleep(IDLE_PERIOD);
     assert_eq!(pty.look().raw().len(), before);
 
     let mut pty = laggard(&["--motion", "full"]);
@@ -343,7 +343,7 @@ fn a_busy_screen_draws_at_most_thirty_frames_a_second() {
     )]
     let start = std::time::Instant::now();
     let before = frames();
-    thread::sleep(WHILE);
+    thread::sleep(IDLE_PERIOD);
     let drawn = frames() - before;
     // Allow one extra frame at each end of the period.
     let limit = start.elapsed().as_millis() as usize * 30 / 1_000 + 2;

@@ -275,7 +275,7 @@ fn the_documented_formats_are_those_of_the_program() {
 }
 
 #[test]
-fn what_a_file_cannot_say_is_asked_for() {
+fn a_missing_unit_or_series_is_asked_for() {
     let open = |name: &str, unit: &str, series| {
         Measurement::open(&samples().join(name), parse_unit(unit).ok(), series)
     };

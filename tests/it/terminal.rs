@@ -46,8 +46,11 @@ fn check_panic(key: &str, message: &str) {
     pty.wait_text(message);
     pty.assert_restored();
     // The message must come after leaving the alternate screen, so that it stays visible.
-    let told = String::from_utf8_lossy(pty.look().raw()).into_owned();
-    assert!(told.find("\x1b[?1049l") < told.find(message), "{told:?}");
+    let printed = String::from_utf8_lossy(pty.look().raw()).into_owned();
+    assert!(
+        printed.find("\x1b[?1049l") < printed.find(message),
+        "{printed:?}"
+    );
 }
 
 #[test]

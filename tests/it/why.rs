@@ -43,8 +43,8 @@ fn laggard(preset: &str, arguments: &[&str]) -> Output {
 fn why(preset: &str, what: &str) -> (String, Vec<String>) {
     let output = laggard(preset, &["--why", what, "--json"]);
     assert!(output.status.success(), "{output:?}");
-    let told: Value = serde_json::from_slice(&output.stdout).expect("JSON");
-    let list = |name: &str| told[name].as_array().expect("a list").clone();
+    let printed: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    let list = |name: &str| printed[name].as_array().expect("a list").clone();
     let sentences: Vec<String> = list("sentences")
         .iter()
         .map(|line| line.as_str().expect("text").to_owned())
@@ -77,8 +77,8 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
     let unheard = include_str!("../cases/clock-decides-unheard.yaml");
     // A hybrid clock helps only if the second writer has received a message from the first.
     for (preset, hybrid_clocks_help) in [(ahead, true), (unheard, false)] {
-        let (told, sets) = why(preset, "w2");
-        assert!(told.contains("(v3)"), "{told}");
+        let (printed, sets) = why(preset, "w2");
+        assert!(printed.contains("(v3)"), "{printed}");
         assert!(sets.contains(&"clocks=right".into()), "{sets:?}");
         assert_eq!(
             sets.contains(&"cluster.clocks=hlc".into()),
@@ -123,10 +123,10 @@ script:
   - write: {by: p, key: x, value: 1}
   - pause: 1s
 ";
-    let (told, sets) = why(preset, "b");
+    let (printed, sets) = why(preset, "b");
     assert!(
-        told.contains("What will fix it: heal the partition;"),
-        "{told}"
+        printed.contains("What will fix it: heal the partition;"),
+        "{printed}"
     );
     assert!(
         !sets.iter().any(|set| set.starts_with("levels=")),
@@ -135,7 +135,7 @@ script:
 }
 
 #[test]
-fn what_makes_no_sense_is_refused_with_what_to_try() {
+fn a_wrong_subject_or_setting_is_refused_with_a_hint() {
     let preset = "title: Plain\ncluster: {replicas: [tokyo, lima]}\ndata: {cart: 1}\n";
     for (arguments, words) in [
         (&["--why", "tokio"][..], "did you mean `tokyo`?"),
@@ -161,36 +161,39 @@ fn what_makes_no_sense_is_refused_with_what_to_try() {
 fn a_version_is_asked_for_by_the_name_that_people_see() {
     let one_key = "title: T\ndata: {x: 0}\nscript: [{write: {key: x, value: 7}}]";
     for name in ["v2", "x:v2", "w1"] {
-        let (told, _) = why(one_key, name);
-        assert!(told.starts_with("you wrote 7 (v2) to x"), "{name}: {told}");
+        let (printed, _) = why(one_key, name);
+        assert!(
+            printed.starts_with("you wrote 7 (v2) to x"),
+            "{name}: {printed}"
+        );
     }
     assert!(why(one_key, "v1").0.starts_with("0 (v1) is the initial"));
 
     // The ledger has long forgotten the first write of y, which has no initial value.
     let writes = "{write: {key: y, value: 8}}, {pause: 1s}, ".repeat(60);
     let two_keys = format!("title: T\ndata: {{x: 0}}\nscript: [{writes}]");
-    let (told, _) = why(&two_keys, "y:v1");
-    assert!(told.starts_with("you wrote 8 (v1) to y"), "{told}");
-    assert!(told.contains("8 (y:v2) replaced it"), "{told}");
+    let (printed, _) = why(&two_keys, "y:v1");
+    assert!(printed.starts_with("you wrote 8 (v1) to y"), "{printed}");
+    assert!(printed.contains("8 (y:v2) replaced it"), "{printed}");
     let refusal = laggard(&two_keys, &["--why", "v1"]).stderr;
     assert!(String::from_utf8_lossy(&refusal).contains("as in x:v1"));
 }
 
 #[test]
-fn nobody_waits_for_a_moment_after_the_end_of_the_run() {
+fn a_time_after_the_end_of_the_run_is_refused() {
     let preset = include_str!("../cases/clock-decides-unheard.yaml");
     let output = laggard(preset, &["--why", "last-read", "--at", "99999d"]);
-    let told = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(2), "{told}");
-    assert!(told.contains("the run is over at "), "{told}");
+    let printed = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(2), "{printed}");
+    assert!(printed.contains("the run is over at "), "{printed}");
 }
 
 #[test]
 fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
-    let (told, _) = why(include_str!("../cases/cancelled-wait.yaml"), "w0");
+    let (printed, _) = why(include_str!("../cases/cancelled-wait.yaml"), "w0");
     assert!(
-        told.starts_with("ann wrote sold (v1)") && !told.contains("fresh"),
-        "{told}"
+        printed.starts_with("ann wrote sold (v1)") && !printed.contains("fresh"),
+        "{printed}"
     );
     let (_, sets) = why(include_str!("../cases/dynamodb-2025.yaml"), "w3");
     assert_eq!(sets, ["if_version.slow=last"]);
@@ -210,33 +213,33 @@ fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
             .ok()
     };
     let stopped = text.lines().filter(|line| line.contains("stopped it"));
-    let mut died = 0;
+    let mut dropped = 0;
     laggard_lab::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
         let line = Narrator { timeline }.line(fact);
         if line.is_some_and(|line| line.category == EventCategory::Died) {
-            died += 1;
+            dropped += 1;
         }
     });
     (
         text.lines().count(),
         stopped.map(|line| count(line).unwrap_or(1)).sum(),
-        died,
+        dropped,
     )
 }
 
 #[test]
-fn a_background_event_that_repeats_is_told_once_and_then_counted() {
+fn a_repeated_background_event_is_printed_once_and_then_counted() {
     let preset = include_str!("../cases/cut-off-for-hours.yaml");
     let elects = preset
         .replace("cut_off: refuse", "election: members")
         .replace("3h", "20m");
     let runs = (1..=20).map(|seed| (preset, seed)).chain([(&*elects, 1)]);
     for (preset, seed) in runs {
-        let (lines, told, died) = lines_and_stopped_messages(preset, seed);
+        let (lines, printed, dropped) = lines_and_stopped_messages(preset, seed);
         assert!(
-            lines < 100 && died > 200,
-            "seed {seed}: {lines} lines for {died} messages of {preset}"
+            lines < 100 && dropped > 200,
+            "seed {seed}: {lines} lines for {dropped} messages of {preset}"
         );
-        assert_eq!(told, died, "seed {seed}: {preset}");
+        assert_eq!(printed, dropped, "seed {seed}: {preset}");
     }
 }

@@ -76,12 +76,12 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
     let story = "  - {say: Blue., claim: {replica: a, key: color, holds: blue}}\n  \
                  - {say: One., claim: {replica: a, key: size, holds: 1}}\n  \
                  - {write: {key: color, value: green}}\n";
-    let told = found(&folder, &format!("{LESSON}{story}"));
+    let printed = found(&folder, &format!("{LESSON}{story}"));
     assert!(
-        told.contains("FAILS    step 2, the claim (line 6): it is true at every moment"),
-        "{told}"
+        printed.contains("FAILS    step 2, the claim (line 6): it is true at every moment"),
+        "{printed}"
     );
-    assert!(!told.contains("step 1, the claim"), "{told}");
+    assert!(!printed.contains("step 1, the claim"), "{printed}");
     // The rule applies only to lessons.
     let other =
         format!("{LESSON}{story}").replace("lesson: {minutes: 1, predict: P, rule: R}\n", "");
@@ -90,17 +90,17 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
 }
 
 #[test]
-fn who_waits_for_what_never_comes_is_told_why_and_what_helps() {
+fn an_endless_wait_is_reported_with_its_cause_and_a_fix() {
     let folder = folder("waits-in-vain");
     let world = "title: T\ncluster: {replicas: [oslo, rome]}\nscript:\n  - isolate: rome\n  \
                  - write: {key: x, value: 1}\n  - pause: 1s\n  - heal: all\n";
-    let told = found(&folder, &format!("{world}  - until: converged\n"));
+    let printed = found(&folder, &format!("{world}  - until: converged\n"));
     for words in [
         "this would wait for ever. rome stays behind.",
         "partition 1 stopped the copy",
         "`- repair: oslo`",
     ] {
-        assert!(told.contains(words), "{told}");
+        assert!(printed.contains(words), "{printed}");
     }
     let output = laggard([
         "check",
@@ -127,16 +127,16 @@ fn a_course_uses_no_word_before_the_lesson_that_introduces_it() {
     };
     let first = lesson("first", "replica", "A quorum.");
     let second = lesson("second", "quorum", "A replica.");
-    let told = |course: [&String; 2]| {
+    let printed = |course: [&String; 2]| {
         let output = laggard(["check", course[0], course[1]]);
         (output.status.code(), out(&output))
     };
-    let (code, text) = told([&first, &second]);
+    let (code, text) = printed([&first, &second]);
     assert!(
         code == Some(1) && text.contains("first: it speaks of \"quorum\" before second"),
         "{text}"
     );
-    let (code, text) = told([&second, &first]);
+    let (code, text) = printed([&second, &first]);
     assert!(
         code == Some(1) && text.contains("second: it speaks of \"replica\" before first"),
         "{text}"

@@ -10,8 +10,8 @@ use super::{command, out, refused, succeeds};
 
 #[test]
 fn list_names_every_preset_with_its_title() {
-    let told = succeeds(&["list"]);
-    let lines: Vec<_> = told
+    let printed = succeeds(&["list"]);
+    let lines: Vec<_> = printed
         .lines()
         .filter_map(|line| line.split_once("  "))
         .collect();
@@ -25,8 +25,9 @@ fn list_names_every_preset_with_its_title() {
 #[test]
 fn list_finds_presets_by_what_they_do_and_by_every_word() {
     let names = |words: &[&str]| -> Vec<String> {
-        let told = succeeds(&[&["list"], words].concat());
-        told.lines()
+        let printed = succeeds(&[&["list"], words].concat());
+        printed
+            .lines()
             .filter_map(|line| Some(line.split_once("  ")?.0.to_owned()))
             .collect()
     };
@@ -64,7 +65,7 @@ fn list_finds_presets_by_what_they_do_and_by_every_word() {
         "siblings",
         "what is called so comes first"
     );
-    for (words, told) in [
+    for (words, printed) in [
         (
             &["partiton"][..],
             "did you mean `partition`? `laggard list` shows every preset",
@@ -76,15 +77,15 @@ fn list_finds_presets_by_what_they_do_and_by_every_word() {
         ),
     ] {
         let message = refused([&["list"], words].concat());
-        assert!(message.contains(told), "{message}");
+        assert!(message.contains(printed), "{message}");
     }
 }
 
 #[test]
 fn schema_is_json_and_the_one_that_is_shipped() {
-    let told = succeeds(&["schema"]);
-    let schema: Value = serde_json::from_str(&told).expect("JSON");
-    assert!(schema["properties"]["cluster"].is_object(), "{told}");
+    let printed = succeeds(&["schema"]);
+    let schema: Value = serde_json::from_str(&printed).expect("JSON");
+    assert!(schema["properties"]["cluster"].is_object(), "{printed}");
     let shipped =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/laggard-preset/preset.schema.json");
     if shipped.exists() {
@@ -98,7 +99,7 @@ fn schema_is_json_and_the_one_that_is_shipped() {
 }
 
 #[test]
-fn completions_know_every_verb_in_every_shell() {
+fn completions_list_the_subcommands_in_every_shell() {
     for shell in ["bash", "zsh", "fish"] {
         let script = succeeds(&["completions", shell]);
         for word in [
@@ -118,7 +119,7 @@ fn completions_know_every_verb_in_every_shell() {
 }
 
 #[test]
-fn the_manual_and_the_help_name_every_verb_and_every_exit_status() {
+fn the_manual_and_the_help_name_the_subcommands_and_exit_statuses() {
     let manual = succeeds(&["man"]);
     let help = succeeds(&["--help"]);
     assert!(

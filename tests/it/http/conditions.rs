@@ -99,7 +99,7 @@ fn a_patch_merges_only_into_the_version_that_it_names() {
 }
 
 #[test]
-fn a_patch_that_cannot_heed_a_header_writes_nothing() {
+fn a_patch_with_an_unsupported_header_writes_nothing() {
     let profile = ("PATCH /users/user123/profile", "{}");
     let count = ("PATCH /kv/likes", r#"{"increment": 1}"#);
     for (preset, (request, body), header, status) in [

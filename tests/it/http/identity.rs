@@ -54,8 +54,11 @@ fn a_secret_stays_out_of_the_history_and_ends_with_its_session() {
     let [secret, client] =
         ["laggard-session", "laggard-client"].map(|name| header(&begun, name).expect(name));
     for request in ["GET /history?format=json", "GET /state"] {
-        let told = server.ask(request, "").1;
-        assert!(told.contains(client) && !told.contains(secret), "{told}");
+        let printed = server.ask(request, "").1;
+        assert!(
+            printed.contains(client) && !printed.contains(secret),
+            "{printed}"
+        );
     }
     assert_eq!(server.ask("POST /leave", client).0, 200);
     assert_eq!(server.ask(&format!("{READ}?client={client}"), "").0, 200);

@@ -16,14 +16,14 @@ const SESSIONS: u64 = 10;
 const OPERATIONS: usize = 50;
 
 /// Picks one of `words` at random.
-fn any<'a>(lot: &mut RandomStream, words: &[&'a str]) -> &'a str {
-    words[lot.index(words.len())]
+fn any<'a>(rng: &mut RandomStream, words: &[&'a str]) -> &'a str {
+    words[rng.index(words.len())]
 }
 
 /// Randomly isolates a replica, heals the network, lets time pass, or does nothing.
-fn meddle(server: &Server, lot: &mut RandomStream) {
-    let replica = any(lot, &["oslo", "lima", "tokyo"]);
-    let (what, body) = match lot.index(10) {
+fn meddle(server: &Server, rng: &mut RandomStream) {
+    let replica = any(rng, &["oslo", "lima", "tokyo"]);
+    let (what, body) = match rng.index(10) {
         0 | 1 => ("isolate", replica),
         2 | 3 => ("heal", "all"),
         4 => ("wait", "3s"),
@@ -35,12 +35,12 @@ fn meddle(server: &Server, lot: &mut RandomStream) {
 }
 
 /// Performs one random operation, and returns its two lines of a Jepsen history.
-fn operate(server: &Server, lot: &mut RandomStream, levels: &[&str], value: usize) -> String {
-    let process = lot.index(4);
-    let at = any(lot, &["oslo", "lima", "tokyo"]);
-    let level = any(lot, levels);
+fn operate(server: &Server, rng: &mut RandomStream, levels: &[&str], value: usize) -> String {
+    let process = rng.index(4);
+    let at = any(rng, &["oslo", "lima", "tokyo"]);
+    let level = any(rng, levels);
     let place = format!("/kv/x?client=c{process}&at={at}&level={level}");
-    let writes = lot.index(3) == 0;
+    let writes = rng.index(3) == 0;
     let (status, found) = if writes {
         server.ask(&format!("PUT {place}"), &value.to_string())
     } else {
@@ -86,11 +86,11 @@ fn judged(history: &str) -> String {
 }
 
 #[test]
-fn who_sees_only_the_answers_finds_the_same_violations() {
+fn an_outside_checker_finds_the_same_violations() {
     let mut violated = 0;
     for seed in 0..SESSIONS {
         let server = Server::start("user-profile");
-        let mut lot = Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
+        let mut rng = Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
         // Half of the sessions use only quorums.
         let levels: &[&str] = if seed % 2 == 0 {
             &["quorum"]
@@ -99,8 +99,8 @@ fn who_sees_only_the_answers_finds_the_same_violations() {
         };
         let mut history = String::new();
         for value in 1..=OPERATIONS {
-            meddle(&server, &mut lot);
-            let _ = write!(history, "{}", operate(&server, &mut lot, levels, value));
+            meddle(&server, &mut rng);
+            let _ = write!(history, "{}", operate(&server, &mut rng, levels, value));
         }
         let state: Value = serde_json::from_str(&server.ask("GET /state", "").1).expect("JSON");
         let verdicts = state["verdicts"].as_array().expect("a list");

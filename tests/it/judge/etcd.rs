@@ -269,12 +269,15 @@ fn each_kind_of_request_counts_for_what_it_shows() {
 #[test]
 fn operations_of_porcupine_are_read_if_they_are_etcds() {
     for model in ["register", "cas-register", "kv"] {
-        let told = ends(
+        let printed = ends(
             0,
             &["tests/cases/porcupine-operations.json", "--model", model],
             "",
         );
-        assert!(told.contains("read as etcd; 2 operations ok"), "{told}");
+        assert!(
+            printed.contains("read as etcd; 2 operations ok"),
+            "{printed}"
+        );
     }
     let other = r#"{"ClientId": 0, "Input": {"Op": 1}, "Call": 1, "Output": {}, "Return": 2}"#;
     assert!(refused(&ARGUMENTS, other.as_bytes()).contains("only etcd's"));

@@ -26,10 +26,10 @@ fn log(operations: &str) -> String {
 #[test]
 fn a_store_that_was_not_empty_is_suspected_and_any_initial_value_clears_it() {
     let case = "tests/cases/store-was-not-empty.txt";
-    let told = ends(1, &[case, "--model", "register"], "");
+    let printed = ends(1, &[case, "--model", "register"], "");
     assert!(
-        told.contains("held 0 at the start") && told.contains("--initial any"),
-        "{told}"
+        printed.contains("held 0 at the start") && printed.contains("--initial any"),
+        "{printed}"
     );
     ends(0, &[case, "--model", "register", "--initial", "any"], "");
     for (model, operations) in [
@@ -44,8 +44,8 @@ fn a_store_that_was_not_empty_is_suspected_and_any_initial_value_clears_it() {
         ("set", "0 add 1; 0 remove 2; 1 read #{1 9}"),
         ("counter", "0 add 1; 1 read 11; 0 add 2; 1 read 13"),
     ] {
-        let told = ends(1, &["-", "--model", model], &log(operations));
-        assert!(told.contains("--initial any"), "{told}");
+        let printed = ends(1, &["-", "--model", model], &log(operations));
+        assert!(printed.contains("--initial any"), "{printed}");
         for consistency in ["linearizable", "sequential"] {
             ends(
                 0,
@@ -74,8 +74,8 @@ fn no_initial_value_excuses_a_real_violation_and_none_is_suggested() {
         ("set", "0 add 1; 0 read #{9}"),
         ("counter", "0 read 0; 0 add 1; 0 read 11"),
     ] {
-        let told = ends(1, &["-", "--model", model], &log(operations));
-        assert!(!told.contains("--initial"), "{told}");
+        let printed = ends(1, &["-", "--model", model], &log(operations));
+        assert!(!printed.contains("--initial"), "{printed}");
         for consistency in ["linearizable", "sequential"] {
             ends(
                 1,
@@ -122,8 +122,8 @@ fn a_transaction_is_refused_whatever_its_name_and_format() {
         histories.push(format!("{{:process 0 :type :ok :value {steps}}}"));
     }
     for (history, model) in histories.iter().zip(MODELS.iter().cycle()) {
-        let told = refused(&["-", "--model", model], history.as_bytes());
-        assert!(told.contains("is a transaction"), "{history}: {told}");
+        let printed = refused(&["-", "--model", model], history.as_bytes());
+        assert!(printed.contains("is a transaction"), "{history}: {printed}");
     }
     for value in ["[]", "[[1 2 3]]", "[:r 1 2]", "[[:r 1 2] 3 4]"] {
         let history = log(&format!("0 write {value}; 1 read {value}"));
@@ -149,8 +149,8 @@ fn a_counter_is_the_sum_of_its_additions() {
         (1, "0? add 2; 1? add 2; 2 read 0; 2 read 3", "have left 3"),
         (1, "0! add 1; 1 read 1", "that failed"),
     ] {
-        let told = ends(exit, &["-", "--model", "counter"], &log(operations));
-        assert!(told.contains(part), "{operations}: {told}");
+        let printed = ends(exit, &["-", "--model", "counter"], &log(operations));
+        assert!(printed.contains(part), "{operations}: {printed}");
     }
     ends(
         0,
@@ -218,14 +218,14 @@ fn the_model_that_a_refusal_names_reads_the_history() {
             .into_iter()
             .filter(|output| output.status.code() == Some(2))
         {
-            let told = String::from_utf8(output.stderr).expect("UTF-8");
-            let named = told
+            let printed = String::from_utf8(output.stderr).expect("UTF-8");
+            let named = printed
                 .split_once("`--model ")
                 .and_then(|(_, rest)| rest.split('`').next());
-            assert_eq!(named.is_some(), has_model, "{history}{told}");
+            assert_eq!(named.is_some(), has_model, "{history}{printed}");
             assert!(
                 named.is_none_or(|model| run(model).status.code() != Some(2)),
-                "{history}{told}"
+                "{history}{printed}"
             );
         }
     }

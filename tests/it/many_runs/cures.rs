@@ -78,7 +78,7 @@ fn run_with_the_same_seeds_gives_each_line_again() {
 }
 
 #[test]
-fn what_cures_comes_first_and_the_cheaper_cure_before_the_dearer() {
+fn effective_cures_come_first_and_cheaper_ones_before_costlier_ones() {
     let lines = cure_lines("postgres-saved-profile", "1..50");
     let place = |setting: &str| {
         lines
@@ -104,7 +104,7 @@ fn what_cures_comes_first_and_the_cheaper_cure_before_the_dearer() {
 }
 
 #[test]
-fn a_gain_that_costs_the_story_or_another_anomaly_is_no_cure() {
+fn a_change_that_breaks_the_script_or_trades_anomalies_is_no_cure() {
     let heading_of = |preset: &str, words: &str| {
         let text = printed(&[&["cures", preset, "--seeds", "1..32"]]);
         let group = text

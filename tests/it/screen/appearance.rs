@@ -131,7 +131,7 @@ fn an_answer_after_the_first_key_changes_nothing_and_is_no_key() {
 }
 
 #[test]
-fn whoever_names_a_theme_or_a_background_is_not_asked() {
+fn the_terminal_is_not_queried_if_a_theme_or_background_is_set() {
     let mut command = with(&[]);
     command.env("COLORFGBG", "0;15");
     let mut pty = start(command, 80, 24);

@@ -99,13 +99,14 @@ fn is_inside(test: &str) -> bool {
         "--nocapture",
     ]);
     let run = again.env(INSIDE, "1").output().expect("a test");
-    let told = String::from_utf8_lossy(&run.stderr);
-    told.lines()
+    let printed = String::from_utf8_lossy(&run.stderr);
+    printed
+        .lines()
         .filter_map(|line| line.strip_prefix("skipped: "))
         .for_each(skip);
     assert!(
         run.status.success(),
-        "{}{told}",
+        "{}{printed}",
         String::from_utf8_lossy(&run.stdout)
     );
     false
@@ -134,7 +135,7 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     );
     phone.open(&address);
     joins_and_reads(&mut phone, &screen);
-    takes_part_in_the_story(&mut phone, &mut screen);
+    takes_part_in_the_script(&mut phone, &mut screen);
     votes(&mut phone, &mut screen);
 
     phone.lose_network(&json!(true));
@@ -256,7 +257,7 @@ fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
 
 /// The script restarts and writes green in Oslo. The phone writes its own key and reads the
 /// script's key.
-fn takes_part_in_the_story(phone: &mut Browser, screen: &mut Pty) {
+fn takes_part_in_the_script(phone: &mut Browser, screen: &mut Pty) {
     screen.send("n");
     phone.wait_text("your own key: @Ada");
     phone.press("red");
@@ -279,10 +280,10 @@ fn votes(phone: &mut Browser, screen: &mut Pty) {
     phone.press("blue");
     phone.wait_text("You said: blue. You can still change it.");
     screen.wait_text("1 of 1 phones have voted");
-    let told = phone.run("document.body.innerText").to_string();
+    let printed = phone.run("document.body.innerText").to_string();
     assert!(
-        !told.contains("was"),
-        "before the answer nothing is told: {told}"
+        !printed.contains("was"),
+        "before the answer nothing is told: {printed}"
     );
     screen.send("\r");
     phone.wait_text("It was: ");

@@ -30,7 +30,7 @@ fn files(folder: &Path) -> Vec<String> {
 }
 
 /// Checks that `warning` stays after other keys, and dismisses it with Esc.
-fn heed(pty: &mut Pty, warning: &str) {
+fn dismiss_warning(pty: &mut Pty, warning: &str) {
     pty.wait_text(warning);
     answered(pty);
     // A refusal covers the warning until the next key.
@@ -43,34 +43,34 @@ fn heed(pty: &mut Pty, warning: &str) {
 }
 
 #[test]
-fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
+fn a_failed_save_warns_until_dismissed_and_leaves_no_file() {
     let folder = folder("full-disk");
     let mut pty = with_little_room(&folder, 0);
     pty.send(" :save\r");
-    heed(
+    dismiss_warning(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color.yaml)",
     );
     pty.send(":screenshot\r");
-    heed(
+    dismiss_warning(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color-",
     );
     pty.send(":record\r");
-    heed(
+    dismiss_warning(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color.cast)",
     );
     pty.send("w");
-    heed(
+    dismiss_warning(
         &mut pty,
         "a kill would lose the last commands: file size limit reached",
     );
     // The journal's warning is not repeated, and each of the two new warnings is dismissed
     // separately.
     pty.send("w:save\r:screenshot\r");
-    heed(&mut pty, "(laggard-favorite-color.yaml)");
-    heed(
+    dismiss_warning(&mut pty, "(laggard-favorite-color.yaml)");
+    dismiss_warning(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color-",
     );
@@ -85,13 +85,13 @@ fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
 }
 
 #[test]
-fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
+fn a_recording_ended_by_a_full_disk_has_only_whole_frames() {
     let folder = folder("full-disk-recording");
     let mut pty = with_little_room(&folder, 32);
     pty.send(":record\r");
     pty.wait_text("recording laggard-favorite-color.cast");
     pty.send(":slower\r:slower\r:slower\r:slower\rw");
-    heed(
+    dismiss_warning(
         &mut pty,
         "the recording ended: file size limit reached (laggard-fav",
     );

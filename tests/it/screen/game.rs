@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, thread};
 
-use crate::screen::{LAGGARD, Pty, WHILE, folder, in_a_shell_ready, served::request, with};
+use crate::screen::{IDLE_PERIOD, LAGGARD, Pty, folder, in_a_shell_ready, served::request, with};
 
 const DOWN: &str = "\x1b[B";
 
@@ -121,9 +121,9 @@ fn a_held_win_writes_nothing() {
     let mut pty = play(&["1"], &folder("game-idle"));
     win_first_level(&mut pty);
     pty.wait_text("q quit");
-    thread::sleep(WHILE / 10);
+    thread::sleep(IDLE_PERIOD / 10);
     let before = pty.look().raw().len();
-    thread::sleep(WHILE);
+    thread::sleep(IDLE_PERIOD);
     assert_eq!(pty.look().raw().len(), before);
 }
 

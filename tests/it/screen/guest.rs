@@ -11,7 +11,7 @@ use std::{
 use rustix::process::Signal;
 
 use crate::screen::{
-    LAGGARD, Pty, Terminal, WHILE, answered, folder, in_a_shell, laggard, shows, start, with,
+    IDLE_PERIOD, LAGGARD, Pty, Terminal, answered, folder, in_a_shell, laggard, shows, start, with,
 };
 
 fn check_key_quits(key: &str) {
@@ -82,7 +82,7 @@ fn every_other_deadly_signal_gives_the_terminal_back_too() {
 }
 
 #[test]
-fn a_terminal_that_cannot_draw_is_told_of_plain_lines_and_not_touched() {
+fn a_dumb_terminal_gets_advice_and_no_escape_sequence() {
     for (terminal, why) in [
         (Some("dumb"), "(TERM=dumb)"),
         (Some(""), "TERM does not say"),
@@ -96,12 +96,12 @@ fn a_terminal_that_cannot_draw_is_told_of_plain_lines_and_not_touched() {
         }
         let pty = Pty::start(command, 80, 24);
         assert_eq!(pty.wait_exit(), 2);
-        let told = String::from_utf8_lossy(pty.look().raw()).into_owned();
+        let printed = String::from_utf8_lossy(pty.look().raw()).into_owned();
         assert!(
-            told.contains(why) && told.contains("`laggard --linear [PRESET]`"),
-            "{told}"
+            printed.contains(why) && printed.contains("`laggard --linear [PRESET]`"),
+            "{printed}"
         );
-        assert!(!told.contains('\x1b'), "{told:?}");
+        assert!(!printed.contains('\x1b'), "{printed:?}");
     }
     // Without `TERM`, `COLORTERM` is enough to show that the terminal can draw.
     let mut command = with(&[]);
@@ -173,8 +173,8 @@ fn a_program_stopped_from_outside_repaints_when_continued() {
 #[test]
 fn a_hung_up_terminal_ends_the_program() {
     let pty = in_a_shell(&format!("sh -c 'echo pid $$.; exec \"$0\"' '{LAGGARD}'"));
-    let told = String::from_utf8_lossy(pty.look().raw()).into_owned();
-    let pids = told
+    let printed = String::from_utf8_lossy(pty.look().raw()).into_owned();
+    let pids = printed
         .split("pid ")
         .filter_map(|after| after.split('.').next()?.parse::<i32>().ok());
     let pid = pids.last().expect("a process");
@@ -210,7 +210,7 @@ fn without_a_terminal_the_program_names_run_and_ends_with_2() {
 }
 
 #[test]
-fn every_picture_is_wrapped_in_synchronized_output() {
+fn every_frame_is_wrapped_in_synchronized_output() {
     let mut pty = laggard(&[]);
     pty.send(":faster\r:faster\r:faster\r:faster\rw");
     pty.wait("agreement", |terminal| shows(terminal, &["converged"]));
@@ -233,7 +233,7 @@ fn check_idle(pty: &Pty) {
     #[cfg(target_os = "linux")]
     let wakes = at_rest(pty);
     let bytes = pty.look().raw().len();
-    thread::sleep(WHILE);
+    thread::sleep(IDLE_PERIOD);
     assert_eq!(pty.look().raw().len(), bytes);
     #[cfg(target_os = "linux")]
     assert_eq!(context_switches(pty), wakes);
@@ -290,7 +290,7 @@ fn at_rest(pty: &Pty) -> u64 {
 }
 
 #[test]
-fn who_waits_long_for_a_verdict_is_told_that_something_goes_on() {
+fn a_long_check_says_that_it_is_still_running() {
     let folder = folder("long-check");
     // This takes at least a minute, even on a fast machine.
     let preset = "title: Busy\ncluster: {replicas: 1000}\nworkload: {rate: 10000/s, reads: 0%}\n\

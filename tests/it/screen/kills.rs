@@ -171,7 +171,7 @@ fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
 }
 
 #[test]
-fn names_votes_own_keys_and_the_story_come_back() {
+fn names_votes_own_keys_and_the_script_survive_a_kill() {
     let folder = folder("kills-class");
     let address = free_address(3);
     let mut pty = start(command(&folder, &address, ""), 120, 36);

@@ -9,7 +9,7 @@ use laggard_testkit::runs;
 use crate::screen::{Pty, answered, folder, laggard, shows, start, with};
 
 #[test]
-fn a_terminal_too_small_is_told_the_size_needed_and_shows_the_grid_once_it_has_it() {
+fn a_small_terminal_shows_the_size_needed_until_it_is_enlarged() {
     let pty = Pty::start(with(&[]), 20, 5);
     pty.wait_text("laggard needs 60x18");
     pty.resize(80, 24);
@@ -24,7 +24,7 @@ fn a_terminal_too_small_is_told_the_size_needed_and_shows_the_grid_once_it_has_i
 }
 
 #[test]
-fn a_resize_storm_ends_with_a_picture_of_the_last_size() {
+fn a_resize_storm_ends_with_a_frame_of_the_last_size() {
     let mut pty = laggard(&[]);
     pty.send("w");
     for step in 0..200_u16 {
@@ -216,7 +216,7 @@ fn a_paste_arrives_whole_where_one_types() {
 }
 
 #[test]
-fn what_only_looks_like_the_beginning_of_a_sequence_takes_no_key_away() {
+fn a_partial_escape_sequence_swallows_no_key() {
     let mut pty = laggard(&[]);
     for beginning in ["\x1b[<", "\x1b[", "\x1bO", "\x1b[<0;5"] {
         pty.send(beginning);

@@ -5,7 +5,7 @@ use std::fs;
 use super::*;
 
 #[test]
-fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_over() {
+fn screenshots_and_recordings_are_saved_without_overwriting() {
     let folder = folder("pictures");
     let mut command = with(&[]);
     command.cwd(&folder);

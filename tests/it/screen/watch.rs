@@ -63,7 +63,7 @@ fn each_save_shows_the_edited_sentence_and_a_mistake_stays_until_it_is_gone() {
 }
 
 #[test]
-fn a_command_that_makes_no_sense_any_more_is_told_and_its_journal_stays() {
+fn a_command_that_no_longer_applies_is_reported_and_its_journal_stays() {
     let folder = folder("watch-by-hand");
     let save = |replicas: &str| {
         let text = format!(

@@ -19,20 +19,20 @@ const FREE: ChangeResult = ChangeResult::Prevented(ChangeCost {
     reads_at_primary: 0,
 });
 
-fn about_first(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult {
-    let anomaly = line
+fn about_first(kind: AnomalyKind, timeline: &mut Timeline) -> DiagnosisResult {
+    let anomaly = timeline
         .ledger()
         .anomalies()
         .iter()
         .find(|anomaly| anomaly.kind == kind)
         .cloned();
-    let anomaly = anomaly.unwrap_or_else(|| panic!("no {kind:?} under {:?}", line.seed()));
-    line.seek(anomaly.at);
-    Diagnosis::new(line, &DiagnosisSubject::Anomaly(anomaly)).finish()
+    let anomaly = anomaly.unwrap_or_else(|| panic!("no {kind:?} under {:?}", timeline.seed()));
+    timeline.seek(anomaly.at);
+    Diagnosis::new(timeline, &DiagnosisSubject::Anomaly(anomaly)).finish()
 }
 
-fn about_replica(node: u16, line: &Timeline) -> DiagnosisResult {
-    Diagnosis::new(line, &DiagnosisSubject::Replica(NodeId(node), KeyId(0))).finish()
+fn about_replica(node: u16, timeline: &Timeline) -> DiagnosisResult {
+    Diagnosis::new(timeline, &DiagnosisSubject::Replica(NodeId(node), KeyId(0))).finish()
 }
 
 fn commands(findings: &DiagnosisResult) -> &[Command] {
@@ -83,8 +83,8 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
     for (preset, settings) in cases {
         let loses = |run: &Timeline| run.ledger().lost_writes(run.simulation()) > 0;
         let mut helped = 0;
-        for mut line in runs(preset).filter(loses) {
-            let findings = about_first(AnomalyKind::LostWrite, &mut line);
+        for mut timeline in runs(preset).filter(loses) {
+            let findings = about_first(AnomalyKind::LostWrite, &mut timeline);
             if settings
                 .iter()
                 .all(|setting| result_of(&findings, setting) == Some(FREE))
@@ -96,12 +96,12 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
                 .iter()
                 .filter(|tried| tried.result != ChangeResult::Refused)
             {
-                let is_lost = loses(&run_with(&line, &tried.change));
+                let is_lost = loses(&run_with(&timeline, &tried.change));
                 assert_eq!(
                     is_lost,
                     tried.result == ChangeResult::Same,
                     "{tried:?}, {:?}: {preset}",
-                    line.seed()
+                    timeline.seed()
                 );
             }
         }
@@ -116,8 +116,8 @@ fn a_replica_that_is_cut_off_could_have_refused_the_stale_read() {
         .replace("cut_off: refuse", "")
         .replace("3h", "70s");
     let preset = preset.replacen("  - read: {by: web, key: stock}\n", "", 1);
-    for mut line in runs(&preset) {
-        let findings = about_first(AnomalyKind::StaleRead, &mut line);
+    for mut timeline in runs(&preset) {
+        let findings = about_first(AnomalyKind::StaleRead, &mut timeline);
         assert_eq!(
             result_of(&findings, "cut_off=refuse"),
             Some(ChangeResult::Refused),
@@ -130,8 +130,8 @@ fn a_replica_that_is_cut_off_could_have_refused_the_stale_read() {
 fn a_setting_that_answers_a_failed_read_has_prevented_the_failure() {
     let preset = "title: T\ncluster: {replication: {leaderless: {read: quorum}}}\ndata: {x: 0}\n\
                   script: [{isolate: a}, {read: {key: x}}]";
-    for mut line in runs(preset) {
-        let findings = about_first(AnomalyKind::Unavailable, &mut line);
+    for mut timeline in runs(preset) {
+        let findings = about_first(AnomalyKind::Unavailable, &mut timeline);
         assert_eq!(result_of(&findings, "levels=one"), Some(FREE));
         assert_eq!(result_of(&findings, "levels=all"), Some(ChangeResult::Same));
     }
@@ -140,9 +140,9 @@ fn a_setting_that_answers_a_failed_read_has_prevented_the_failure() {
 #[test]
 fn without_a_primary_the_replica_with_the_longest_log_is_to_be_promoted() {
     let (preset, _) = WRONG_SUCCESSOR.split_once("  - crash").expect("a crash");
-    for line in runs(&format!("{preset}  - destroy: a\n  - pause: 1s\n")) {
+    for timeline in runs(&format!("{preset}  - destroy: a\n  - pause: 1s\n")) {
         assert_eq!(
-            commands(&about_replica(2, &line)),
+            commands(&about_replica(2, &timeline)),
             [Command::Promote(NodeId(1), PromotionMethod::Hand)]
         );
     }
@@ -156,9 +156,9 @@ fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_w
         "{conflicts: siblings}",
         "{replication: {leaderless: {anti_entropy: {every: 1s}}}}",
     ] {
-        for line in runs(&format!("{preset}cluster: {cluster}\n")) {
+        for timeline in runs(&format!("{preset}cluster: {cluster}\n")) {
             for node in 0..3 {
-                let findings = about_replica(node, &line);
+                let findings = about_replica(node, &timeline);
                 assert!(findings.conflict_with.is_some(), "{cluster}: {findings:#?}");
                 assert_eq!(commands(&findings)[0], Command::Heal(HealTarget::All));
                 assert_eq!(preventions(&findings).count(), 0, "{findings:#?}");
@@ -175,9 +175,9 @@ fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_w
 #[test]
 fn a_write_that_waits_for_all_replicas_prevents_the_conflict_with_its_clients_next_one() {
     let preset = "title: T\nscript: [{write: {key: x, value: 1}}, {write: {key: x, value: 2, at: b, context: none}}]";
-    for mut line in runs(preset) {
-        line.seek_time(laggard_sim::SimTime::ZERO);
-        let findings = about_replica(1, &line);
+    for mut timeline in runs(preset) {
+        timeline.seek_time(laggard_sim::SimTime::ZERO);
+        let findings = about_replica(1, &timeline);
         assert!(
             findings.conflict_with.is_some()
                 && matches!(findings.repair, Some(RepairPlan::ByItself(_)))
@@ -191,15 +191,15 @@ fn a_write_that_waits_for_all_replicas_prevents_the_conflict_with_its_clients_ne
 
 #[test]
 fn a_replica_that_a_raised_n_added_is_repaired_by_hand() {
-    for line in runs(include_str!("../../cases/more-copies-live.yaml")) {
-        let simulation = line.simulation();
+    for timeline in runs(include_str!("../../cases/more-copies-live.yaml")) {
+        let simulation = timeline.simulation();
         let empty = simulation
             .node_ids()
             .filter(|node| simulation.held(*node, KeyId(0)).is_empty());
         let empty: Vec<NodeId> = empty.collect();
         assert_eq!(empty.len(), 2);
         for node in empty {
-            let findings = about_replica(node.0, &line);
+            let findings = about_replica(node.0, &timeline);
             assert_eq!(commands(&findings), [Command::Repair(Some(node))]);
             assert_eq!(result_of(&findings, ".n=3"), Some(FREE), "{findings:#?}");
         }
@@ -236,8 +236,8 @@ fn a_setting_is_tried_for_the_whole_run_although_the_script_changes_it() {
             "title: T\ncluster: {{replication: {{{protocol}}}}}\nnetwork: {{latency: 50ms}}\ndata: {{x: 0}}\n\
              script: [{{set: {{{set}}}}}, {steps}, {{read: {{key: x, at: c}}}}]"
         );
-        for mut line in runs(&preset) {
-            let findings = about_first(AnomalyKind::StaleRead, &mut line);
+        for mut timeline in runs(&preset) {
+            let findings = about_first(AnomalyKind::StaleRead, &mut timeline);
             assert_eq!(
                 result_of(&findings, setting),
                 Some(FREE),
@@ -245,7 +245,7 @@ fn a_setting_is_tried_for_the_whole_run_although_the_script_changes_it() {
             );
             for change in preventions(&findings) {
                 assert_eq!(
-                    run_with(&line, change).ledger().tally.stale_reads,
+                    run_with(&timeline, change).ledger().tally.stale_reads,
                     0,
                     "{change:?}"
                 );

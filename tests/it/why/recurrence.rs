@@ -19,8 +19,8 @@ use laggard_sim::{
 
 use crate::why::support::{runs, scenario};
 
-fn survey(line: &Timeline, anomaly: &Anomaly, slice: usize) -> RecurrenceCurve {
-    let mut survey = RecurrenceSurvey::new(line, anomaly).expect("the line is complete");
+fn survey(timeline: &Timeline, anomaly: &Anomaly, slice: usize) -> RecurrenceCurve {
+    let mut survey = RecurrenceSurvey::new(timeline, anomaly).expect("the line is complete");
     while !survey.is_over() {
         survey.advance(slice);
     }
@@ -29,9 +29,13 @@ fn survey(line: &Timeline, anomaly: &Anomaly, slice: usize) -> RecurrenceCurve {
 
 /// The first runs that have an anomaly, each with the curve of its last one.
 fn curves(preset: &str) -> Vec<(Timeline, RecurrenceCurve)> {
-    let with_curve = |line: Timeline| {
-        let curve = survey(&line, line.ledger().anomalies().iter().next_back()?, 10_000);
-        Some((line, curve))
+    let with_curve = |timeline: Timeline| {
+        let curve = survey(
+            &timeline,
+            timeline.ledger().anomalies().iter().next_back()?,
+            10_000,
+        );
+        Some((timeline, curve))
     };
     let curves: Vec<_> = runs(preset).filter_map(with_curve).take(3).collect();
     assert_eq!(curves.len(), 3);
@@ -66,15 +70,15 @@ fn the_turning_point_is_the_step_that_sent_the_deciding_message() {
         ("{latency: 10ms, loss: 30%}", 30),
         ("{latency: {uniform: {min: 1s, max: 3s}}}", 50),
     ] {
-        for (line, curve) in curves(&one_message(network)) {
-            let missed = line
+        for (timeline, curve) in curves(&one_message(network)) {
+            let missed = timeline
                 .ledger()
                 .anomalies()
                 .iter()
                 .next_back()
                 .and_then(|anomaly| anomaly.write);
             let sends = |kind: &EventKind| matches!(kind, EventKind::Sent { carries, .. } | EventKind::Dropped { carries, .. } if *carries == missed);
-            let sent = line
+            let sent = timeline
                 .journal()
                 .facts()
                 .find(|fact| sends(&fact.kind))
@@ -92,19 +96,19 @@ fn the_turning_point_is_the_step_that_sent_the_deciding_message() {
                     "{network}: {moment:?}"
                 );
             }
-            let anomaly = line
+            let anomaly = timeline
                 .ledger()
                 .anomalies()
                 .iter()
                 .next_back()
                 .expect("an anomaly");
-            assert_eq!(survey(&line, anomaly, 7), curve, "in other slices");
+            assert_eq!(survey(&timeline, anomaly, 7), curve, "in other slices");
         }
     }
 }
 
 #[test]
-fn luck_that_cannot_change_the_anomaly_makes_no_turning_point() {
+fn randomness_that_cannot_change_the_anomaly_makes_no_turning_point() {
     for (_, curve) in curves(&one_message(
         "{latency: {uniform: {min: 3s, max: 9s}}, loss: 30%}",
     )) {
@@ -120,7 +124,7 @@ fn luck_that_cannot_change_the_anomaly_makes_no_turning_point() {
 }
 
 #[test]
-fn the_phase_of_a_timer_is_luck_too() {
+fn the_phase_of_a_timer_depends_on_the_seed_too() {
     let preset = "
 title: Gossip may come in time
 cluster: {replicas: [a, b], replication: {leaderless: {n: 2, write: one, read: one, anti_entropy: {every: 10s, style: push_pull}}}}
@@ -154,33 +158,34 @@ data: {x: 0}
 script:
   - {at: 10s, write: {by: ann, key: x, value: 1}}
 ";
-    let mut line = Timeline::new(scenario(preset), Seed(1));
-    let give = |line: &mut Timeline, command| {
-        line.apply(command, CommandSource::Program)
+    let mut timeline = Timeline::new(scenario(preset), Seed(1));
+    let give = |timeline: &mut Timeline, command| {
+        timeline
+            .apply(command, CommandSource::Program)
             .expect("possible");
     };
     let write = runs(preset).next().expect("a run").log()[0].clone();
-    line.advance_to(write.at.at);
-    give(&mut line, write.command);
-    let id = line
+    timeline.advance_to(write.at.at);
+    give(&mut timeline, write.command);
+    let id = timeline
         .simulation()
         .messages()
         .find(|it| !it.kind.is_gossip())
         .expect("the write")
         .id;
     give(
-        &mut line,
+        &mut timeline,
         Command::Message {
             id,
             fault: MessageFault::Drop,
         },
     );
-    line.advance_to(write.at.at + SimDuration::millis(2_001));
+    timeline.advance_to(write.at.at + SimDuration::millis(2_001));
     let client = ClientId(1);
     let key = KeyId(0);
     let action = KeyOperation::Read;
     give(
-        &mut line,
+        &mut timeline,
         Command::Submit(ClientOperation {
             client,
             node: None,
@@ -191,8 +196,9 @@ script:
         }),
     );
     let curve = survey(
-        &line,
-        line.ledger()
+        &timeline,
+        timeline
+            .ledger()
             .anomalies()
             .iter()
             .next()
@@ -206,7 +212,7 @@ script:
 }
 
 #[test]
-fn a_script_waits_for_its_condition_also_with_other_luck() {
+fn a_script_waits_for_its_condition_under_new_seeds_too() {
     let preset = "
 title: The read follows the second copy, whenever that comes
 cluster: {replicas: [a, b, c], replication: {leaderless: {n: 3, write: one, read: one, anti_entropy: off}}}
@@ -226,12 +232,12 @@ script:
 }
 
 #[test]
-fn an_anomaly_of_each_preset_returns_with_its_own_luck_and_always_from_its_own_moment() {
+fn an_anomaly_of_each_preset_recurs_under_its_own_seed_and_from_its_own_moment() {
     let mut count = 0;
     for (name, _) in builtin_presets() {
         let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
-        let line = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
-        let anomalies = line.ledger().anomalies();
+        let timeline = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
+        let anomalies = timeline.ledger().anomalies();
         let firsts = AnomalyKind::ALL
             .into_iter()
             .filter_map(|kind| anomalies.of(kind))
@@ -239,7 +245,7 @@ fn an_anomaly_of_each_preset_returns_with_its_own_luck_and_always_from_its_own_m
         let Some(anomaly) = firsts.filter(|it| it.at.step < 150).max_by_key(|it| it.at) else {
             continue;
         };
-        let curve = survey(&line, anomaly, 10_000);
+        let curve = survey(&timeline, anomaly, 10_000);
         assert_ne!(curve.finding(), RecurrenceFinding::Unrepeatable, "{name}");
         let own = curve
             .moments

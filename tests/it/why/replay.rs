@@ -114,7 +114,7 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
 }
 
 #[test]
-fn a_command_that_still_waits_beside_the_line_is_counted() {
+fn a_command_that_still_waits_in_the_comparison_is_counted() {
     let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
     let mut laboratory = played(
         &scenario(include_str!("../../cases/replica-cure.yaml")),

@@ -35,8 +35,8 @@ script:
     )
 }
 
-fn about_last_anomaly(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult {
-    let anomaly = line
+fn about_last_anomaly(kind: AnomalyKind, timeline: &mut Timeline) -> DiagnosisResult {
+    let anomaly = timeline
         .ledger()
         .anomalies()
         .iter()
@@ -44,8 +44,8 @@ fn about_last_anomaly(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult
         .find(|it| it.kind == kind)
         .cloned()
         .expect("an anomaly");
-    line.seek(anomaly.at);
-    Diagnosis::new(line, &DiagnosisSubject::Anomaly(anomaly)).finish()
+    timeline.seek(anomaly.at);
+    Diagnosis::new(timeline, &DiagnosisSubject::Anomaly(anomaly)).finish()
 }
 
 fn cost_of(findings: &DiagnosisResult, setting: &str) -> ChangeCost {
@@ -61,8 +61,8 @@ fn each_cure_of_the_saved_profile_has_its_own_price() {
         took.is_some_and(|it| (millis..millis + 5).contains(&(it.0 / 1_000_000)))
     };
     for system in ["postgres", "mariadb"] {
-        for mut line in runs(&saved_profile(system)).take(3) {
-            let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut line);
+        for mut timeline in runs(&saved_profile(system)).take(3) {
+            let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut timeline);
             let only_load = ChangeCost {
                 reads_at_primary: 1,
                 ..ChangeCost::default()
@@ -88,7 +88,7 @@ fn each_cure_of_the_saved_profile_has_its_own_price() {
             }
             for change in preventions(&findings) {
                 assert_eq!(
-                    run_with(&line, change).ledger().tally.stale_reads,
+                    run_with(&timeline, change).ledger().tally.stale_reads,
                     0,
                     "{change:?}"
                 );
@@ -98,12 +98,17 @@ fn each_cure_of_the_saved_profile_has_its_own_price() {
 }
 
 #[test]
-fn a_received_write_waits_to_be_applied_and_is_not_on_its_way() {
-    let mut line = runs(&saved_profile("postgres")).next().expect("a run");
-    about_last_anomaly(AnomalyKind::StaleRead, &mut line);
-    let trace = explain(NodeId(1), KeyId(0), line.simulation(), line.ledger())
-        .traces
-        .remove(0);
+fn a_received_write_waits_to_be_applied_and_is_not_in_flight() {
+    let mut timeline = runs(&saved_profile("postgres")).next().expect("a run");
+    about_last_anomaly(AnomalyKind::StaleRead, &mut timeline);
+    let trace = explain(
+        NodeId(1),
+        KeyId(0),
+        timeline.simulation(),
+        timeline.ledger(),
+    )
+    .traces
+    .remove(0);
     assert!(
         trace.in_flight.is_empty() && trace.waits_for.is_some(),
         "{trace:?}"
@@ -124,10 +129,10 @@ script:
   - {read: {by: ann, key: price}, after: 100ms}
   - read: {by: ann, key: price}
 ";
-    let mut line = runs(preset).next().expect("a run");
+    let mut timeline = runs(preset).next().expect("a run");
     let kind = AnomalyKind::Broken(laggard_sim::action::SessionGuarantee::MonotonicReads);
     assert_eq!(
-        cost_of(&about_last_anomaly(kind, &mut line), "route=sticky"),
+        cost_of(&about_last_anomaly(kind, &mut timeline), "route=sticky"),
         ChangeCost::default()
     );
 }
@@ -158,8 +163,8 @@ fn the_mildest_order_that_helps_a_standby_is_found() {
               clients: [{{name: web, route: random}}], script: [{steps}, {{write: {{key: x, value: 1}}}}, {{pause: 1s}}]}}",
             if system.is_empty() { "postgres" } else { system }
         );
-        let line = runs(&preset).next().expect("a run");
-        let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
+        let timeline = runs(&preset).next().expect("a run");
+        let repair = Diagnosis::new(&timeline, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
             .finish()
             .repair;
         let Some(RepairPlan::Commands(commands, _)) = &repair else {
@@ -212,16 +217,27 @@ script:
   - {heal: all, after: 90s}
   - {read: {at: db2, key: x}, after: 60s}
 ";
-    for mut line in runs(preset).take(3) {
-        assert_eq!(line.ledger().stranded_writes(line.simulation()).len(), 1);
-        let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut line);
+    for mut timeline in runs(preset).take(3) {
+        assert_eq!(
+            timeline
+                .ledger()
+                .stranded_writes(timeline.simulation())
+                .len(),
+            1
+        );
+        let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut timeline);
         assert_eq!(
             result_of(&findings, "use_pg_rewind=true"),
             Some(ChangeResult::Same)
         );
     }
-    let line = runs(&saved_profile("postgres")).next().expect("a run");
-    assert!(line.ledger().stranded_writes(line.simulation()).is_empty());
+    let timeline = runs(&saved_profile("postgres")).next().expect("a run");
+    assert!(
+        timeline
+            .ledger()
+            .stranded_writes(timeline.simulation())
+            .is_empty()
+    );
 }
 
 fn run_of(system: &str, section: &str, rest: &str) -> Timeline {
@@ -241,10 +257,10 @@ fn every_write_that_a_primary_takes_away_is_rolled_back() {
     );
     let overwritten = format!("{writes}, {{write: {{at: db1, key: x, value: 3}}}}");
     for (system, steps) in [("postgres", rewound), ("mariadb", overwritten)] {
-        let line = run_of(system, "", &format!("script: [{steps}, {{pause: 5s}}]"));
-        let reasons: Vec<_> = line
+        let timeline = run_of(system, "", &format!("script: [{steps}, {{pause: 5s}}]"));
+        let reasons: Vec<_> = timeline
             .ledger()
-            .losses(line.simulation())
+            .losses(timeline.simulation())
             .iter()
             .map(|loss| loss.reason)
             .collect();
@@ -254,22 +270,25 @@ fn every_write_that_a_primary_takes_away_is_rolled_back() {
 
 #[test]
 fn neither_a_workload_nor_a_redirection_writes_at_a_replica() {
-    let line = run_of(
+    let timeline = run_of(
         "mariadb",
         "",
         "workload: {rate: 10/s, stop: 5s}, script: [{pause: 6s}]",
     );
-    assert!(line.ledger().tally.writes > 5 && line.simulation().converged());
+    assert!(timeline.ledger().tally.writes > 5 && timeline.simulation().converged());
     let client =
         "{name: web, route: random, guarantees: [monotonic_writes], when_unable: redirect}";
     let steps = "{isolate: db3}, {write: {key: x, value: 1}}, {promote: db3}, {write: {key: x, value: 2}, after: 1s}";
-    let line = run_of(
+    let timeline = run_of(
         "mariadb",
         "",
         &format!("clients: [{client}], script: [{steps}]"),
     );
     assert_eq!(
-        (line.ledger().tally.writes, line.ledger().tally.refused),
+        (
+            timeline.ledger().tally.writes,
+            timeline.ledger().tally.refused
+        ),
         (1, 1)
     );
 }
@@ -279,10 +298,13 @@ fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
     for mode in ["off", "on", "quorum"] {
         let section = format!("failover: patroni, patroni: {{synchronous_mode: {mode}}}");
         let steps = "{partition: {from: db1, to: db3}}, {write: {key: x, value: 1}}, {promote: db3}, {pause: 200s}";
-        let line = run_of("postgres", &section, &format!("script: [{steps}]"));
-        assert!(line.simulation().newest_primary().is_some(), "{mode}");
+        let timeline = run_of("postgres", &section, &format!("script: [{steps}]"));
+        assert!(timeline.simulation().newest_primary().is_some(), "{mode}");
         assert!(
-            line.ledger().stranded_writes(line.simulation()).is_empty(),
+            timeline
+                .ledger()
+                .stranded_writes(timeline.simulation())
+                .is_empty(),
             "{mode}"
         );
     }
@@ -292,12 +314,12 @@ fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
 fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
     let writes = ["{write: {key: x, value: 1}}"; 9].join(", ");
     let steps = format!("{{stop: db3}}, {{pause: 1s}}, {writes}, {{restart: db3}}, {{pause: 1s}}");
-    let line = run_of(
+    let timeline = run_of(
         "postgres",
         "max_wal_size: 300B",
         &format!("script: [{steps}]"),
     );
-    let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
+    let repair = Diagnosis::new(&timeline, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
         .finish()
         .repair;
     let Some(RepairPlan::Commands(commands, after)) = &repair else {
@@ -313,12 +335,12 @@ fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
 #[test]
 fn a_waiting_commit_is_in_a_log() {
     let steps = "{crash: db2}, {write: {key: x, value: 1}}";
-    let line = run_of(
+    let timeline = run_of(
         "postgres",
         "synchronous_standby_names: db2, apply: 1h",
         &format!("script: [{steps}]"),
     );
-    let findings = WriteHistory::of(&line, WriteId(1))
+    let findings = WriteHistory::of(&timeline, WriteId(1))
         .expect("a write")
         .findings;
     assert_eq!(
@@ -335,13 +357,13 @@ fn a_restart_costs_a_mariadb_replica_the_writes_that_it_has_only_received() {
         ("mariadb", "semi_sync: after_sync", 1),
         ("postgres", "synchronous_standby_names: db2", 0),
     ] {
-        let line = run_of(
+        let timeline = run_of(
             system,
             &format!("{section}, apply: 5s"),
             &format!("script: [{steps}, {{pause: 9s}}]"),
         );
         assert_eq!(
-            line.ledger().lost_writes(line.simulation()),
+            timeline.ledger().lost_writes(timeline.simulation()),
             lost,
             "{system}"
         );

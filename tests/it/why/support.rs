@@ -25,13 +25,13 @@ pub(crate) fn runs(preset: &str) -> impl Iterator<Item = Timeline> {
 }
 
 /// Reruns a preset with `change`, as `laggard run --set` does.
-pub(crate) fn run_with(line: &Timeline, change: &PresetChange) -> Timeline {
-    let changed = line
+pub(crate) fn run_with(timeline: &Timeline, change: &PresetChange) -> Timeline {
+    let changed = timeline
         .simulation()
         .scenario()
         .with_changes(&change.set)
         .expect("a change that fits");
-    laggard_lab::run(&Arc::new(changed), line.seed(), |_, _| {}).timeline
+    laggard_lab::run(&Arc::new(changed), timeline.seed(), |_, _| {}).timeline
 }
 
 pub(crate) fn preventions(findings: &DiagnosisResult) -> impl Iterator<Item = &PresetChange> {

@@ -12,8 +12,8 @@ use laggard_sim::{NodeId, OperationOutcome, WriteId};
 
 use crate::why::support::{preventions, run_with, runs};
 
-fn history(line: &Timeline, write: u32) -> WriteHistory {
-    WriteHistory::of(line, WriteId(write)).expect("a write")
+fn history(timeline: &Timeline, write: u32) -> WriteHistory {
+    WriteHistory::of(timeline, WriteId(write)).expect("a write")
 }
 
 /// The kinds of the findings, with the other write that each names.
@@ -91,12 +91,12 @@ fn a_write_is_followed_to_whatever_end_it_has() {
         ),
     ];
     for (preset, write, expected) in cases {
-        for line in runs(&preset) {
+        for timeline in runs(&preset) {
             assert_eq!(
-                kinds(&history(&line, write)),
+                kinds(&history(&timeline, write)),
                 expected,
                 "{:?}: {preset}",
-                line.seed()
+                timeline.seed()
             );
         }
     }
@@ -104,11 +104,11 @@ fn a_write_is_followed_to_whatever_end_it_has() {
 
 #[test]
 fn a_condition_refuses_the_older_write_that_came_later() {
-    for line in runs(include_str!("../../cases/dynamodb-2025.yaml")) {
-        let subject = history(&line, 3).subject.expect("an overwrite");
-        let findings = Diagnosis::new(&line, &subject).finish();
+    for timeline in runs(include_str!("../../cases/dynamodb-2025.yaml")) {
+        let subject = history(&timeline, 3).subject.expect("an overwrite");
+        let findings = Diagnosis::new(&timeline, &subject).finish();
         let change = preventions(&findings).next().expect("a prevention");
-        let other = run_with(&line, change);
+        let other = run_with(&timeline, change);
         let is_refused =
             |answer: &OperationOutcome| matches!(answer, OperationOutcome::ConditionFailed { .. });
         let answers = other
@@ -123,9 +123,9 @@ fn a_condition_refuses_the_older_write_that_came_later() {
 
 #[test]
 fn a_replica_that_still_misses_the_write_is_explained_after_it() {
-    for line in runs("title: T\nscript: [{isolate: c}, {write: {key: x, value: 1}}]") {
+    for timeline in runs("title: T\nscript: [{isolate: c}, {write: {key: x, value: 1}}]") {
         assert!(matches!(
-            history(&line, 0).subject,
+            history(&timeline, 0).subject,
             Some(DiagnosisSubject::Replica(NodeId(2), _))
         ));
     }
@@ -139,8 +139,8 @@ fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
         if scenario.workload.is_some() {
             continue;
         }
-        let line = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
-        for history in (0..6).filter_map(|write| WriteHistory::of(&line, WriteId(write))) {
+        let timeline = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
+        for history in (0..6).filter_map(|write| WriteHistory::of(&timeline, WriteId(write))) {
             let mut reached = Vec::new();
             let mut ended = Vec::new();
             for finding in &history.findings {
@@ -149,13 +149,16 @@ fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
                         reached.extend(places.iter().map(|(node, _)| *node));
                     }
                     WriteFinding::Ended(ending, places) => {
-                        let is_merged = line.simulation().settings().is_crdt(history.version.key);
+                        let is_merged = timeline
+                            .simulation()
+                            .settings()
+                            .is_crdt(history.version.key);
                         assert!(
                             !is_merged || *ending == WriteEnding::DiskLost,
                             "{name}: {history:?}"
                         );
                         let has_lost_disk =
-                            |(node, _): &(NodeId, _)| line.ledger().lost_its_disk(*node);
+                            |(node, _): &(NodeId, _)| timeline.ledger().lost_its_disk(*node);
                         assert!(
                             *ending != WriteEnding::DiskLost || places.iter().all(has_lost_disk),
                             "{name}"
@@ -166,7 +169,8 @@ fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
                 }
             }
             let holds = |node| {
-                line.simulation()
+                timeline
+                    .simulation()
                     .held(node, history.version.key)
                     .contains(&history.version)
             };
