@@ -1,4 +1,5 @@
-//! `laggard cures`: a table of changes with their gains and prices, then the settings to paste.
+//! `laggard cures` prints a table of fixes with their effects and costs, and then the settings for
+//! each.
 
 use std::{fmt::Write as _, sync::Arc};
 
@@ -6,7 +7,7 @@ use laggard_lab::{
     statistics::{CureRanking, PooledFigures, cure_candidates, own_settings},
     sweep::{ShardIndex, SweepPlan, SweepVariant, VariantSettings},
 };
-use laggard_sim::scenario::{PresetChange, Scenario};
+use laggard_sim::scenario::Scenario;
 
 use super::{
     figure_tables::{NamedRow, heading_text, runs_text, table_text},
@@ -32,29 +33,19 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
             "error: nobody reads or writes in this preset\nhelp: {help}"
         ));
     }
-    // A preset refuses a change that its script contradicts. Another change may be in force already.
-    let contents = |it: &Scenario| {
-        format!(
-            "{:?}",
-            (&it.settings, &it.replicas, &it.clients, &it.script)
-        )
-    };
-    let accepted = |change: PresetChange| {
-        let changed = apply_changes(Arc::clone(&scenario), &change.set).ok()?;
-        (contents(&changed) != contents(&scenario)).then_some((changed, change))
-    };
-    let (cured, changes): (Vec<_>, Vec<_>) = cure_candidates(&scenario)
-        .into_iter()
-        .filter_map(accepted)
-        .unzip();
-    let variant = |scenario| SweepVariant {
-        settings: VariantSettings::default(),
-        scenario,
-    };
-    let variants: Vec<_> = std::iter::once(Arc::clone(&scenario))
-        .chain(cured)
-        .map(variant)
-        .collect();
+    let mut variants = vec![variant(Arc::clone(&scenario))];
+    let mut changes = Vec::new();
+    for change in cure_candidates(&scenario) {
+        // A preset refuses a change that contradicts its script.
+        let Ok(changed) = apply_changes(Arc::clone(&scenario), &change.set) else {
+            continue;
+        };
+        if behaviour(&changed) != behaviour(&scenario) {
+            variants.push(variant(changed));
+            changes.push(change);
+        }
+    }
+
     let mut pooled = vec![PooledFigures::default(); variants.len()];
     let plan = SweepPlan {
         variants,
@@ -64,10 +55,12 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
     play_all(&plan, args.threads, |row| {
         pooled[row.variant].add(row.seed, &row.figures);
     });
+
     let played = changes
         .into_iter()
         .zip(pooled[1..].iter().map(PooledFigures::estimates));
     let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played);
+
     print(&heading_text(
         &scenario,
         &runs_text(ranking.runs, pooled.len(), args.seeds),
@@ -81,6 +74,25 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
         print("\nWith so few runs, chance may decide the order. Try more --seeds.\n");
     }
     Ok(0)
+}
+
+fn variant(scenario: Arc<Scenario>) -> SweepVariant {
+    SweepVariant {
+        settings: VariantSettings::default(),
+        scenario,
+    }
+}
+
+/// Returns the parts of a scenario that a fix can change, as a text that can be compared.
+fn behaviour(scenario: &Scenario) -> String {
+    let Scenario {
+        settings,
+        replicas,
+        clients,
+        script,
+        ..
+    } = scenario;
+    format!("{settings:?} {replicas:?} {clients:?} {script:?}")
 }
 
 fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
@@ -110,9 +122,9 @@ fn settings_text(ranking: &CureRanking, scenario: &Scenario) -> String {
     let mut text = String::from("\nTo paste:\n");
     for (number, cure) in (1..).zip(&ranking.cures) {
         let _ = writeln!(text, "{number}. {}", set_options(&cure.change.set));
-        text.extend(
-            own_settings(scenario, &cure.change).map(|settings| format!("   {settings}\n")),
-        );
+        if let Some(settings) = own_settings(scenario, &cure.change) {
+            let _ = writeln!(text, "   {settings}");
+        }
     }
     text
 }

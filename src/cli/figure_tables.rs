@@ -20,7 +20,7 @@ use crate::{
 
 /// Names wrap down to this width before the figures lose detail.
 const MIN_NAME_WIDTH: usize = 29;
-/// The width of text in a pipe or a file. No figure loses detail there.
+/// The width at which text wraps in a pipe or a file. Figures keep their full detail there.
 const PIPE_WIDTH: usize = 132;
 
 /// A row of figures with its name, below an optional line that begins a group.
@@ -32,15 +32,22 @@ pub(super) struct NamedRow<'a> {
 }
 
 fn terminal_width() -> Option<usize> {
-    let size = io::stdout().is_terminal().then(terminal_size)?.ok()?;
-    Some(usize::from(size.0)).filter(|width| *width > 0)
+    if !io::stdout().is_terminal() {
+        return None;
+    }
+    let (columns, _) = terminal_size().ok()?;
+    if columns == 0 {
+        None
+    } else {
+        Some(usize::from(columns))
+    }
 }
 
 pub(super) fn output_width() -> usize {
     terminal_width().unwrap_or(PIPE_WIDTH)
 }
 
-/// `1,000 runs each, seeds 1..1000`.
+/// Returns a text such as `1,000 runs each, seeds 1..1000`.
 pub(super) fn runs_text(runs: u64, rows: usize, seeds: SeedRange) -> String {
     let runs = if runs > 1 {
         format!("{} runs", group_digits(runs))
@@ -53,17 +60,15 @@ pub(super) fn runs_text(runs: u64, rows: usize, seeds: SeedRange) -> String {
     )
 }
 
-/// The title with the runs, and a line about the workload, which decides the figures as much as the cluster does.
+/// Returns the title and the number of runs. It adds a line about the workload, because the figures
+/// depend on it as much as on the cluster.
 pub(super) fn heading_text(scenario: &Scenario, runs: &str) -> String {
     let title = paragraph(&format!("{}  ({runs})", scenario.title));
     let Some(workload) = &scenario.workload else {
         return title;
     };
-    let [keys, clients] = [
-        (workload.keys.len(), "key"),
-        (scenario.clients.len(), "client"),
-    ]
-    .map(|(count, what)| pluralize(count as u64, what));
+    let keys = pluralize(workload.keys.len() as u64, "key");
+    let clients = pluralize(scenario.clients.len() as u64, "client");
     let rate = format!("an operation every {} on average", workload.mean_interval);
     title
         + &paragraph(&format!(
@@ -72,12 +77,12 @@ pub(super) fn heading_text(scenario: &Scenario, runs: &str) -> String {
         ))
 }
 
-/// Lines of at most the width of the output, except for longer words.
+/// Wraps `text` to the width of the output. Longer words are not split.
 pub(super) fn paragraph(text: &str) -> String {
     wrap(text, cells(output_width())).join("\n") + "\n"
 }
 
-/// The table and its notes. `corner` stands above the names.
+/// Returns the table and its notes. `corner` is the heading of the column of names.
 pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     let widest = rows
         .iter()
@@ -98,6 +103,7 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
         table = FigureTable::new(&figures, output_width());
         width = None;
     }
+
     let mut text = match width {
         Some(_) => {
             row_text("", &table.heading[0], width) + &row_text(corner, &table.heading[1], width)
@@ -107,21 +113,17 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
         }
     };
     for (row, figures) in rows.iter().zip(&table.rows) {
-        text.extend(row.group.map(|group| format!("\n{group}:\n")));
+        if let Some(group) = row.group {
+            let _ = writeln!(text, "\n{group}:");
+        }
         text.push_str(&row_text(&row.name, figures, width));
     }
-    let intervals = table
-        .rows
-        .iter()
-        .any(|row| row.contains('±'))
-        .then(|| "± is the 95 % interval.".into());
-    let notes: Vec<String> = table
-        .notes
-        .iter()
-        .cloned()
-        .chain(table.legend())
-        .chain(intervals)
-        .collect();
+
+    let mut notes = table.notes.clone();
+    notes.extend(table.legend());
+    if table.rows.iter().any(|row| row.contains('±')) {
+        notes.push("± is the 95 % interval.".into());
+    }
     if notes.is_empty() {
         text
     } else {
@@ -129,8 +131,10 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     }
 }
 
-/// The figures stand beside the first line of the name. A word that is too long pushes them to the next line.
-/// Without a `width` for names, they stand below the name.
+/// Formats one row. `width` is that of the column of names. If it is `None`, the figures go below
+/// the name.
+///
+/// Otherwise they go beside the first line of the wrapped name that fits the column.
 fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
     let Some(width) = width else {
         let name = if name.is_empty() {

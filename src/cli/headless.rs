@@ -1,11 +1,11 @@
-//! `run` and `check` for people: a line for each event, then the results.
+//! The text output of `laggard run` and `laggard check`.
 
 use std::sync::Arc;
 
 use laggard_lab::{Narrator, TimePrecision, sentences::stranded_text};
 use laggard_run::{
     ExpectationResult, RunReport,
-    check::{Tally, Verdict, convergence_blocker},
+    check::{Verdict, convergence_blocker, pluralize},
     script::LessonPrompt,
 };
 use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
@@ -24,12 +24,13 @@ use crate::{
 /// The number of lost writes that the summary explains.
 const MAX_LOSSES: usize = 8;
 
-/// `laggard run PRESET`.
+/// Runs a preset, prints its events and a verdict, and returns the exit status.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     print(&format!("{}  (seed {})\n", scenario.title, seed.0));
     if let Some(caveat) = scenario.caveat {
         print(&format!("{caveat}\n"));
     }
+
     let mut events = Vec::new();
     let report = with_progress_message(&scenario.title, scenario, || {
         laggard_lab::run(scenario, seed, |timeline, fact| {
@@ -37,6 +38,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
             events.extend(line.map(|line| (background_pattern(&fact.kind, &line.text), line)));
         })
     });
+
     let precision = TimePrecision::of(events.iter().map(|(_, line)| line.at.at));
     let mut lines: Vec<RunLine> = Vec::new();
     for (pattern, line) in events {
@@ -57,6 +59,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
             pattern: None,
         });
     }
+
     // A stable sort: a prompt comes after the events of its moment, and before later ones.
     lines.shared_sort_by_key(|line| line.at);
     for line in fold_repetitions(&lines) {
@@ -79,68 +82,104 @@ fn prompt_text(prompt: &LessonPrompt) -> String {
     }
 }
 
+/// Prints the totals of a run, its lost writes, the checks that did not hold, and the verdict.
 fn print_summary(report: &RunReport) {
     let simulation = report.timeline.simulation();
     let ledger = report.timeline.ledger();
     let tally = ledger.tally;
-    let lost = ledger.lost_writes(simulation);
-    let agree = if simulation.converged() {
-        "converged"
-    } else {
-        "DIVERGED"
-    };
-    let Tally {
-        writes,
-        reads,
-        stale_reads,
-        sent,
-        ..
-    } = tally;
-    let failed = tally.refused + tally.timed_out;
-    let died = tally.lost + tally.partition + tally.down;
-    let operations = format!(
-        "{writes} writes, {reads} reads ({stale_reads} stale), {lost} lost writes, {failed} failed"
-    );
-    print(&format!(
-        "{agree} at {}: {operations}; {sent} messages, {died} died\n",
-        simulation.position().at
-    ));
-    if let Some(end) = convergence_blocker(simulation).filter(|_| !simulation.converged()) {
+
+    let end = simulation.position().at;
+    if simulation.converged() {
         print(&format!(
-            "  open     whether the replicas will agree, until {end}\n"
+            "\nThe run ends at {end}, and the replicas agree.\n"
         ));
+    } else {
+        print(&format!(
+            "\nThe run ends at {end}, and the replicas DIFFER.\n"
+        ));
+        if let Some(blocker) = convergence_blocker(simulation) {
+            print(&format!(
+                "Whether they will agree stays open until {blocker}.\n"
+            ));
+        }
     }
+
+    print(&format!(
+        "{} ({} lost), {} ({} stale), {}, {} ({} dropped).\n",
+        pluralize(tally.writes, "write"),
+        ledger.lost_writes(simulation),
+        pluralize(tally.reads, "read"),
+        tally.stale_reads,
+        pluralize(tally.refused + tally.timed_out, "error"),
+        pluralize(tally.sent, "message"),
+        tally.lost + tally.partition + tally.down,
+    ));
     if let Some(sides) = ledger.availability_by_side(simulation) {
         let (answered, all) = ledger.availability();
         print(&format!(
-            "  answered {answered} of {all}; while partitioned: {sides}\n"
+            "Operations answered: {answered} of {all}. During partitions: {sides}.\n"
         ));
     }
-    let losses = ledger.losses(simulation);
-    for loss in losses.iter().take(MAX_LOSSES) {
+    print_lost_writes(report);
+
+    for finding in &report.findings {
+        if !finding.verdict.holds() {
+            print(&format!("{}\n", expectation_text(finding)));
+        }
+    }
+    print(&format!("{}\n", verdict_text(&report.findings)));
+}
+
+fn print_lost_writes(report: &RunReport) {
+    let simulation = report.timeline.simulation();
+    let ledger = report.timeline.ledger();
+    let names = simulation.names();
+
+    for loss in ledger.losses(simulation).iter().take(MAX_LOSSES) {
+        let version = names.version(loss.name);
         print(&format!(
-            "  lost     {} ({}): {}\n",
-            loss.value,
-            simulation.names().version(loss.name),
-            loss.why
+            "  lost     {} ({version}): {}\n",
+            loss.value, loss.why
         ));
     }
     for write in ledger.stranded_writes(simulation).iter().take(MAX_LOSSES) {
-        let why = simulation
-            .newest_primary()
-            .map(|newest| stranded_text(newest, &simulation.names()));
-        print(&format!(
-            "  stranded {} ({}): {}\n",
-            write.value,
-            simulation.names().version(write.name()),
-            why.unwrap_or_default()
-        ));
-    }
-    for finding in &report.findings {
-        print(&format!("{}\n", expectation_text(finding)));
+        let version = names.version(write.name());
+        let why = match simulation.newest_primary() {
+            Some(newest) => stranded_text(newest, &names),
+            None => String::new(),
+        };
+        print(&format!("  stranded {} ({version}): {why}\n", write.value));
     }
 }
 
+/// Returns the last line of a run, which counts the preset's claims and expectations.
+fn verdict_text(findings: &[ExpectationResult]) -> String {
+    let total = findings.len();
+    let held = findings
+        .iter()
+        .filter(|finding| finding.verdict.holds())
+        .count();
+    let failed = findings
+        .iter()
+        .filter(|finding| matches!(finding.verdict, Verdict::Violated(_)))
+        .count();
+    let checks = pluralize(total as u64, "check");
+
+    if total == 0 {
+        "The preset has no checks.".to_owned()
+    } else if held == total {
+        format!("OK: {held} of {checks} passed.")
+    } else if failed > 0 {
+        format!("FAILED: {failed} of {checks} failed.")
+    } else {
+        format!(
+            "UNKNOWN: {} of {checks} could not be decided.",
+            total - held
+        )
+    }
+}
+
+/// Returns the line that reports one claim or expectation.
 pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
     let place = if finding.line > 0 {
         format!(" (line {})", finding.line)
@@ -160,7 +199,7 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
             };
             let why = evidence
                 .iter()
-                .map(|it| format!("{}{}", it.text, place_of(it.at)));
+                .map(|piece| format!("{}{}", piece.text, place_of(piece.at)));
             format!(
                 "  FAILS    {}{place}: {}",
                 finding.what,
@@ -170,7 +209,7 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
     }
 }
 
-/// `laggard check PRESET…`: returns the worst exit status.
+/// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
 pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     let mut worst = 0;
     let mut course = Vec::new();
@@ -210,7 +249,9 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
             course.push((shell_order(preset), scenario));
         }
     }
-    // A shell lists lessons by the alphabet, and the tenth before the second. Any other order is the user's choice.
+
+    // A shell's wildcard sorts alphabetically, which puts lesson 10 before lesson 2, so that order
+    // is corrected. Any other order is the user's choice.
     if presets.is_sorted() {
         course.shared_sort_by_key(|(name, _)| *name);
     }
@@ -224,27 +265,25 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
 
 /// Judges the goal of a lesson or a challenge, and the claims of a level. The students' copy of a challenge has no solution.
 fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
-    let goal = scenario
-        .goal
-        .iter()
-        .filter(|goal| !goal.solution.is_empty() || scenario.lesson.is_some());
-    let goal = goal.map(|it| {
-        ExpectationResult::other(
-            it.line,
-            "the goal",
-            laggard_lab::check_goal(scenario, it, seed),
-        )
-    });
-    let level = laggard_lab::game::check_level(&Arc::new(Scenario {
+    let mut results = Vec::new();
+    if let Some(goal) = &scenario.goal
+        && (!goal.solution.is_empty() || scenario.lesson.is_some())
+    {
+        let verdict = laggard_lab::check_goal(scenario, goal, seed);
+        results.push(ExpectationResult::other(goal.line, "the goal", verdict));
+    }
+
+    let level = Arc::new(Scenario {
         seed,
         ..scenario.clone()
-    }));
-    goal.chain(level)
-        .chain(unsavable_challenge(scenario))
-        .collect()
+    });
+    results.extend(laggard_lab::game::check_level(&level));
+    results.extend(unsavable_challenge(scenario));
+    results
 }
 
-/// Students hand in what `:save` saves, and that needs a preset whose sections begin their lines.
+/// Returns a failed check if `:save` cannot save an answer to this challenge. Saving needs a preset
+/// in which each section starts a new line.
 fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     scenario.allowed_actions.as_ref()?;
     let start = RunPosition::default();
@@ -265,7 +304,8 @@ fn shell_order(preset: &str) -> (Option<usize>, &str, u64) {
     (place, text, name[text.len()..].parse().unwrap_or_default())
 }
 
-/// Refused is worse than violated, then unknown, then fine.
+/// Returns the worse of two exit statuses. From best to worst, they mean: holds, unknown, violated,
+/// refused.
 fn worse_exit_code(a: u8, b: u8) -> u8 {
     let rank = |code| {
         [0, 3, 1]

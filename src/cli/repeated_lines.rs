@@ -12,11 +12,13 @@ const MIN_REPETITIONS: usize = 3;
 pub(super) struct RunLine {
     pub(super) at: RunPosition,
     pub(super) text: String,
-    /// Equal for lines that tell the same background event; `None` for any other line.
+    /// A key that is equal for lines about the same background event, and `None` for any other
+    /// line.
     pub(super) pattern: Option<String>,
 }
 
-/// The pattern of an event that changes no replica's data or role. Terms and offsets are no part of it.
+/// Returns the pattern of an event that changes no replica's data or role, or `None` for any other
+/// event. The pattern leaves out terms and offsets.
 pub(super) fn background_pattern(event: &EventKind, text: &str) -> Option<String> {
     use ReplicationEvent::{AgreedDown, Authorised, NoCandidate, Saved, StartedElection};
     match event {
@@ -38,7 +40,8 @@ pub(super) fn background_pattern(event: &EventKind, text: &str) -> Option<String
     }
 }
 
-/// Keeps the first and the last of each pattern between two other lines. The last one says how many there were.
+/// Within each stretch of background events, keeps only the first and the last line of each
+/// pattern. The last line says how many there were.
 pub(super) fn fold_repetitions(lines: &[RunLine]) -> Vec<String> {
     let mut folded = Vec::new();
     for stretch in lines.chunk_by(|a, b| a.pattern.is_some() && b.pattern.is_some()) {

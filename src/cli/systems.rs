@@ -1,5 +1,7 @@
-//! `laggard systems`: prints the profiles of real systems side by side, one below the other on a narrow
-//! terminal, one with its sources, or all as JSON. The profiles are in `scenario`.
+//! `laggard systems` prints the default settings of real systems.
+//!
+//! It shows them side by side if the terminal is wide enough, and otherwise one system after
+//! another.
 
 use std::{io::IsTerminal as _, iter};
 
@@ -14,6 +16,7 @@ use super::{
     figure_tables::align_left,
     output::{CliResult, write_output},
 };
+use crate::terminal::paint::{cells, wrap};
 
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";
@@ -60,7 +63,7 @@ fn unknown_system(name: &str) -> String {
     format!("error: no system is called {}\n{help}", quoted(name))
 }
 
-/// The columns of the terminal, or those in `COLUMNS`; a file or a pipe has no limit.
+/// Returns the width in `COLUMNS`, or else that of the terminal, or else 80.
 fn terminal_width() -> usize {
     let columns = std::env::var("COLUMNS")
         .ok()
@@ -73,11 +76,11 @@ fn terminal_width() -> usize {
     match columns {
         Some(columns) => columns,
         None if std::io::stdout().is_terminal() => terminal().unwrap_or(80),
-        None => usize::MAX,
+        None => 80,
     }
 }
 
-/// A profile's value of a setting, marked if no document states it.
+/// Returns a profile's value of a setting, with a mark if no document states it.
 fn cell(profile: &SystemProfile, path: &str) -> String {
     let Some(setting) = profile.setting(path) else {
         return NO_SETTING.to_owned();
@@ -99,14 +102,21 @@ fn side_by_side(profiles: &[&SystemProfile]) -> String {
             .chain(cells)
             .collect()
     });
-    align(iter::once(heading).chain(rows)) + &legend()
+    let table = align(iter::once(heading).chain(rows));
+    format!(
+        "{table}\n{NO_SETTING} The system has no such setting.{}",
+        legend()
+    )
 }
 
 fn one_by_one(profiles: &[&SystemProfile]) -> String {
     let block = |profile: &&SystemProfile| {
-        let rows = profile
-            .settings()
-            .map(|it| vec![it.short_path().to_owned(), cell(profile, &it.path)]);
+        let rows = profile.settings().map(|setting| {
+            vec![
+                setting.short_path().to_owned(),
+                cell(profile, &setting.path),
+            ]
+        });
         format!(
             "{} ({})\n{}\n",
             profile.name,
@@ -118,31 +128,30 @@ fn one_by_one(profiles: &[&SystemProfile]) -> String {
 }
 
 fn with_sources(profile: &SystemProfile) -> String {
-    let rows = profile.settings().map(|setting| {
-        vec![
-            setting.short_path().to_owned(),
-            setting.value.to_owned(),
-            setting.source.to_owned(),
-        ]
-    });
-    let presets = match &profile.presets[..] {
-        [] => String::new(),
-        presets => format!("\npresets: {}\n", presets.join(", ")),
-    };
-    format!(
-        "{} ({})\n{}\n\n{}{presets}",
-        profile.name,
-        profile.title,
-        profile.reference,
-        align(rows)
-    )
+    let width = cells(terminal_width());
+    let mut lines = vec![format!("{} ({})", profile.name, profile.title)];
+    lines.extend(wrap(profile.reference, width));
+    lines.push(String::new());
+    for setting in profile.settings() {
+        lines.push(format!("{}: {}", setting.short_path(), setting.value));
+        let source = wrap(setting.source, width.saturating_sub(4));
+        lines.extend(source.iter().map(|line| format!("    {line}")));
+    }
+    if !profile.presets.is_empty() {
+        lines.push(String::new());
+        lines.extend(wrap(
+            &format!("Presets: {}", profile.presets.join(", ")),
+            width,
+        ));
+    }
+    lines.join("\n") + "\n"
 }
 
 fn legend() -> String {
-    let marked = format!(
-        "{UNDOCUMENTED} chosen here: not documented, or the user must say   {NO_SETTING} no such setting"
-    );
-    format!("\n{marked}\n`laggard systems NAME` says where each default is documented\n")
+    format!(
+        "\n{UNDOCUMENTED} Our choice, because the system documents no default.\n\
+         `laggard systems NAME` prints the source of each default.\n"
+    )
 }
 
 fn align(rows: impl Iterator<Item = Vec<String>>) -> String {

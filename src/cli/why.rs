@@ -1,5 +1,6 @@
-//! `laggard run PRESET --why WHAT`: the cause of a stale replica or a stale read, or what became of a write; what repairs it, and
-//! what would have prevented it; in sentences, or as one JSON object.
+//! `laggard run PRESET --why WHAT` explains a stale replica, a read or a write.
+//!
+//! It prints the cause first, then the details, and then the fixes that were tried.
 
 mod json;
 
@@ -7,10 +8,10 @@ use std::sync::Arc;
 
 use json::WhyJson;
 use laggard_lab::{
-    Narrator, ToldRead,
+    Explanation, Narrator, Snapshot, ToldRead,
     diagnosis::{ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, WriteHistory},
     export::{find_key, json_line},
-    sentences::{list_text, split_version_name},
+    sentences::{Cause, list_text, repair_text, short_duration, split_version_name},
 };
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::{
@@ -18,8 +19,9 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind},
 };
 use laggard_sim::{
-    KeyId, OperationId, Seed, Simulation, WriteId, data::VersionName, scenario::Scenario,
+    KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName, scenario::Scenario,
 };
+use thiserror::Error;
 
 use super::{
     args::RunArgs,
@@ -31,6 +33,48 @@ use crate::terminal::shell::set_options;
 
 /// An error names at most this many keys.
 const MAX_LISTED_KEYS: usize = 12;
+
+/// Why the argument of `--why` names nothing that can be explained.
+#[derive(Debug, Error)]
+enum QuestionError {
+    #[error("nothing has been read by then\nhelp: choose a later time with --at")]
+    NothingRead,
+    #[error("the run no longer remembers that version\nhelp: choose an earlier time with --at")]
+    ForgottenVersion,
+    #[error(
+        "the run has no such write at that time\nhelp: `laggard run PRESET` prints every write"
+    )]
+    UnknownWrite,
+    #[error(
+        "the run has several keys, and each counts its own versions\nhelp: name the key, as in {example}; the keys are {keys}"
+    )]
+    AmbiguousVersion { example: String, keys: String },
+    #[error("{key} has no version {number} by then\nhelp: {}", known_versions(*count))]
+    UnknownVersion {
+        key: String,
+        number: u32,
+        count: u32,
+    },
+    #[error("there is no key {}\nhelp: its keys are {keys}", quoted(key))]
+    UnknownKey { key: String, keys: String },
+    #[error("that is neither a replica nor a version\nhelp: {}name a replica (tokyo), a replica and a key (tokyo:cart), a version (v2 or cart:v2), or last-read", suggestion(near.as_deref()))]
+    UnknownSubject { near: Option<String> },
+}
+
+fn known_versions(count: u32) -> String {
+    match count {
+        0 => "nobody has written it".to_owned(),
+        1 => "its only version is v1".to_owned(),
+        _ => format!("its versions are v1 to v{count}"),
+    }
+}
+
+fn suggestion(near: Option<&str>) -> String {
+    match near {
+        Some(near) => format!("did you mean {}? ", quoted(near)),
+        None => String::new(),
+    }
+}
 
 pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunArgs) -> CliResult {
     let at = args
@@ -52,45 +96,80 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
         }
         timeline.seek_time(at);
     }
-    let question = parse_question(&mut timeline, what);
-    let question =
-        question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
-    let WhyQuestion {
-        mut sentences,
-        subject,
-        read,
-    } = question;
+
+    let question = parse_question(&mut timeline, what)
+        .map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
     let mut findings = DiagnosisResult::default();
-    if let Some(subject) = subject {
-        findings = Diagnosis::new(&timeline, &subject).finish();
-        sentences.extend(
-            Narrator {
-                timeline: &timeline,
-            }
-            .explanation(&subject, read, &findings)
-            .lines,
-        );
+    let mut explanation = Explanation::default();
+    if let Some(subject) = &question.subject {
+        findings = Diagnosis::new(&timeline, subject).finish();
+        let narrator = Narrator {
+            timeline: &timeline,
+        };
+        explanation = narrator.explanation(subject, question.read, &findings);
     }
+
     if args.json {
+        let sentences = [question.sentences, explanation.lines].concat();
         let json = WhyJson::new(what, &timeline, &findings, &sentences);
         return write_output(&json_line(&json), None);
     }
-    for sentence in scenario
-        .caveat
-        .map(str::to_owned)
-        .into_iter()
-        .chain(sentences)
-    {
+
+    if let Some(cause) = Snapshot::plain_cause(&timeline, &explanation) {
+        print_cause(&cause);
+    }
+    for sentence in question.sentences.iter().chain(&explanation.facts) {
         print(&format!("{sentence}\n"));
     }
-    for tried in findings
-        .tried
-        .iter()
-        .filter(|tried| matches!(tried.result, ChangeResult::Prevented(_)))
-    {
-        print(&format!("  {}\n", set_options(&tried.change.set)));
+    if let Some(repair) = &findings.repair {
+        print(&format!(
+            "{}\n",
+            repair_text(repair, &timeline.simulation().names())
+        ));
+    }
+    print_fixes(&findings);
+    if let Some(caveat) = scenario.caveat {
+        print(&format!("\n{caveat}\n"));
     }
     Ok(0)
+}
+
+/// Prints the question and the dated steps that answer it, as the screen shows them.
+fn print_cause(cause: &Cause) {
+    print(&format!("{}\n", cause.question));
+    for step in &cause.steps {
+        let time = match step.at {
+            Some(at) => short_duration(at.since(SimTime::ZERO)),
+            None => String::new(),
+        };
+        let text = step.text();
+        let full_stop = if text.ends_with('.') { "" } else { "." };
+        print(&format!("{time:>9}  {text}{full_stop}\n"));
+    }
+    print("\nIn detail:\n");
+}
+
+/// Lists the changes that were tried, grouped by result. Each one that helps has its options below.
+fn print_fixes(findings: &DiagnosisResult) {
+    for kind in ChangeResult::kinds() {
+        let group: Vec<_> = findings
+            .tried
+            .iter()
+            .filter(|tried| tried.result.heading() == kind.heading())
+            .collect();
+        if !group.is_empty() {
+            print(&format!("\n{}:\n", kind.heading()));
+        }
+        for tried in group {
+            print(&format!(
+                "  - {}\n",
+                tried.result.describe(&tried.change.description)
+            ));
+            if matches!(tried.result, ChangeResult::Prevented(_)) {
+                print(&format!("      {}\n", set_options(&tried.change.set)));
+            }
+        }
+    }
 }
 
 #[derive(Default)]
@@ -101,24 +180,22 @@ struct WhyQuestion {
     read: Option<OperationId>,
 }
 
-/// The question that `what` asks. The playhead goes to the moment of a read or of a loss.
-fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, String> {
+/// Parses the argument of `--why`. For a read or a lost write, it also rewinds `timeline` to that
+/// moment.
+fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, QuestionError> {
     if what == "last-read" {
         let Some(read) = timeline.ledger().last_read.clone() else {
-            return Err("nothing has been read by then\nhelp: --at chooses a later time".into());
+            return Err(QuestionError::NothingRead);
         };
         timeline.seek(read.at);
-        let subject = Some(
-            ToldRead {
-                is_judged: false,
-                op: read.op,
-                node: read.node,
-                key: read.key,
-            }
-            .subject(timeline),
-        );
+        let last_read = ToldRead {
+            is_judged: false,
+            op: read.op,
+            node: read.node,
+            key: read.key,
+        };
         return Ok(WhyQuestion {
-            subject,
+            subject: Some(last_read.subject(timeline)),
             read: Some(read.op),
             ..WhyQuestion::default()
         });
@@ -135,9 +212,8 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, St
         && let Some((key, number)) = split_version_name(what)
     {
         let name = parse_version(timeline.simulation(), key, number)?;
-        let write = WriteHistory::write_named(timeline, name).ok_or(
-            "the run no longer remembers that version\nhelp: --at chooses an earlier time",
-        )?;
+        let write =
+            WriteHistory::write_named(timeline, name).ok_or(QuestionError::ForgottenVersion)?;
         return write_question(timeline, write);
     }
     Ok(WhyQuestion {
@@ -151,7 +227,7 @@ fn parse_version(
     simulation: &Simulation,
     key: Option<&str>,
     number: u32,
-) -> Result<VersionName, String> {
+) -> Result<VersionName, QuestionError> {
     let names = simulation.names();
     let focus = simulation.scenario().focus;
     let key = match key {
@@ -159,9 +235,7 @@ fn parse_version(
         None if names.key_count() > 1 => {
             let example = names.version(VersionName { key: focus, number });
             let keys = list_text(simulation.keys().iter(), MAX_LISTED_KEYS);
-            return Err(format!(
-                "the run has several keys, and each counts its own versions\nhelp: name the key, as in {example}; the keys are {keys}"
-            ));
+            return Err(QuestionError::AmbiguousVersion { example, keys });
         }
         None => focus,
     };
@@ -169,44 +243,41 @@ fn parse_version(
     if (1..=count).contains(&number) {
         return Ok(VersionName { key, number });
     }
-    let help = match count {
-        0 => "nobody has written it".to_owned(),
-        1 => "its only version is v1".to_owned(),
-        _ => format!("its versions are v1 to v{count}"),
-    };
-    Err(format!(
-        "{} has no version {number} by then\nhelp: {help}",
-        names.key(key)
-    ))
-}
-
-fn parse_key(simulation: &Simulation, key: &str) -> Result<KeyId, String> {
-    find_key(simulation, key).map_err(|_| {
-        let keys = list_text(simulation.keys().iter(), MAX_LISTED_KEYS);
-        format!("there is no key {}\nhelp: its keys are {keys}", quoted(key))
+    Err(QuestionError::UnknownVersion {
+        key: names.key(key).to_string(),
+        number,
+        count,
     })
 }
 
-fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject, String> {
-    let (name, key) = what
-        .split_once(':')
-        .map_or((what, None), |(name, key)| (name, Some(key)));
-    let scenario = simulation.scenario();
-    let node = scenario.node_named(name).ok_or_else(|| {
-        let near = nearest(name, scenario.replicas.iter().map(|replica| &*replica.name));
-        let near = near.map_or_else(String::new, |near| {
-            format!("did you mean {}? ", quoted(near))
-        });
-        let help = "a replica, a replica and a key as tokyo:cart, a version as v2 or cart:v2, or last-read";
-        format!("that is no replica, and no version\nhelp: {near}{help}")
-    })?;
-    let Some(key) = key else {
-        return Ok(DiagnosisSubject::Replica(node, scenario.focus));
-    };
-    Ok(DiagnosisSubject::Replica(node, parse_key(simulation, key)?))
+fn parse_key(simulation: &Simulation, key: &str) -> Result<KeyId, QuestionError> {
+    find_key(simulation, key).map_err(|_| QuestionError::UnknownKey {
+        key: key.to_owned(),
+        keys: list_text(simulation.keys().iter(), MAX_LISTED_KEYS),
+    })
 }
 
-fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, String> {
+/// Parses `tokyo` or `tokyo:cart`.
+fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject, QuestionError> {
+    let (name, key) = match what.split_once(':') {
+        Some((name, key)) => (name, Some(key)),
+        None => (what, None),
+    };
+    let scenario = simulation.scenario();
+    let Some(node) = scenario.node_named(name) else {
+        let near = nearest(name, scenario.replicas.iter().map(|replica| &*replica.name));
+        return Err(QuestionError::UnknownSubject {
+            near: near.map(str::to_owned),
+        });
+    };
+    let key = match key {
+        Some(key) => parse_key(simulation, key)?,
+        None => scenario.focus,
+    };
+    Ok(DiagnosisSubject::Replica(node, key))
+}
+
+fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, QuestionError> {
     let is_loss = |anomaly: &&Arc<Anomaly>| {
         anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write)
     };
@@ -224,12 +295,11 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
             ..WhyQuestion::default()
         });
     }
-    let unknown = "no such write is remembered by then\nhelp: `laggard run PRESET` names them all";
     let WriteHistory {
         version,
         findings,
         subject,
-    } = WriteHistory::of(timeline, write).ok_or(unknown)?;
+    } = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
     let names = timeline.simulation().names();
     let sentences = findings
         .iter()

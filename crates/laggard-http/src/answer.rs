@@ -121,7 +121,8 @@ fn operation_error(
     };
     let OutcomeText { reason, advice, .. } = outcome_text(
         outcome,
-        (&replica, operation.act.kind()),
+        &replica,
+        operation.act.kind(),
         &snapshot.view.names,
     );
 

@@ -1,29 +1,31 @@
-//! Floor 5, below the laboratory: every sentence that people read about a run. Data in, English out: the callers ask the
-//! simulation and decide which sentence is true.
+//! The sentences that people read about a run.
 //!
-//! ```text
-//! text           words that several sentences share
-//! outcomes       how an operation ended: a word, the reason, what may help
-//! operations     one operation: who asked for what, who answered
-//! events         a fact as a line of the event list
-//! partitions     a partition and its sides
-//! config         what a user changed while a run went on
-//! conditions     what a script or a person waits for
-//! explanations   why a replica is stale, what repairs it, what would have prevented it
-//! luck           when an anomaly was decided
-//! writes         what became of one write
-//! settings       a setting of the cluster and what its value means
-//! protocols      the options, failover and clocks of a protocol
-//! news           the latest notable event, for the caption
-//! causes         the cause of an anomaly in three steps, and the prices of changes
-//! write_words    words about one write that news and causes share
-//! advice         what to try next
-//! challenges     what a challenge allows and forbids
-//! status         what the laboratory answers to a request on its screen
-//! reload         what went wrong when a saved preset played again
-//! refusals       why a key did nothing
-//! requests       why a request over HTTP has no answer
-//! ```
+//! This module only turns data into English. Its callers query the simulation and decide which
+//! sentence is true.
+//!
+//! | module | subject |
+//! |-|-|
+//! | `advice` | what to try next |
+//! | `causes` | the cause of an anomaly in three steps, and the cost of each fix |
+//! | `challenges` | what a challenge allows and forbids |
+//! | `conditions` | what a script or a user waits for |
+//! | `config` | what a user changed during a run |
+//! | `events` | one line of the event list |
+//! | `explanations` | why a replica is stale, what repairs it, what would have prevented it |
+//! | `news` | the latest notable event, for the caption |
+//! | `operations` | who requested an operation, and who answered |
+//! | `outcomes` | how an operation ended, and what its client can do |
+//! | `partitions` | a partition and its sides |
+//! | `protocols` | the options, failover and clocks of a protocol |
+//! | `recurrence` | how often an anomaly recurs with other seeds |
+//! | `refusals` | why a key did nothing |
+//! | `reload` | what went wrong when a changed preset was replayed |
+//! | `requests` | why an HTTP request has no answer |
+//! | `settings` | a setting of the cluster, and what its value means |
+//! | `sql` | the events and faults of SQL databases |
+//! | `status` | the messages of the status line |
+//! | `text`, `write_words` | words that several sentences share |
+//! | `writes` | what became of one write |
 
 mod advice;
 mod causes;
@@ -69,8 +71,8 @@ pub use news::{
 };
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcomes::{
-    OutcomeText, effect_text, guarantee_abbreviation, outcome_name, outcome_text,
-    unknown_outcome_advice, write_outcome_text,
+    OutcomeText, effect_text, outcome_name, outcome_text, unknown_outcome_advice,
+    write_outcome_text,
 };
 pub use partitions::{partition_name, partition_side, partition_text};
 pub use protocols::{

@@ -93,12 +93,7 @@ impl<'a> RunRows<'a> {
         };
         let label = match &operation.answer {
             Some(outcome) => {
-                outcome_text(
-                    outcome,
-                    ("", operation.act.kind()),
-                    &self.snapshot.view.names,
-                )
-                .label
+                outcome_text(outcome, "", operation.act.kind(), &self.snapshot.view.names).label
             }
             None => String::new(),
         };

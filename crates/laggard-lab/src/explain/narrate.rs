@@ -327,7 +327,7 @@ impl Narrator<'_> {
             (None, Some(Command::Partition { name, shape })) => (name, shape),
             _ => return partition_name(id),
         };
-        partition_text(id, (made.0.as_deref(), made.1), &simulation.names())
+        partition_text(id, made.0.as_deref(), made.1, &simulation.names())
     }
 
     /// Returns the key press or script line that started the fact's operation, or that gave the

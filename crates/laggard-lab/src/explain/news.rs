@@ -426,8 +426,7 @@ impl Snapshot {
                 .write_news(operation)
                 .unwrap_or_else(|| self.start_news()),
             Some(outcome) => {
-                let text =
-                    outcome_text(outcome, (&replica, operation.act.kind()), &self.view.names);
+                let text = outcome_text(outcome, &replica, operation.act.kind(), &self.view.names);
                 News::Failed {
                     client,
                     is_read,

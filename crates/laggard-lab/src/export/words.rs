@@ -52,7 +52,7 @@ pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'stati
     match kind {
         FaultKind::Partition { id, name, shape } => (
             "partition",
-            partition_text(*id, (name.as_deref(), shape), names),
+            partition_text(*id, name.as_deref(), shape, names),
         ),
         FaultKind::Healed { id, .. } => ("heal", partition_name(*id)),
         FaultKind::Node { node, fault, .. } => (fault.info().name, names.node(*node).to_owned()),

@@ -1,5 +1,5 @@
-//! What to try next: one sentence that begins with the keys to press. Its caller clips names and
-//! values, so that it fits a row of 78 columns.
+//! Advice on what to try next, as one sentence that begins with the keys to press. The caller
+//! shortens names and values, so that the sentence fits a row of 78 columns.
 
 use Tip::{
     AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ChangeClient,
@@ -20,97 +20,158 @@ use laggard_sim::{
 /// The next thing to try.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Advice {
-    /// The replica to select first, by index and name; `None`: the selected one.
+    /// The index and name of the replica to select first, or `None` to keep the selection.
     pub select: Option<(usize, String)>,
+    /// The action to take.
     pub tip: Tip,
 }
 
-/// A key and what it does now. A `String` is the name of a replica unless the variant says otherwise.
+/// An action that is worth trying now. A `String` is the name of a replica, unless the variant says
+/// otherwise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Tip {
+    /// Start the lesson.
     BeginLesson {
+        /// The planned length of the lesson.
         minutes: u32,
     },
+    /// Play the next part of the script.
     ContinueScript,
+    /// Write at an earlier moment, which starts a branch.
     WriteInPast,
+    /// Open the explanation of a stale read.
     ExplainStaleRead,
+    /// Bring a replica back up.
     Recover {
+        /// The command that does so: a restart or a thaw.
         fault: NodeFault,
+        /// The replica that is not up.
         replica: String,
+        /// What happens once it is up.
         then: AfterRecovery,
     },
-    // A client.
+    /// Read as this client, at the replica that its route chooses.
     ReadRouted(String),
+    /// Look at a replica that wrongly believes that another one is down.
     InspectFalseBelief {
+        /// The replica that holds the belief.
         by: String,
+        /// The replica that is in fact up.
         about: String,
     },
+    /// Heal the partition, or write while it lasts.
     HealOrWrite,
+    /// Heal the partition, and see which of two writes survives.
     HealAndCompare,
+    /// Write on the side of the partition that has no write yet.
     WriteOnThisSide(String),
+    /// Write at a replica that is cut off.
     WriteBehindPartition(String),
+    /// Write on the other side of the partition.
     WriteAcross,
-    // A client, as in the next: the one to write as, then the one that has written so far.
+    /// Write as this client on the other side of the partition.
     WriteAs(String),
+    /// Stop acting as this client, which has made all writes so far.
     ChangeClient(String),
+    /// Cut a replica off, so that two clients can make concurrent writes.
     IsolateForTwoClients,
+    /// Repair a replica that will not catch up by itself.
     Repair(String),
+    /// Deliver the message that the user holds.
     DeliverHeldMessage,
+    /// Turn the loss of messages off.
     StopLoss,
+    /// Heal the partition.
     Heal,
+    /// Read at a replica while it is stale.
     ReadBeforeCatchUp(String),
+    /// Write again, because nothing else makes the replicas agree.
     WriteAgain,
+    /// Run until the replicas converge.
     RunUntilAgreed,
+    /// Return to the previous branch.
     SwitchBranch,
-    // A value.
+    /// Step back to the moment at which this value was lost.
     FindLoss(String),
-    // A write, and the replica.
+    /// Make the first write. The fields are the write in words, and the replica.
     FirstWrite(String, String),
+    /// Write again in a cluster of one replica.
     WriteAlone,
+    /// Cut this replica off.
     Isolate(String),
+    /// Start the clock.
     Run,
+    /// Crash this replica.
     TryFaults(String),
 
+    /// Promote the selected replica, because no primary is up.
     Promote,
+    /// Promote the selected replica while this primary is cut off.
     PromoteBeyond(String),
+    /// Restart a replica, because all are down.
     RestartOne,
+    /// Run until the cluster has a new leader.
     AwaitFailover {
+        /// The protocol's word for its leader, such as `primary`.
         role: &'static str,
+        /// Whether the members elect the leader. Otherwise monitors promote it.
         by_election: bool,
     },
-
+    /// Write at a primary that still reaches a majority.
     WriteWithMajority {
+        /// The primary.
         primary: String,
+        /// A replica that is cut off from it.
         far: String,
     },
+    /// Write at this primary, which is cut off.
     WriteAtIsolated(String),
+    /// Write at the primary, because the other replicas refuse writes.
     WriteAtPrimary,
 
-    // SQL servers.
+    /// Write at this SQL primary, and then read at a standby.
     WriteThenRead(String),
+    /// Cut this standby off, and watch its lag grow.
     IsolateAndWatch(String),
+    /// Administer the database on this server, because it is down.
     AdministerDatabase(String),
+    /// Run until Patroni starts or promotes a primary.
     AwaitPatroni,
+    /// Cancel the commit that waits at this primary.
     CancelCommit(String),
+    /// Point a standby at another primary.
     Follow {
+        /// The standby.
         server: String,
+        /// The primary that it should follow.
         primary: String,
     },
+    /// Replace the data of a standby that cannot follow its primary.
     ReplaceData {
+        /// The standby.
         server: String,
+        /// The primary whose data it gets.
         primary: String,
     },
 
-    // A region, as in all that follow.
+    /// Heal the partition, so that writes reach this region.
     ReachWriteRegion(String),
+    /// Heal the partition, because strong writes need this region.
     HealForStrong(String),
+    /// Write until this region reaches the bound on staleness.
     WriteToBound(String),
+    /// Write while this region is cut off.
     WriteBeforeHeal(String),
+    /// Write at a replica that forwards the write to this region.
     WriteForwarded(String),
-    // At this level; `bound` if all regions follow one log.
+    /// Read in a region that is behind.
     ReadInRegion {
+        /// The name of the region.
         region: String,
+        /// The level of the read.
         level: ReadConsistency,
+        /// The bound on staleness, in versions and in time. It is `None` unless all regions follow
+        /// one log.
         bound: Option<(u64, SimDuration)>,
     },
 }
@@ -118,9 +179,18 @@ pub enum Tip {
 /// What a replica does once it is up again.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AfterRecovery {
+    /// It handles the messages that waited for it.
     HandlesQueue,
-    GetsHints { holder: String, one: bool },
+    /// It receives the writes that another replica kept for it.
+    GetsHints {
+        /// The replica that keeps the hints.
+        holder: String,
+        /// Whether there is exactly one hint.
+        one: bool,
+    },
+    /// It has no data.
     IsEmpty,
+    /// It has the data that was on its disk.
     KeepsDisk,
 }
 
@@ -315,7 +385,8 @@ fn parts(tip: &Tip) -> (&'static str, String) {
     }
 }
 
-/// A goal of a lesson, reached with `needed` actions where `best` are enough.
+/// Returns the message for a goal that the user reached with `needed` actions, when `best` would
+/// have been enough.
 pub fn goal_reached_text(needed: usize, best: usize) -> String {
     let reached = format!("Reached with {}.", pluralize(needed as u64, "action"));
     if needed > best {
@@ -330,9 +401,9 @@ pub fn actions_left_text(left: usize) -> String {
     format!("({} left)", pluralize(left as u64, "action"))
 }
 
-/// The user has no action left, and the run will reach the goal by itself.
+/// The message for a user who has no action left, if the run will reach the goal by itself.
 pub const GOAL_NEEDS_TIME: &str =
     "No action is left. The run will reach the goal by itself, while its clock runs (Space).";
 
-/// The user has no action left, and the run will not reach the goal.
+/// The message for a user who has no action left, if the run will not reach the goal.
 pub const GOAL_MISSED: &str = "No action is left, and a minute of waiting does not reach the goal.";

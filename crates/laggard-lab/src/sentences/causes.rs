@@ -18,32 +18,44 @@ use crate::text::clip;
 /// The answer to "why?".
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Cause {
+    /// The question, such as "Why did Ann read blue?".
     pub question: String,
+    /// The answer, in the order of time.
     pub steps: Vec<CauseStep>,
 }
 
+/// One sentence of a [`Cause`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CauseStep {
     /// `None` if the step is a state, or if its time is not known.
     pub at: Option<SimTime>,
+    /// The role of the step, which decides its colour.
     pub kind: StepKind,
+    /// The pieces of the sentence, which are joined by spaces.
     pub parts: Vec<StepPart>,
 }
 
+/// The role of a step in a [`Cause`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StepKind {
+    /// An event that led to the anomaly.
     Past,
     /// The anomaly itself.
     Trouble,
+    /// An event that is still to come, or a state that lasts.
     Future,
 }
 
+/// A piece of the sentence of a [`CauseStep`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum StepPart {
+    /// Plain words.
     Text(String),
     /// A label that the screen draws in the colour of `value`.
     Chip {
+        /// The whole value.
         value: String,
+        /// The text to show.
         label: String,
     },
 }
@@ -53,9 +65,11 @@ pub enum StepPart {
 pub enum Confirmation {
     /// Only the replica that the client asked.
     Alone,
+    /// These replicas.
     By(Vec<String>),
     /// The write was acknowledged after this time.
     After(SimDuration),
+    /// The client has received no acknowledgement.
     NotAcknowledged,
 }
 
@@ -98,6 +112,7 @@ impl CauseStep {
         Self { at, kind, parts }
     }
 
+    /// Returns a step that has only plain words.
     pub fn plain(at: Option<SimTime>, kind: StepKind, sentence: impl Into<String>) -> Self {
         Self::new(at, kind, vec![text(sentence)])
     }
@@ -164,6 +179,7 @@ impl CauseStep {
         Self::new(Some(at), StepKind::Past, parts)
     }
 
+    /// Returns the step of a read that returned the old versions `found`.
     pub fn stale_read(
         at: SimTime,
         client: &str,
@@ -190,6 +206,7 @@ impl CauseStep {
         )
     }
 
+    /// Returns the step of a replica that still has the old versions `held`.
     pub fn stale_replica(now: SimTime, replica: &str, held: Vec<StepPart>) -> Self {
         Self::new(
             Some(now),
@@ -215,6 +232,7 @@ impl CauseStep {
         }
     }
 
+    /// Returns the step that says how a conflict will be decided.
     pub fn conflict_rule(rule: ConflictRule) -> Self {
         Self::plain(
             None,
@@ -223,6 +241,7 @@ impl CauseStep {
         )
     }
 
+    /// Returns the step of a promotion. `lacked` is a write that the new leader did not have.
     pub fn promotion(at: SimTime, replica: &str, role: &str, lacked: Option<&WriteWords>) -> Self {
         let parts = match lacked {
             Some(write) => vec![
@@ -234,6 +253,7 @@ impl CauseStep {
         Self::new(Some(at), StepKind::Past, parts)
     }
 
+    /// Returns the step in which a replica lost its memory or its disk.
     pub fn storage_fault(at: SimTime, replica: &str, fault: NodeFault) -> Self {
         let sentence = match fault {
             NodeFault::Destroy => format!("{replica} lost its disk."),
@@ -242,6 +262,7 @@ impl CauseStep {
         Self::plain(Some(at), StepKind::Past, sentence)
     }
 
+    /// Returns the step that says why a write is lost.
     pub fn loss(at: SimTime, write: &WriteWords, cause: &LossCause) -> Self {
         let reason = match cause {
             LossCause::LaterTimestamp { .. } => "Last write wins keeps the later timestamp".into(),
@@ -268,15 +289,27 @@ impl CauseStep {
 /// What an explanation is about.
 #[derive(Debug, Clone, Copy)]
 pub enum Question<'a> {
-    Read { client: &'a str, value: &'a str },
+    /// Why a read returned a value.
+    Read {
+        /// The name of the reader.
+        client: &'a str,
+        /// The value that it read.
+        value: &'a str,
+    },
+    /// Why this write is lost.
     Loss(&'a WriteWords),
+    /// Why the replicas disagree.
     Conflict,
+    /// Why this replica is stale.
     Behind(&'a str),
+    /// What state this replica is in.
     Replica(&'a str),
+    /// Why an anomaly of this kind happened.
     Anomaly(AnomalyKind),
 }
 
 impl Question<'_> {
+    /// Returns the question as a sentence.
     pub fn text(self) -> String {
         match self {
             Self::Read { client, value } => {
@@ -311,29 +344,27 @@ impl Question<'_> {
 /// without the change.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct LongerWaits {
+    /// The time of the slowest write.
     pub write: Option<SimDuration>,
+    /// The time of the slowest read.
     pub read: Option<SimDuration>,
 }
 
 /// Returns the description of a change without its last, explaining clause.
 fn change_name(change: &PresetChange) -> String {
     let description = change.description.as_str();
-    let clauses = [
-        ", who waits",
-        " (looked after",
-        " instead of last write wins",
-    ];
+    if let Some((guarantee, client)) = description.split_once(" guaranteed for ") {
+        let client = client.split(" (").next().unwrap_or(client);
+        return format!("{guarantee} for {}", mid_sentence(&capitalize(client)));
+    }
+
+    let clauses = [" (", " instead of last write wins"];
     let end = clauses
         .iter()
         .filter_map(|clause| description.find(clause))
         .min();
     let name = &description[..end.unwrap_or(description.len())];
-    match name.split_once(" promised to ") {
-        Some((guarantee, client)) => {
-            format!("{guarantee} for {}", mid_sentence(&capitalize(client)))
-        }
-        None => name.to_owned(),
-    }
+    name.to_owned()
 }
 
 /// Returns `opening` and as many names of changes as fit into `width` columns. The others are counted.

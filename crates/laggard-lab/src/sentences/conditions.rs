@@ -17,7 +17,7 @@ use laggard_sim::{
 
 use super::text::{guarantee_text, join_or_nothing};
 
-/// A step of a script; a condition names its key unless that is `focus`.
+/// Describes a step of a script. A condition names its key, unless that key is `focus`.
 pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> String {
     let condition = |condition| condition_text(condition, focus, names);
     let action = match &step.action {
@@ -40,7 +40,8 @@ pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> Strin
     }
 }
 
-/// A condition, to be read after "until"; it names its key unless that is `focus`.
+/// Returns a condition as a clause that can follow "until". It names its key, unless that key is
+/// `focus`.
 pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames) -> String {
     let all = |parts: &[Condition], between: &str| {
         parts

@@ -17,7 +17,7 @@ use laggard_sim::{
 
 use super::{protocols::option_text, text::guarantee_text};
 
-/// A command that changed the configuration of a run.
+/// Describes a command that changed the configuration of a run.
 pub fn config_text(command: &Command, names: &DisplayNames) -> String {
     match command {
         Command::Skew { node, offset } => {
@@ -43,14 +43,21 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
         Command::Join(ClientSpec {
             name, node, policy, ..
         }) => {
-            let has_session = !policy.guarantees.is_empty();
-            let rules = ClientChange {
+            let mut rules = ClientChange {
                 node: Some(*node),
-                guarantees: has_session.then(|| policy.guarantees.clone()),
-                mechanism: has_session.then_some(policy.mechanism),
-                when_unable: has_session.then_some(policy.when_unable),
-                route: (policy.route != RoutingPolicy::Fixed).then_some(policy.route),
+                guarantees: None,
+                mechanism: None,
+                when_unable: None,
+                route: None,
             };
+            if !policy.guarantees.is_empty() {
+                rules.guarantees = Some(policy.guarantees.clone());
+                rules.mechanism = Some(policy.mechanism);
+                rules.when_unable = Some(policy.when_unable);
+            }
+            if policy.route != RoutingPolicy::Fixed {
+                rules.route = Some(policy.route);
+            }
             format!("{name} joined: {}", client_text(&rules, names))
         }
         Command::Leave(client) => format!("{} left", names.client(*client)),
@@ -64,37 +71,33 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
     }
 }
 
-/// The session rules of a client.
+/// Describes the session rules of a client that `change` sets.
 fn client_text(change: &ClientChange, names: &DisplayNames) -> String {
-    let ClientChange {
-        node,
-        guarantees,
-        mechanism,
-        when_unable,
-        route,
-    } = change;
-    let guarantees = guarantees
-        .as_ref()
-        .map(|guarantees| match guarantees.as_slice() {
-            [] => "no guarantees".to_owned(),
-            some => some
-                .iter()
-                .copied()
-                .map(guarantee_text)
-                .collect::<Vec<_>>()
-                .join(", "),
-        });
-    let parts = [
-        node.map(|node| format!("at {}", names.node(node))),
-        guarantees,
-        mechanism.map(|by| format!("by {}", by.name())),
-        when_unable.map(|unable| format!("when unable {}", unable.name())),
-        route.map(|route| format!("route {}", route.name().replace('_', " "))),
-    ];
-    parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
+    let mut parts = Vec::new();
+    if let Some(node) = change.node {
+        parts.push(format!("at {}", names.node(node)));
+    }
+    match change.guarantees.as_deref() {
+        None => {}
+        Some([]) => parts.push("no guarantees".to_owned()),
+        Some(guarantees) => {
+            let texts: Vec<String> = guarantees.iter().copied().map(guarantee_text).collect();
+            parts.push(texts.join(", "));
+        }
+    }
+    if let Some(mechanism) = change.mechanism {
+        parts.push(format!("by {}", mechanism.name()));
+    }
+    if let Some(fallback) = change.when_unable {
+        parts.push(format!("when unable {}", fallback.name()));
+    }
+    if let Some(route) = change.route {
+        parts.push(format!("route {}", route.name().replace('_', " ")));
+    }
+    parts.join("; ")
 }
 
-/// A setting with its new value.
+/// Returns the name of a setting with its new value.
 pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
     let name = |node: NodeId| &*scenario.replicas[node.index()].name;
     match setting {
@@ -133,7 +136,7 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
     }
 }
 
-/// A percentage as a factor: 150 → 1.5.
+/// Formats a percentage as a factor, so 150 becomes `1.5`.
 pub fn ratio(percent: u32) -> String {
     let text = format!("{}.{:02}", percent / 100, percent % 100);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()

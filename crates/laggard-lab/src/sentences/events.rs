@@ -36,8 +36,9 @@ use super::{
     text::{guarantee_text, values_text},
 };
 
-/// What the line about a fact says beside the fact itself.
+/// The facts about a run that [`event_text`] needs in addition to the event itself.
 pub struct EventContext<'a> {
+    /// The names of replicas, clients and keys.
     pub names: &'a DisplayNames,
     /// The value of a write; `None` if the run no longer remembers it.
     pub value: &'a dyn Fn(WriteId) -> Option<Value>,
@@ -51,24 +52,30 @@ pub struct EventContext<'a> {
     pub overwrite: OverwriteReason,
     /// The fact's partition with its name and its sides.
     pub partition: String,
-    /// What the cluster calls the replica that takes the writes.
+    /// The protocol's word for the replica that takes the writes, such as `primary`.
     pub leader: &'static str,
-    /// Who never had a write that a replica discards.
+    /// The words for the replicas that never had a discarded write, such as `its primary`.
     pub others: &'static str,
 }
 
 /// Why a replica kept one write and dropped another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OverwriteReason {
-    /// All replicas follow one order of writes; how the protocol says that.
+    /// All replicas follow one order of writes. The text says which order.
     LogOrder(&'static str),
-    /// One client wrote twice, and the replicas could not tell.
+    /// One client made both writes, but the replicas could not detect their order.
     SameClient,
-    /// Neither write knew of the other.
-    Concurrent { equal_stamps: bool },
-    /// The dropped write came later by the order of cause and effect.
-    Later { equal_stamps: bool },
-    /// No write gave way to another one.
+    /// Neither write had seen the other.
+    Concurrent {
+        /// Whether the two timestamps are equal.
+        equal_stamps: bool,
+    },
+    /// The dropped write was made after its writer had seen the other one.
+    Later {
+        /// Whether the two timestamps are equal.
+        equal_stamps: bool,
+    },
+    /// No write was dropped.
     Same,
 }
 
@@ -95,7 +102,8 @@ impl OverwriteReason {
 }
 
 impl EventContext<'_> {
-    /// A write by its value and its name: `jam (v2)`, or `jam (cart:v2)` if the run has several keys.
+    /// Returns the value and name of a write: `jam (v2)`, or `jam (cart:v2)` if the run has several
+    /// keys.
     pub fn write(&self, write: WriteId) -> String {
         let name = match (self.version)(write) {
             Some(name) => self.names.version(name),
@@ -115,7 +123,7 @@ impl EventContext<'_> {
         }
     }
 
-    /// A write with its key: `x=jam (v2)`, or `x: +1 (v3)`.
+    /// Returns a write with its key, such as `x=jam (v2)` or `x: +1 (v3)`.
     fn write_of(&self, key: KeyId, write: WriteId) -> String {
         let key = self.names.key(key);
         let number = self.number(write);
@@ -132,6 +140,7 @@ impl EventContext<'_> {
     }
 }
 
+/// Returns the line of the event list for `event`, or an empty text if the list omits it.
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
 pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
     let names = ctx.names;
@@ -378,7 +387,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
     }
 }
 
-/// What a client did with a write: `wrote x=jam (v2)`.
+/// Returns what a client did in a write, such as `wrote x=jam (v2)`.
 fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
     let key = ctx.names.key(version.key);
     let number = version.number;
@@ -400,11 +409,11 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
     let place = ctx
         .operation
         .map_or("a replica", |operation| names.node(operation.node));
-    // With one key only, every reader knows which.
-    let key = ctx
-        .operation
-        .filter(|_| names.key_count() > 1)
-        .map(|operation| names.key(operation.key));
+    // The key is named only if the run has several.
+    let key = match ctx.operation {
+        Some(operation) if names.key_count() > 1 => Some(names.key(operation.key)),
+        _ => None,
+    };
     match outcome {
         OperationOutcome::Written(write) => {
             format!("{place} acknowledged {} to {client}", ctx.write(*write))
@@ -443,7 +452,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 (act.verb(), act.kind())
             });
             let key = key.map_or_else(String::new, |key| format!(" of {key}"));
-            let reason = outcome_text(outcome, (place, kind), names).with_code();
+            let reason = outcome_text(outcome, place, kind, names).with_code();
             let effect = effect_text(outcome, kind);
             let has_server = *outcome != OperationOutcome::Sql(SqlError::NoServer);
             let place = if has_server {

@@ -1,7 +1,6 @@
-//! Why a replica shows what it shows, what will repair it, and what would have prevented it. No sentence names a key: these
-//! also go to terminals without one, and over HTTP.
-
-use std::mem::discriminant;
+//! Why a replica has its value, what will repair it, and what would have prevented an anomaly.
+//!
+//! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
 use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, pluralize};
 use laggard_sim::{
@@ -12,32 +11,46 @@ use laggard_sim::{
 
 use super::{partitions::partition_name, sql::order_text};
 
-/// How a replica and a key stand.
+/// The state of one key at one replica.
 #[derive(Debug)]
 pub enum ReplicaFinding<'a> {
-    /// The key is on these replicas.
-    NoCopy { owners: Vec<NodeId> },
-    /// Two replicas hold writes that the other has not seen.
+    /// The replica keeps no copy of the key.
+    NoCopy {
+        /// The replicas that do.
+        owners: Vec<NodeId>,
+    },
+    /// The replica and another one hold concurrent writes.
     Conflict {
+        /// The version at this replica.
         here: &'a Version,
+        /// The other replica.
         other: NodeId,
+        /// The version at the other replica.
         there: &'a Version,
     },
-    /// It lost its disk, and has this status.
+    /// The replica lost its disk, and now has this status.
     LostDisk(NodeStatus),
-    /// It is this many versions behind, and has been stale for this time.
-    Stale { versions: u64, time: SimDuration },
-    /// It misses no acknowledged write that can still come.
+    /// The replica lacks acknowledged writes.
+    Stale {
+        /// The number of writes that it lacks.
+        versions: u64,
+        /// The time for which it has been stale.
+        time: SimDuration,
+    },
+    /// The replica has every acknowledged write that is not lost.
     Fresh,
-    /// It is what the cluster calls its leader; a later one was promoted after it.
+    /// The replica acts as the leader.
     Leader {
+        /// The protocol's word for its leader, such as `primary`.
         role: &'static str,
+        /// A replica that was promoted after this one.
         later: Option<NodeId>,
     },
 }
 
 impl ReplicaFinding<'_> {
-    pub fn text(&self, (node, key): (NodeId, KeyId), names: &DisplayNames) -> String {
+    /// Returns the finding about `key` at `node` as a sentence.
+    pub fn text(&self, node: NodeId, key: KeyId, names: &DisplayNames) -> String {
         let node = names.node(node);
         let key = names.key(key);
         match self {
@@ -84,7 +97,7 @@ impl ReplicaFinding<'_> {
     }
 }
 
-/// A write that `node` misses, and where the copy for it is.
+/// Names a write that `node` lacks, and says where the message that carries it is.
 pub fn missing_write_text(
     node: NodeId,
     trace: &MissingWriteTrace,
@@ -148,25 +161,26 @@ pub fn missing_write_text(
     )
 }
 
-/// A finished read that no anomaly tells of: its line of the event list, with its time.
+/// Returns the sentence for a read that was no anomaly. `event` is its line in the event list.
 pub fn read_text(event: &str, at: SimTime) -> String {
     format!("At {at} {event}.")
 }
 
-/// Follows the line of a read that was not stale. Its replica may be.
+/// The sentence that follows [`read_text`] if the read was fresh. Its replica may still be stale.
 pub const FRESH_READ: &str = "That read missed no write that was acknowledged before it began.";
 
-/// How a replica comes to hold the writes that it misses.
+/// What it takes for a replica to receive the writes that it lacks.
 #[derive(Debug, Clone, PartialEq)]
 pub enum RepairPlan {
-    /// Without any command, after this time.
+    /// The replica catches up after this time, without any command.
     ByItself(SimDuration),
-    /// The smallest set of commands that helps, and the time until then.
+    /// The smallest set of commands that helps, and the time that the replica then needs.
     Commands(Vec<Command>, SimDuration),
     /// Only a new write would help.
     Nothing,
 }
 
+/// Returns a repair plan as a sentence.
 pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
     let fix = match repair {
         RepairPlan::Nothing => "only a new write; nothing else that was tried does".into(),
@@ -179,7 +193,7 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
     format!("What will fix it: {fix}.")
 }
 
-/// Commands that a user can give to repair replicas.
+/// Lists commands that repair replicas, as instructions to the user.
 pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
     let text = |command: &Command| match command {
         Command::Heal(_) => "heal the partition".into(),
@@ -205,102 +219,125 @@ pub struct ChangeCost {
     pub failed: u64,
     /// The time of the slowest write, if it is longer than without the change.
     pub slowest_write: Option<SimDuration>,
-    /// The same for reads.
+    /// The time of the slowest read, if it is longer than without the change.
     pub slowest_read: Option<SimDuration>,
     /// Additional reads that the primary would have answered.
     pub reads_at_primary: u64,
 }
 
 impl ChangeCost {
-    /// In brackets after the change; empty if it costs nothing.
-    fn text(self) -> String {
-        let count = |count: u64, noun| (count > 0).then(|| pluralize(count, noun));
-        let parts = [
-            count(self.failed, "more operation")
-                .map(|operations| format!("{operations} would have failed")),
-            self.slowest_write
-                .map(|took| format!("a write takes up to {took}")),
-            self.slowest_read
-                .map(|took| format!("a read takes up to {took}")),
-            count(self.reads_at_primary, "more read")
-                .map(|reads| format!("the primary answers {reads}")),
-        ];
-        let parts: Vec<String> = parts.into_iter().flatten().collect();
-        if parts.is_empty() {
-            String::new()
-        } else {
-            format!(" ({})", parts.join(", "))
+    /// Returns one clause for each cost. The list is empty if the change costs nothing.
+    pub fn clauses(self) -> Vec<String> {
+        let mut clauses = Vec::new();
+        if self.failed > 0 {
+            let operations = pluralize(self.failed, "more operation");
+            clauses.push(format!("{operations} would have failed"));
         }
+        if let Some(took) = self.slowest_write {
+            clauses.push(format!("a write takes up to {took}"));
+        }
+        if let Some(took) = self.slowest_read {
+            clauses.push(format!("a read takes up to {took}"));
+        }
+        if self.reads_at_primary > 0 {
+            let reads = pluralize(self.reads_at_primary, "more read");
+            clauses.push(format!("the primary answers {reads}"));
+        }
+        clauses
     }
 }
 
 /// What one change of the preset would have done.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChangeResult {
+    /// The change prevents the anomaly, at this cost.
     Prevented(ChangeCost),
-    /// Only because the operation itself would have failed.
+    /// The anomaly is gone, but only because its operation fails.
     Refused,
-    /// Only because one of two writes in conflict would have failed.
+    /// The conflict is gone, but only because one of the two writes fails.
     RefusedOneOfTwo,
     /// The same anomaly happens.
     Same,
 }
 
-/// Changes of the preset by what each would have done.
+impl ChangeResult {
+    /// Returns the heading of the changes that have this kind of result.
+    pub fn heading(self) -> &'static str {
+        match self {
+            Self::Prevented(_) => "What would have prevented it",
+            Self::Refused => "These would only have made the operation itself fail",
+            Self::RefusedOneOfTwo => "These would only have made one of the two writes fail",
+            Self::Same => "These would not have helped",
+        }
+    }
+
+    /// Returns the description of a change with this result, followed by its cost if it has one.
+    pub fn describe(self, change: &str) -> String {
+        let costs = match self {
+            Self::Prevented(cost) => cost.clauses(),
+            Self::Refused | Self::RefusedOneOfTwo | Self::Same => Vec::new(),
+        };
+        if costs.is_empty() {
+            change.to_owned()
+        } else {
+            format!("{change} ({})", costs.join(", "))
+        }
+    }
+
+    /// Returns one result of each kind, with the most helpful first.
+    pub fn kinds() -> [Self; 4] {
+        [
+            Self::Prevented(ChangeCost::default()),
+            Self::Refused,
+            Self::RefusedOneOfTwo,
+            Self::Same,
+        ]
+    }
+}
+
+/// Returns one sentence for each kind of result, which lists the changes that had it.
 pub fn prevention_lines(tried: &[(&str, ChangeResult)]) -> Vec<String> {
-    let openings = [
-        (
-            ChangeResult::Prevented(ChangeCost::default()),
-            "What would have prevented it",
-        ),
-        (
-            ChangeResult::Refused,
-            "These would only have made the operation itself fail",
-        ),
-        (
-            ChangeResult::RefusedOneOfTwo,
-            "These would only have made one of the two writes fail",
-        ),
-        (ChangeResult::Same, "These would not have helped"),
-    ];
-    let text = |(change, result): &(&str, ChangeResult)| match result {
-        ChangeResult::Prevented(cost) => format!("{change}{}", cost.text()),
-        _ => (*change).to_owned(),
-    };
-    let line = |(kind, opening): (ChangeResult, &str)| {
-        let alike = tried
+    let mut lines = Vec::new();
+    for kind in ChangeResult::kinds() {
+        let changes: Vec<String> = tried
             .iter()
-            .filter(|(_, result)| discriminant(result) == discriminant(&kind));
-        let texts: Vec<String> = alike.map(text).collect();
-        (!texts.is_empty()).then(|| format!("{opening}: {}.", texts.join("; ")))
-    };
-    openings.into_iter().filter_map(line).collect()
+            .filter(|(_, result)| result.heading() == kind.heading())
+            .map(|(change, result)| result.describe(change))
+            .collect();
+        if !changes.is_empty() {
+            lines.push(format!("{}: {}.", kind.heading(), changes.join("; ")));
+        }
+    }
+    lines
 }
 
 /// What a message would do if it arrived now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DeliveryEffect {
-    /// What its replica shows of a key would change.
+    /// The value of a key at the receiver would change.
     Changes {
+        /// The key.
         key: KeyId,
+        /// The value before the delivery.
         from: String,
+        /// The value after the delivery.
         to: String,
     },
     /// These acknowledged writes would be lost.
     Loses(Vec<String>),
-    /// Every replica of every key would hold the same.
+    /// The replicas would agree on every key.
     AllAgree,
-    /// A client would have its answer.
+    /// This client would receive its answer.
     Answers(String),
     /// It would be kept as a hint for a replica that cannot be reached.
     KeptFor(NodeId),
-    /// Its replica is down, so it would be dropped.
+    /// The message would be dropped, because its receiver is down.
     FindsDown(NodeId),
-    /// For its replica to thaw, or for an earlier write.
+    /// The message would wait until its receiver thaws, or until an earlier write arrives.
     Waits,
 }
 
-/// All that a message would do; a change names its key unless that is `focus`.
+/// Lists the effects of delivering a message. A change names its key, unless that key is `focus`.
 pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNames) -> String {
     let text = |effect: &DeliveryEffect| match effect {
         DeliveryEffect::Changes { key, from, to } if *key == focus => {
@@ -322,7 +359,10 @@ pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNa
     effects.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-/// Why a script that waits until replicas agree would wait for ever; a `setting` lets them compare by themselves.
+/// Explains why a script would wait for ever for the replicas to agree.
+///
+/// `missing` names a replica that stays behind, with the reason. `steps` would repair it, and
+/// `setting` would make the replicas repair each other.
 pub fn endless_wait_text(
     missing: Option<(&str, String)>,
     steps: &[String],

@@ -28,7 +28,9 @@ pub struct Headline {
 /// A replica that lacks a write, and where its copy is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Laggard {
+    /// The name of the replica.
     pub replica: String,
+    /// The state of the message that carries the write to it.
     pub copy: CopyState,
 }
 
@@ -46,134 +48,214 @@ pub enum MissedWrite {
 /// The counts of a busy run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Totals {
+    /// The time up to which the counts go.
     pub at: SimTime,
+    /// The number of reads and writes.
     pub operations: u64,
+    /// The number of reads that missed an acknowledged write.
     pub stale_reads: u64,
+    /// The number of acknowledged writes that are lost.
     pub lost_writes: u64,
+    /// The number of operations that ended in an error.
     pub failed: u64,
 }
 
 /// One notable event or state. A `String` is the name of a replica unless its field says otherwise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum News {
-    /// Nothing has happened. `value` is `None` if the replicas differ.
+    /// Nothing has happened yet.
     Start {
+        /// The number of replicas that hold the key.
         copies: usize,
+        /// Their value, or `None` if they differ.
         value: Option<String>,
     },
-    /// A client waits. `answers` counts the replicas that have answered, and those that must.
+    /// A client waits for an answer.
     Waiting {
+        /// The name of the client.
         client: String,
+        /// The replica that it asked.
         replica: String,
+        /// Whether the operation is a read.
         is_read: bool,
+        /// The number of replicas that have answered, and the number that must.
         answers: Option<(usize, usize)>,
     },
-    /// `spread` counts the replicas that have the write, and all replicas of a large cluster.
+    /// A write was acknowledged.
     Saved {
+        /// The write.
         write: WriteWords,
+        /// A replica that still lacks it.
         laggard: Option<Laggard>,
+        /// In a large cluster, the number of replicas that have it, and the number of all replicas.
         spread: Option<(usize, usize)>,
     },
-    /// A standby has received a write and still shows `shown`.
+    /// A standby has received a write, but has not applied it.
     NotApplied {
+        /// The write.
         write: WriteWords,
+        /// The name of the standby.
         standby: String,
+        /// The value that its readers still see.
         shown: String,
     },
+    /// One replica answered a read with a fresh value.
     Read {
+        /// The name of the reader.
         client: String,
+        /// The value that it read.
         value: String,
+        /// The replica that answered.
         replica: String,
     },
-    /// `overlap` confirmed the write that the read returned, and answered the read.
+    /// Several replicas answered a read with a fresh value.
     QuorumRead {
+        /// The name of the reader.
         client: String,
+        /// The value that it read.
         value: String,
+        /// The replicas that answered.
         answered: Vec<String>,
+        /// Those of them that had also confirmed the write.
         overlap: Vec<String>,
     },
-    /// `answered` is empty unless several replicas answered and none of them had the write.
+    /// A read missed a write.
     StaleRead {
+        /// The name of the reader.
         client: String,
+        /// The value that it read.
         value: String,
+        /// The write that it missed.
         missed: WriteWords,
+        /// Why the reader should have seen that write.
         relation: MissedWrite,
+        /// The replica that gave the stale answer.
         laggard: Laggard,
+        /// The replicas that answered, if there were several and none of them had the write.
         answered: Vec<String>,
     },
-    /// A stale read whose missing write has no known client.
+    /// A read missed a write whose client is not known.
     StaleReadOfUnknownWrite {
+        /// The name of the reader.
         client: String,
+        /// The value that it read.
         value: String,
+        /// The replica that answered.
         replica: String,
     },
+    /// An operation ended in an error.
     Failed {
+        /// The name of the client.
         client: String,
+        /// Whether the operation is a read.
         is_read: bool,
+        /// Whether the operation certainly had no effect.
         is_refusal: bool,
+        /// The error, as a sentence without its full stop.
         reason: String,
     },
-    /// `write` is `None` once the run has forgotten it.
+    /// An acknowledged write is lost.
     Lost {
+        /// The write, or `None` if the run no longer remembers it.
         write: Option<WriteWords>,
+        /// Why it is lost.
         cause: LossCause,
     },
+    /// Two writes are concurrent.
     Conflict {
+        /// The earlier write.
         first: WriteWords,
+        /// The later write.
         second: WriteWords,
+        /// The rule that will decide between them.
         rule: ConflictRule,
     },
+    /// A session guarantee was broken.
     GuaranteeBroken {
+        /// The client whose session it is.
         client: String,
+        /// The replica at which it was broken.
         replica: String,
+        /// The guarantee.
         guarantee: SessionGuarantee,
     },
+    /// The replicas agree again.
     Converged {
+        /// The number of replicas that hold the key.
         copies: usize,
+        /// What they hold.
         contents: Contents,
+        /// The time that they needed to agree.
         took: SimDuration,
     },
+    /// A replica became the leader.
     Promoted {
+        /// The new leader.
         replica: String,
+        /// The protocol's word for its leader, such as `primary`.
         role: &'static str,
+        /// Who promoted it, if that is known.
         cause: Option<PromotionCause>,
     },
+    /// Two replicas both act as the leader.
     TwoLeaders {
+        /// One of the two.
         first: String,
+        /// The other one.
         second: String,
+        /// The protocol's word for its leader, such as `primary`.
         role: &'static str,
+        /// Whether both have accepted writes.
         both_wrote: bool,
     },
+    /// A replica failed or recovered.
     Fault {
+        /// The name of the replica.
         replica: String,
+        /// What happened to it.
         fault: NodeFault,
     },
+    /// A partition cuts this replica off from all others.
     Isolated(String),
+    /// The link between these two replicas is cut.
     LinkCut(String, String),
+    /// One direction of a link is cut.
     OneWayCut {
+        /// The sender.
         from: String,
+        /// The receiver.
         to: String,
+        /// Whether messages still pass in the other direction.
         other_way_works: bool,
     },
+    /// A partition divides the replicas into groups.
     Partitioned,
-    /// `conflict` is the rule that will decide a conflict, if the replicas hold one.
+    /// A partition has healed.
     Healed {
+        /// The number of partitions that remain.
         remaining: usize,
+        /// Whether the replicas still differ.
         differ: bool,
+        /// The rule that will decide their conflict, if they have one.
         conflict: Option<ConflictRule>,
     },
-    /// Too much happens to tell each event.
+    /// Too much happens for each event to get a caption.
     Busy {
+        /// The latest notable event.
         latest: Option<Box<Self>>,
+        /// The counts so far.
         totals: Totals,
     },
 }
 
-/// What replicas that agree hold.
+/// The contents of replicas that agree.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Contents {
+    /// One version, with this number.
     Version(u32),
+    /// This many siblings.
     Siblings(usize),
+    /// A value without a version number, such as that of a counter.
     Value(String),
 }
 
@@ -192,6 +274,7 @@ impl News {
         }
     }
 
+    /// Returns the two sentences of the caption.
     pub fn headline(&self) -> Headline {
         Headline {
             lead: self.lead(),
@@ -468,20 +551,15 @@ impl News {
     }
 }
 
-/// Says how the replica stands that gave a stale answer.
+/// Describes the replica that gave a stale answer, and says where the missed write is.
 fn stale_replica_text(missed: &WriteWords, laggard: &Laggard) -> String {
     let Laggard { replica, copy } = laggard;
     match copy {
         CopyState::InFlight(left) => {
-            let subject = if missed.kind == WriteKind::Update {
-                "It".into()
+            let (behind, subject) = if missed.kind == WriteKind::Update {
+                ("lacks the update", "It".to_owned())
             } else {
-                capitalize(&missed.version())
-            };
-            let behind = if missed.kind == WriteKind::Update {
-                "lacks the update"
-            } else {
-                "is behind"
+                ("is behind", capitalize(&missed.version()))
             };
             format!(
                 "{replica} {behind}. {subject} arrives there in {}.",
@@ -537,7 +615,7 @@ pub fn fog_headline(observer: &str) -> Headline {
     }
 }
 
-/// Splits a text of a lesson behind its first sentence.
+/// Splits a text of a lesson after its first sentence.
 pub fn split_first_sentence(text: &str) -> Headline {
     let ends = text
         .match_indices(['.', '!', '?'])

@@ -11,6 +11,7 @@ use super::{
     text::{brief, join_or_nothing},
 };
 
+/// Says who requested an operation, where, when and at which level.
 pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let RunOperation {
         client,
@@ -38,6 +39,7 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
     format!("{client} asked {first} at {at} to {verb}{argument}, key {key}, {level}{onward}.")
 }
 
+/// Says which replicas an operation asked, which of them answered, and how it ended.
 pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let RunOperation {
         coordinator,
@@ -66,7 +68,7 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let replica = contacts.last().map_or("?", |node| names.node(*node));
     let result = answer
         .as_ref()
-        .map(|outcome| outcome_text(outcome, (replica, act.kind()), names).with_code());
+        .map(|outcome| outcome_text(outcome, replica, act.kind(), names).with_code());
     let result = result.as_deref().unwrap_or("no answer yet");
     let when = returned.map_or_else(String::new, |returned| {
         format!(
@@ -82,7 +84,10 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     )
 }
 
-/// The certain facts about an operation that has ended. `name_of` names a write that it missed.
+/// Says whether a finished operation was stale, fresh, refused or of unknown outcome. `name_of`
+/// names a write that it missed.
+///
+/// Returns `None` if there is nothing to add to [`answer_text`].
 pub fn standing_text(
     operation: &RunOperation,
     name_of: impl Fn(WriteId) -> String,
@@ -109,7 +114,7 @@ pub fn standing_text(
     })
 }
 
-/// What went wrong with it, and what shows that.
+/// Returns the name of an anomaly, followed by its evidence.
 pub fn anomaly_text(anomaly: &Anomaly) -> String {
     let evidence: Vec<&str> = anomaly
         .evidence

@@ -12,8 +12,6 @@ use laggard_sim::{
     action::{
         OperationKind,
         OperationKind::{Read, Write},
-        SessionGuarantee,
-        SessionGuarantee::{MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads},
         SqlDialect,
     },
     protocol::sql::SqlError,
@@ -24,19 +22,19 @@ use super::{
     text::{guarantee_text, versions_text},
 };
 
-/// What an outcome is called, why it came, and what may help.
+/// The name of an outcome, its reason, and what the client can do about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OutcomeText {
-    /// The error of the real system, in capitals; or a few plain words.
+    /// The error code of the real system in capitals, or else a few plain words.
     pub label: String,
     /// A clause that begins with a name or a number.
     pub reason: String,
-    /// For a client over HTTP: it names parameters of a request.
+    /// Advice for an HTTP client. It may name query parameters.
     pub advice: String,
 }
 
 impl OutcomeText {
-    /// The reason, behind the error of the real system if it has one.
+    /// Returns the reason, preceded by the real system's error code if there is one.
     pub fn with_code(&self) -> String {
         let word = self.label.split(' ').next().unwrap_or_default();
         let is_code = word.len() > 3 && word.chars().all(|letter| letter.is_ascii_uppercase());
@@ -48,11 +46,12 @@ impl OutcomeText {
     }
 }
 
-/// The outcome of an operation that a client asked `replica` for.
+/// Describes the outcome of an operation that a client sent to `replica`.
 #[expect(clippy::too_many_lines, reason = "one arm for each outcome")]
 pub fn outcome_text(
     outcome: &OperationOutcome,
-    (replica, operation): (&str, OperationKind),
+    replica: &str,
+    operation: OperationKind,
     names: &DisplayNames,
 ) -> OutcomeText {
     let unknown = unknown_outcome_advice(operation);
@@ -90,9 +89,9 @@ pub fn outcome_text(
                     "not primary",
                     "may not answer this read, and no primary got it".into(),
                 ),
-                (Write, Some(it)) => (
+                (Write, Some(primary)) => (
                     "READONLY",
-                    format!("takes no writes; the primary it knows is {it}"),
+                    format!("takes no writes; it believes that {primary} is the primary"),
                 ),
                 (Write, None) => ("READONLY", "takes no writes, and knows no primary".into()),
             };
@@ -135,7 +134,7 @@ pub fn outcome_text(
             "Ask another replica (?at=NAME), or restart it.",
         ),
         NotFresh(guarantee) => text(
-            &format!("{} first", guarantee_abbreviation(*guarantee)),
+            "session unmet",
             format!(
                 "{replica} lacks what this client has read or written ({})",
                 guarantee_text(*guarantee)
@@ -178,7 +177,7 @@ pub fn outcome_text(
     }
 }
 
-/// The label and the reason name the real code of the error.
+/// Describes an error of a SQL server. The label and the reason include its real error code.
 fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> OutcomeText {
     let (label, reason, advice) = match error {
         SqlError::ReadOnly => (
@@ -248,7 +247,7 @@ fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
     }
 }
 
-/// What a client can do that does not know whether its operation happened.
+/// Returns the advice for a client that does not know whether its operation took effect.
 pub fn unknown_outcome_advice(operation: OperationKind) -> &'static str {
     match operation {
         Read => "Ask again, or another replica (?at=NAME), or for a lower level.",
@@ -258,7 +257,7 @@ pub fn unknown_outcome_advice(operation: OperationKind) -> &'static str {
     }
 }
 
-/// What a failure leaves certain, to be read after its reason.
+/// Returns a clause that says whether a failed operation had an effect. It follows the reason.
 pub fn effect_text(outcome: &OperationOutcome, operation: OperationKind) -> &'static str {
     match operation {
         _ if outcome.is_refusal() => "; nothing was done",
@@ -267,7 +266,7 @@ pub fn effect_text(outcome: &OperationOutcome, operation: OperationKind) -> &'st
     }
 }
 
-/// The word that exports and `--json` use.
+/// Returns the name of an outcome in exports and in `--json`.
 pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
     match outcome {
         Written(_) => "written",
@@ -292,17 +291,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
     }
 }
 
-/// A guarantee in the letters of the literature.
-pub fn guarantee_abbreviation(guarantee: SessionGuarantee) -> &'static str {
-    match guarantee {
-        ReadYourWrites => "RYW",
-        MonotonicReads => "MR",
-        MonotonicWrites => "MW",
-        WritesFollowReads => "WFR",
-    }
-}
-
-/// What became of an acknowledged write.
+/// Returns a sentence that says what became of an acknowledged write.
 pub fn write_outcome_text(outcome: WriteOutcome) -> &'static str {
     match outcome {
         WriteOutcome::Visible => {

@@ -4,14 +4,16 @@ use std::sync::Arc;
 
 use laggard_sim::{DisplayNames, NodeId, PartitionId, net::PartitionShape, scenario::Scenario};
 
+/// Returns `partition 1` for the first partition of a run.
 pub fn partition_name(id: PartitionId) -> String {
     format!("partition {}", id.0 + 1)
 }
 
-/// `partition 1 (atlantic): {ams lon} | {nyc}`.
+/// Describes a partition, as in `partition 1 (atlantic): {ams lon} | {nyc}`.
 pub fn partition_text(
     id: PartitionId,
-    (name, shape): (Option<&str>, &PartitionShape),
+    name: Option<&str>,
+    shape: &PartitionShape,
     names: &DisplayNames,
 ) -> String {
     let name = name.map_or_else(String::new, |name| format!(" ({name})"));
@@ -37,7 +39,8 @@ pub fn partition_text(
     format!("{}{name}: {sides}", partition_name(id))
 }
 
-/// The replicas on one side: the name of their zone if they are all of it, else `{ams lon}`.
+/// Names one side of a partition: by its zone if it is exactly one zone, and otherwise as `{ams
+/// lon}`.
 pub fn partition_side(scenario: &Scenario, nodes: &[NodeId]) -> String {
     let replica = |node: &NodeId| scenario.replicas.get(node.index());
     let zone = |node: &NodeId| replica(node).and_then(|replica| replica.zone.as_ref());

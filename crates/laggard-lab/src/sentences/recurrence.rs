@@ -1,30 +1,49 @@
-//! When an anomaly was decided: what runs with other luck have shown.
+//! The results of replaying a run with other seeds, which show when an anomaly became likely.
 
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{RunPosition, SimTime};
 
+/// The hint that offers the recurrence curve.
 pub const RECURRENCE_OFFER: &str = ":luck-curve tries other seeds: when was it decided?";
 
-/// `total` counts all runs, `runs` those from one moment. `since` is the first moment, unless that is the beginning.
+/// What the replays of a run with other seeds have shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecurrenceFinding {
-    /// The survey is not complete yet.
-    Trying { total: u32 },
-    /// The anomaly returned in every run.
-    Always { runs: u32, since: Option<SimTime> },
-    /// With the runs in which it returned from before that step, and from after it.
-    TurningPoint {
-        at: RunPosition,
-        returns: (u32, u32),
+    /// The replays are still running.
+    Trying {
+        /// The number of replays so far, from all moments together.
+        total: u32,
+    },
+    /// The anomaly recurred in every replay.
+    Always {
+        /// The number of replays from each moment.
         runs: u32,
+        /// The earliest moment that was tried, unless that is the start of the run.
         since: Option<SimTime>,
     },
-    /// Luck matters, but no single step made the anomaly clearly more likely.
-    NoSingleStep { runs: u32, since: Option<SimTime> },
-    /// The same luck did not bring it back.
+    /// One step made the anomaly clearly more likely.
+    TurningPoint {
+        /// The position of that step.
+        at: RunPosition,
+        /// How often the anomaly recurred in replays from before the step, and from after it.
+        returns: (u32, u32),
+        /// The number of replays from each moment.
+        runs: u32,
+        /// The earliest moment that was tried, unless that is the start of the run.
+        since: Option<SimTime>,
+    },
+    /// The seed matters, but no single step made the anomaly clearly more likely.
+    NoSingleStep {
+        /// The number of replays from each moment.
+        runs: u32,
+        /// The earliest moment that was tried, unless that is the start of the run.
+        since: Option<SimTime>,
+    },
+    /// A replay with the same seed did not reproduce the anomaly.
     Unrepeatable,
 }
 
+/// Returns the title of the recurrence curve of an anomaly.
 pub fn recurrence_heading(kind: AnomalyKind, at: SimTime) -> String {
     format!(
         "{} at {at}: how often it returns with other luck",
@@ -32,6 +51,7 @@ pub fn recurrence_heading(kind: AnomalyKind, at: SimTime) -> String {
     )
 }
 
+/// Returns a finding as a sentence.
 pub fn recurrence_text(finding: RecurrenceFinding) -> String {
     let after =
         |since: Option<SimTime>| since.map_or_else(String::new, |since| format!(" after {since}"));

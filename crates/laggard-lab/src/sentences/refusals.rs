@@ -3,8 +3,9 @@
 use laggard_sim::{CommandError, action::NodeStatus};
 use thiserror::Error;
 
-/// Strings are names as the screen shows them.
+/// The reason why a key of the keyboard did nothing. Strings are names as the screen shows them.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
+#[allow(missing_docs, reason = "the message of each variant describes it")]
 pub enum Refusal {
     #[error("this needs two replicas, and the cluster has one")]
     SingleReplica,
@@ -92,7 +93,7 @@ pub enum Refusal {
     NothingToCopy,
     #[error("no link leads to this moment: {0}")]
     NotRepeatable(String),
-    /// In a web page; with the feature that it lacks.
+    /// The web page lacks this feature.
     #[error("a web page cannot do this. Install laggard for {0}")]
     NeedsNativeProgram(&'static str),
     #[error("nothing is being typed; W takes a value of your own")]

@@ -3,9 +3,12 @@
 use laggard_sim::SimTime;
 use thiserror::Error;
 
+/// A problem that appeared when the run was replayed with a changed preset.
+///
+/// `line` is a line of the preset, `what` is "the claim" or "the answer", and `why` is the reason.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
+#[allow(missing_docs, reason = "the message of each variant describes it")]
 pub enum ReloadProblem {
-    /// `what` is "the claim" or "the answer"; as in the next one.
     #[error("line {line}: {what} fails: {why}")]
     ClaimFails {
         line: usize,
@@ -22,7 +25,7 @@ pub enum ReloadProblem {
     StepFails { line: usize, why: String },
     #[error("your own commands are part of this run; `laggard check` judges the story alone")]
     HasOwnCommands,
-    /// With the time of the command in the old run.
+    /// A command of the user was skipped. `at` is its time in the old run.
     #[error("not repeated: your {command} at {at}: {why}")]
     NotRepeated {
         command: &'static str,
@@ -38,23 +41,26 @@ pub enum ReloadProblem {
 /// Why a command of the user makes no sense in the new run.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum SkipReason {
-    /// "replica", "client" or "key", and its name.
+    /// The command names something that no longer exists. The fields are its kind ("replica",
+    /// "client" or "key") and its name.
     #[error("this run has no {0} {1}")]
     UnknownName(&'static str, String),
+    /// The command heals a partition that does not exist.
     #[error("this run does not have that partition")]
     NoSuchPartition,
-    /// The command names a message or a version by its number.
+    /// The command names a message or a version by its number, which may now mean another one.
     #[error("this run went another way before it")]
     OtherRun,
+    /// The lesson's goal limits the number of actions.
     #[error("the goal allows no more actions")]
     NoActionLeft,
-    /// With the answer of the simulation.
+    /// The simulation refused the command, for this reason.
     #[error("{0}")]
     Refused(String),
 }
 
 impl ReloadProblem {
-    /// True if the new run lacks commands that the journal of the old one can still play.
+    /// Returns true if the new run lacks commands that the journal of the old run can still replay.
     pub fn loses_commands(&self) -> bool {
         matches!(self, Self::NotRepeated { .. } | Self::TooLong)
     }

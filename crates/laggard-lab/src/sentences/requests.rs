@@ -11,43 +11,47 @@ use thiserror::Error;
 
 use super::{outcomes::unknown_outcome_advice, refusals::command_error_text};
 
-/// Why a call from outside has no answer.
+/// The reason why a request from outside the simulation has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum CallError {
-    /// A call would leave the future behind that people came from.
+    /// The user has rewound the run, and a request would start a new branch.
     #[error("The screen of the cluster shows the past. Nothing was done.")]
     InPast,
+    /// The clock is stopped.
     #[error("The cluster is paused. Nothing was done.")]
     ClockPaused,
-    /// After an undo, for instance.
+    /// The session is being replayed, for example after an undo.
     #[error("The screen plays its session again. Nothing was done.")]
     Replaying,
-    /// The request was meant for the run before the story.
+    /// A script has restarted the run since the request was sent.
     #[error("A story has just begun on the screen. Nothing was done.")]
     StoryBegan,
-    /// A copy of the run gave up.
+    /// The copy of the run that served the request stopped without an answer.
     #[error("The cluster gave no answer.")]
     NoAnswer,
-    /// The operation goes on when the clock does.
+    /// The clock stopped while the operation was in progress.
     #[error(
         "The cluster was paused before the answer came. The operation goes on when the clock does."
     )]
     PausedDuringCall,
-    /// By a step back, by an undo, or by another preset.
+    /// The request was removed by a step back, an undo or a change of preset.
     #[error("A user took the run back to before this request.")]
     Reverted,
+    /// The operation has dropped out of the run's history.
     #[error("The cluster no longer remembers this operation: too many came after it.")]
     Forgotten,
+    /// A key, a value or a name cannot be shown on the screen.
     #[error(
         "A key, a value or a name is blank, too long, or has an invisible character. Nothing was done."
     )]
     InvalidText,
-    /// With the reason why the disk takes no more.
+    /// The journal cannot be written, for this reason.
     #[error("The session's journal cannot keep this write: {0}. Nothing was done.")]
     DiskFull(String),
-    /// The disk has failed although it had room.
+    /// Writing the journal failed, although the disk had room.
     #[error("The session's journal could not keep this write.")]
     NotKept,
+    /// The simulation refused the command.
     #[error("{}", refusal_text(.0))]
     Refused(#[from] CommandError),
     /// The laboratory has ended.
@@ -68,6 +72,7 @@ fn refusal_text(refused: &CommandError) -> String {
 }
 
 impl CallError {
+    /// Returns a sentence that tells the sender what to do next.
     pub fn advice(&self) -> &'static str {
         match self {
             Self::InPast => "Ask again when it is back in the present (End on its screen).",

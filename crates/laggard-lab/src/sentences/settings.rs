@@ -18,61 +18,90 @@ use laggard_sim::{
 use super::config::ratio;
 use crate::text::join;
 
-/// Why a cluster lacks a setting.
+/// Why a cluster with a leader lacks the settings of a leaderless one.
 pub const HAS_LEADER: &str = "one replica leads, and the others follow its log";
+/// Why a leaderless cluster lacks the settings of a leader.
 pub const NO_LEADER: &str = "any replica takes writes";
+/// Why a cluster lacks the settings of a primary.
 pub const NO_PRIMARY: &str = "no replica is primary here";
+/// Why a cluster of regions lacks a setting for acknowledgements or reads.
 pub const SET_BY_REGION: &str = "a majority of the region acknowledges, and reads go by level";
-/// The list of knobs leaves such a setting out.
+/// Marks a setting that the list of settings leaves out.
 pub const NOT_IN_SYSTEM: &str = "this system has no such setting";
+/// Why the settings of hints do not apply.
 pub const HINTS_OFF: &str = "hints are off";
+/// Why the settings of anti-entropy do not apply.
 pub const ANTI_ENTROPY_OFF: &str = "anti-entropy is off";
 
-/// A setting with its value. `None` means that it is off, or for a link that links differ.
+/// A setting with its value. `None` means that the setting is off or, for a setting of links, that
+/// the links differ.
 #[derive(Debug, Clone)]
 pub enum Setting {
-    /// The table of the rule has both texts.
+    /// A setting whose value and meaning are already in words, in that order.
     Rule((&'static str, String)),
-    /// With what both levels promise together, and the predicted share of stale reads.
+    /// The consistency level of reads or of writes.
     Level {
+        /// The level.
         level: ConsistencyLevel,
+        /// What the read level and the write level guarantee together.
         overlap: String,
+        /// The predicted share of stale reads.
         stale: Option<String>,
     },
+    /// How fresh a read must be in a cluster of regions.
     Freshness(ReadConsistency),
-    /// Of this many replicas.
+    /// The number of copies of each key, and the number of replicas.
     Copies(u16, u16),
+    /// The name of each zone, with its number of copies.
     CopiesByZone(Vec<(String, u16)>),
+    /// How long a client waits for an answer.
     Timeout(SimDuration),
+    /// Which replicas a read asks, and when it asks one more.
     ReadsAsk(Option<ReadTargets>, Option<SpeculationDelay>),
+    /// Whether other nodes stand in for replicas that are down.
     SloppyQuorum(bool),
+    /// The time after which an unacknowledged write is sent again.
     Retransmission(Option<SimDuration>),
+    /// The longest absence of a replica for which hints are stored.
     Hints(Option<SimDuration>),
+    /// Which node stores a hint.
     HintsAt(HintHolder),
+    /// The time after which tombstones are purged.
     Tombstones(Option<SimDuration>),
+    /// The silence after which a replica is believed to be down.
     Detector(Option<SimDuration>),
-    /// Its period, and the number of other replicas in each round.
+    /// The period of anti-entropy, and the number of peers in each round.
     AntiEntropy(Option<(SimDuration, u16)>),
+    /// The direction in which anti-entropy sends data.
     Gossip(AntiEntropyMode),
+    /// The number of peers in each round of anti-entropy.
     FanOut(u16),
+    /// What replicas compare in anti-entropy.
     Digest(DigestKind),
+    /// The number of good replicas that a primary needs to accept writes.
     MinReplicas(u16),
+    /// The longest silence after which a replica still counts as good.
     MaxLag(SimDuration),
+    /// What a replica that is not the primary does with a write.
     OtherWrites(NonPrimaryWrites),
+    /// When data is saved to disk.
     Disk(Durability),
-    /// `None` if it is random, or differs between the servers.
+    /// The apply delay of standbys, or `None` if it is random or differs between them.
     Apply(Option<SimDuration>),
-    /// As PostgreSQL writes it.
+    /// The value of `synchronous_standby_names`, in PostgreSQL's syntax.
     StandbyNames(Option<String>),
-    /// In percent of the preset's; with the typical time of a message.
+    /// The latency as a percentage of the preset's, and the typical delay of a message.
     Latency(u32, Option<SimDuration>),
+    /// The share of messages that links lose.
     Loss(Option<Probability>),
+    /// The share of messages that arrive twice.
     Duplication(Option<Probability>),
+    /// Whether links keep messages in order.
     Order(Option<DeliveryOrder>),
 }
 
 impl Setting {
-    /// The value in a word.
+    /// Returns the value in a word or two.
     pub fn value(&self) -> String {
         match self {
             Rule((value, _)) => (*value).into(),
@@ -121,7 +150,7 @@ impl Setting {
     }
 }
 
-/// One sentence on what a setting means now.
+/// Returns one sentence on what the current value of a setting means.
 #[expect(clippy::too_many_lines, reason = "one arm for each setting")]
 pub fn setting_meaning(setting: Setting) -> String {
     let others = |count: u16| {
@@ -285,7 +314,7 @@ pub fn setting_meaning(setting: Setting) -> String {
     }
 }
 
-/// The levels that a user can type.
+/// Lists the consistency levels that a user can type.
 pub fn level_names(settings: &ClusterSettings) -> &'static str {
     if settings.per_zone.is_empty() {
         "levels are one, two, three, quorum, all, any (to write), or a number"
@@ -294,7 +323,7 @@ pub fn level_names(settings: &ClusterSettings) -> &'static str {
     }
 }
 
-/// Why this cluster has no such level.
+/// Explains why this cluster cannot use `level`.
 pub fn level_error_text(level: ConsistencyLevel, error: LevelError) -> String {
     match error {
         LevelError::TooHigh { asked, copies } => {
@@ -304,7 +333,7 @@ pub fn level_error_text(level: ConsistencyLevel, error: LevelError) -> String {
     }
 }
 
-/// What both levels and N promise together, to coordinators in zone `local`.
+/// Says whether the read and write quorums overlap, for coordinators in the zone `local`.
 pub fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String {
     let copies = settings.copies;
     let write = settings.block_for(settings.write_level, local);

@@ -10,12 +10,13 @@ use laggard_sim::{
     },
 };
 
-/// The database of this run; `None` under another protocol.
+/// Returns the database that this run simulates, or `None` if it is not a SQL database.
 pub fn sql_dialect(names: &DisplayNames) -> Option<SqlDialect> {
     names.scenario().settings.sql().map(|policy| policy.dialect)
 }
 
-/// One line of the event list. `write` names a write with its value.
+/// Returns the line of the event list for an event at the server `node`. `write` names a write with
+/// its value.
 #[expect(clippy::too_many_lines, reason = "one arm for each event")]
 pub(super) fn sql_event_text(
     node: &str,
@@ -160,7 +161,7 @@ fn demotion_text(cause: DemotionCause) -> &'static str {
     }
 }
 
-/// Why a standby gets no further, after its name.
+/// Returns why a standby has stopped replicating, as a clause that follows its name.
 pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
     let why = match fault {
         ReplicationFault::Diverged => "cannot follow: its log has entries that its primary lacks",
@@ -179,7 +180,7 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
     }
 }
 
-/// An order as advice, and as the past action of the user.
+/// Returns an administrator's order in two forms: as advice, and as an action that the user took.
 pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> (String, String) {
     let primary = order.primary.map_or("", |primary| names.node(primary));
     let tell = ("tell", "told");
@@ -240,7 +241,7 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     )
 }
 
-/// An acknowledged write that the newest primary lacks, and that some other server still has.
+/// Explains an acknowledged write that the newest primary lacks, but that another server still has.
 pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
     format!(
         "the newest primary, {}, lacks it; a rewind or a new copy would drop it",
@@ -248,8 +249,8 @@ pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
     )
 }
 
-/// What keeps a stale standby behind, and what its monitoring says. `newest` is the running primary that was promoted
-/// last.
+/// Explains what keeps a stale standby behind, and what its monitoring shows. `newest` is the
+/// running primary that was promoted last.
 pub fn standby_lines(
     node: NodeId,
     view: &SqlServerView,
@@ -282,26 +283,34 @@ pub fn standby_lines(
         (.., ReceiverState::Paused) => Some(format!("The user has told {own} to stop receiving.")),
         _ => None,
     };
-    let is_running = view.process == ProcessState::Running;
-    let monitoring =
-        view.monitored_lag
-            .filter(|_| is_running)
-            .map(|lag| match (sql_dialect(names), lag) {
-                (Some(SqlDialect::Mariadb), MonitoredLag::Of(lag)) => {
-                    format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
-                }
-                (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
-                (_, MonitoredLag::Of(lag)) => {
-                    format!("a replay_lag of {lag}, from the last report of {own}")
-                }
-                (_, MonitoredLag::Idle) => {
-                    "no replay_lag: at its last report it had applied all that it had".to_owned()
-                }
-                (_, MonitoredLag::Unknown) => format!("no row for {own} in pg_stat_replication"),
-            });
-    let monitoring = monitoring.map(|text| format!("Operators see {text}."));
-    [source, obstacle, monitoring]
-        .into_iter()
-        .flatten()
-        .collect()
+
+    let mut lines = Vec::new();
+    lines.extend(source);
+    lines.extend(obstacle);
+    if view.process == ProcessState::Running
+        && let Some(lag) = view.monitored_lag
+    {
+        lines.push(format!(
+            "Operators see {}.",
+            monitored_lag_text(own, lag, names)
+        ));
+    }
+    lines
+}
+
+/// Returns the lag of `standby` as the database's own monitoring reports it.
+fn monitored_lag_text(standby: &str, lag: MonitoredLag, names: &DisplayNames) -> String {
+    match (sql_dialect(names), lag) {
+        (Some(SqlDialect::Mariadb), MonitoredLag::Of(lag)) => {
+            format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
+        }
+        (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
+        (_, MonitoredLag::Of(lag)) => {
+            format!("a replay_lag of {lag}, from the last report of {standby}")
+        }
+        (_, MonitoredLag::Idle) => {
+            "no replay_lag: at its last report it had applied all that it had".to_owned()
+        }
+        (_, MonitoredLag::Unknown) => format!("no row for {standby} in pg_stat_replication"),
+    }
 }

@@ -1,4 +1,4 @@
-//! What the laboratory answers to a request on its screen: what it did, or why it could not.
+//! The messages of the status line, which say what the laboratory did or why it could not.
 
 use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
@@ -6,13 +6,14 @@ use thiserror::Error;
 
 use super::{challenges::ForbiddenCommand, refusals::command_error_text};
 
-/// The laboratory runs at most this much virtual time to the next anomaly.
+/// The longest virtual time for which the laboratory searches for the next anomaly.
 pub const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
 
-/// A `String` in it is about this very run: a command, a client, a condition.
+/// A message of the status line. A `String` in it describes a command, a client or a condition.
 #[derive(Debug, Clone, PartialEq, Error)]
+#[allow(missing_docs, reason = "the message of each variant describes it")]
 pub enum StatusMessage {
-    /// A command given in the past left a future behind.
+    /// The user gave a command after rewinding the run.
     #[error("a new branch starts here; the old future is kept (:branches)")]
     NewBranch,
     #[error("the story begins anew; your own run is kept (:branches)")]
@@ -23,7 +24,7 @@ pub enum StatusMessage {
     Resumed(SimTime),
     #[error("the changed preset has played again up to {0}")]
     Reloaded(SimTime),
-    /// With the name of the command and its client; as in the next two.
+    /// The text names the command and its client, as in the next two variants.
     #[error("undone: {0}")]
     Undone(String),
     #[error("undone, and the old future kept as a branch (:branches): {0}")]
@@ -34,7 +35,7 @@ pub enum StatusMessage {
     ReplayCancelled,
     #[error("{0}")]
     Anomaly(String),
-    /// At anomalies of this kind, or of any.
+    /// The clock will stop at anomalies of this kind, or of any kind if it is `None`.
     #[error("the clock will stop at {}", .0.map_or("any anomaly", AnomalyKind::name))]
     BreakpointSet(Option<AnomalyKind>),
     #[error("the clock no longer stops at anomalies")]
@@ -83,10 +84,10 @@ pub enum StatusMessage {
     NoAnomalyInTime,
     #[error("the clock does not stop at anomalies")]
     NoBreakpoint,
-    /// Of the preset's script, counted from 0.
+    /// A step of the preset's script failed. `step` counts from 0.
     #[error("step {}: {why}", step + 1)]
     StepFailed { step: usize, why: String },
-    /// In an attempt to reach the goal of a lesson.
+    /// The user has used all actions that the goal of a lesson allows.
     #[error("no action is left: u takes one back")]
     NoActionLeft,
     #[error("{0}")]

@@ -1,4 +1,4 @@
-//! Every sentence with example data, by subject: `snapshots/…every_sentence.snap` is to be read as prose.
+//! Prints every sentence with example data into one snapshot, which a reviewer can read as prose.
 
 mod captions;
 mod events;
@@ -176,7 +176,7 @@ fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: OverwriteRe
         client: Some(ALICE),
         operation: Some(operation),
         overwrite,
-        partition: partition_text(PartitionId(0), (Some("atlantic"), &shape), &names()),
+        partition: partition_text(PartitionId(0), Some("atlantic"), &shape, &names()),
         leader: "primary",
         others: "the primary",
     };
@@ -433,43 +433,38 @@ fn call_errors() -> Vec<CallError> {
     errors
 }
 
-#[test]
-#[expect(clippy::too_many_lines, reason = "the script, a part after the other")]
-fn every_sentence() {
-    let mut script = String::new();
-    let mut part = |title: &str, lines: Vec<String>| {
-        write!(script, "# {title}\n\n{}\n\n", lines.join("\n")).expect("a string");
-    };
+/// Returns each outcome of a write, and the two outcomes whose text differs for a read.
+fn outcome_lines() -> Vec<String> {
     let names = names();
-    let outcome = |(outcome, kind): (OperationOutcome, OperationKind)| {
+    let line = |outcome: OperationOutcome, kind: OperationKind| {
         let OutcomeText {
             label,
             reason,
             advice,
-        } = outcome_text(&outcome, ("ams", kind), &names);
-        format!(
-            "{label}: {reason}{} | {advice}",
-            if outcome.is_ok() {
-                ""
-            } else {
-                effect_text(&outcome, kind)
-            }
-        )
+        } = outcome_text(&outcome, "ams", kind, &names);
+        let effect = if outcome.is_ok() {
+            ""
+        } else {
+            effect_text(&outcome, kind)
+        };
+        format!("{label}: {reason}{effect} | {advice}")
     };
-    let writes = outcomes()
-        .into_iter()
-        .map(|outcome| (outcome, OperationKind::Write));
-    let reads = [Some(LON), None].map(|primary| {
-        (
+
+    let mut lines = Vec::new();
+    for outcome in outcomes() {
+        lines.push(line(outcome, OperationKind::Write));
+    }
+    for primary in [Some(LON), None] {
+        lines.push(line(
             OperationOutcome::NotPrimary { primary },
             OperationKind::Read,
-        )
-    });
-    part(
-        "How an operation ended, and what its client can do",
-        writes.chain(reads).map(outcome).collect(),
-    );
-    let fates = [
+        ));
+    }
+    lines
+}
+
+fn write_outcome_lines() -> Vec<String> {
+    let outcomes = [
         WriteOutcome::Visible,
         WriteOutcome::Superseded,
         WriteOutcome::Stranded,
@@ -477,50 +472,53 @@ fn every_sentence() {
         WriteOutcome::RolledBack,
         WriteOutcome::Lost,
     ];
-    part("When an anomaly was decided", recurrence_findings());
-    part(
-        "What became of a write",
-        fates.map(|fate| write_outcome_text(fate).to_owned()).into(),
-    );
+    outcomes
+        .map(|outcome| write_outcome_text(outcome).to_owned())
+        .into()
+}
 
+fn finished_write() -> FinishedOperation {
     let write = KeyOperation::Write {
         value: Value::text("jam"),
         context: CausalContext::Last,
         stamp: None,
     };
-    let write = answered(write, None);
+    answered(write, None)
+}
+
+fn event_lines(events: &[EventKind]) -> Vec<String> {
+    let write = finished_write();
+    events
+        .iter()
+        .map(|kind| event(kind, &write, OverwriteReason::Same))
+        .collect()
+}
+
+/// Returns the event lines of a fresh read, of a stale read, and of each outcome of a write.
+fn answer_lines() -> Vec<String> {
+    let answer = |outcome| EventKind::Answered { op: OP, outcome };
     let stale = Staleness {
         versions: 1,
         since: SimTime(0),
         missing: vec![WriteId(2)],
     };
-    let reads = [
-        answered(KeyOperation::Read, None),
-        answered(KeyOperation::Read, Some(stale)),
-    ];
-    let events = |kinds: Vec<EventKind>| -> Vec<String> {
-        kinds
-            .iter()
-            .map(|kind| event(kind, &write, OverwriteReason::Same))
-            .collect()
-    };
-    part("Events: writes", events(write_events()));
-    let kind = |outcome| EventKind::Answered { op: OP, outcome };
-    let mut answers: Vec<String> = reads
-        .iter()
-        .map(|read| {
-            event(
-                &kind(OperationOutcome::Found(jam())),
-                read,
-                OverwriteReason::Same,
-            )
-        })
-        .collect();
-    let others = outcomes()
+
+    let mut lines = Vec::new();
+    for staleness in [None, Some(stale)] {
+        let read = answered(KeyOperation::Read, staleness);
+        let found = answer(OperationOutcome::Found(jam()));
+        lines.push(event(&found, &read, OverwriteReason::Same));
+    }
+    let write_answers: Vec<EventKind> = outcomes()
         .into_iter()
-        .filter(|outcome| !matches!(outcome, OperationOutcome::Found(_)));
-    answers.extend(events(others.map(kind).collect()));
-    part("Events: answers", answers);
+        .filter(|outcome| !matches!(outcome, OperationOutcome::Found(_)))
+        .map(answer)
+        .collect();
+    lines.extend(event_lines(&write_answers));
+    lines
+}
+
+fn conflict_lines() -> Vec<String> {
     let reasons = [
         OverwriteReason::LogOrder("the primary's order decides"),
         OverwriteReason::SameClient,
@@ -533,13 +531,12 @@ fn every_sentence() {
         },
         OverwriteReason::Later { equal_stamps: true },
     ];
-    let over = Some((WriteId(1), CausalOrder::Concurrent));
     let stored = EventKind::Stored {
         node: LON,
         key: X,
         write: WriteId(2),
         content: 0,
-        over,
+        over: Some((WriteId(1), CausalOrder::Concurrent)),
     };
     let rejected = EventKind::Rejected {
         node: NYC,
@@ -548,86 +545,111 @@ fn every_sentence() {
         winner: WriteId(2),
         relation: CausalOrder::Concurrent,
     };
-    let conflicts = [stored, rejected]
-        .iter()
-        .flat_map(|kind| reasons.map(|reason| event(kind, &write, reason)))
-        .collect();
-    part("Events: conflicts", conflicts);
-    part("Events: faults", events(fault_events()));
-    part("Events: replication", events(replication_events()));
-    part(
-        "Events: changes",
-        config_commands()
-            .iter()
-            .map(|command| config_text(command, &names))
-            .collect(),
-    );
 
-    let steps = scenario()
+    let write = finished_write();
+    let mut lines = Vec::new();
+    for kind in [stored, rejected] {
+        lines.extend(reasons.map(|reason| event(&kind, &write, reason)));
+    }
+    lines
+}
+
+fn config_lines() -> Vec<String> {
+    let names = names();
+    config_commands()
+        .iter()
+        .map(|command| config_text(command, &names))
+        .collect()
+}
+
+fn step_lines() -> Vec<String> {
+    let names = names();
+    scenario()
         .script
         .iter()
         .map(|step| step_text(step, X, &names))
-        .collect();
-    part("Steps and conditions", steps);
-    part("Why a replica shows what it shows", findings());
-    part("Where the copy of a missing write is", missing_writes());
-    part(
-        "What repairs a replica, and what would have prevented it",
-        repairs(),
-    );
-    part("What became of a write", write_findings());
-    part("What a message would do now", deliveries());
-    let setting = |setting: Setting| format!("{}: {}", setting.value(), setting_meaning(setting));
-    let mut texts: Vec<String> = settings().into_iter().map(setting).collect();
-    texts.extend(
-        [
-            HAS_LEADER,
-            NO_LEADER,
-            NO_PRIMARY,
-            SET_BY_REGION,
-            HINTS_OFF,
-            ANTI_ENTROPY_OFF,
-        ]
-        .map(str::to_owned),
-    );
-    texts.push(level_names(&scenario().settings).to_owned());
-    texts.push(level_error_text(
-        ConsistencyLevel::All,
-        LevelError::TooHigh {
-            asked: 9,
-            copies: 3,
-        },
-    ));
-    part("Settings", texts);
-    let tip = |tip| Advice { select: None, tip }.text("k");
-    let mut advice: Vec<String> = tips().into_iter().map(tip).collect();
-    advice.extend([Tip::WriteAs, Tip::ChangeClient].map(|of| tip(of("ann".into()))));
+        .collect()
+}
+
+fn setting_lines() -> Vec<String> {
+    let line = |setting: Setting| format!("{}: {}", setting.value(), setting_meaning(setting));
+    let mut lines: Vec<String> = settings().into_iter().map(line).collect();
+    let reasons = [
+        HAS_LEADER,
+        NO_LEADER,
+        NO_PRIMARY,
+        SET_BY_REGION,
+        HINTS_OFF,
+        ANTI_ENTROPY_OFF,
+    ];
+    lines.extend(reasons.map(str::to_owned));
+    lines.push(level_names(&scenario().settings).to_owned());
+    let too_high = LevelError::TooHigh {
+        asked: 9,
+        copies: 3,
+    };
+    lines.push(level_error_text(ConsistencyLevel::All, too_high));
+    lines
+}
+
+fn advice_lines() -> Vec<String> {
+    let line = |tip| Advice { select: None, tip }.text("k");
+    let mut lines: Vec<String> = tips().into_iter().map(line).collect();
+    lines.push(line(Tip::WriteAs("ann".into())));
+    lines.push(line(Tip::ChangeClient("ann".into())));
     for index in [1, 11] {
-        advice.push(
-            Advice {
-                select: Some((index, "lon".into())),
-                tip: Tip::WriteAcross,
-            }
-            .text("w"),
-        );
+        let advice = Advice {
+            select: Some((index, "lon".into())),
+            tip: Tip::WriteAcross,
+        };
+        lines.push(advice.text("w"));
     }
-    advice.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
-    advice.push(actions_left_text(1));
-    advice.extend([GOAL_NEEDS_TIME, GOAL_MISSED].map(str::to_owned));
-    part("What to try next", advice);
-    part(
-        "What the laboratory answers",
-        status_messages().iter().map(ToString::to_string).collect(),
-    );
-    let errors = call_errors();
-    part(
-        "What a client is told over HTTP",
-        errors
-            .iter()
-            .map(|it| format!("{it} | {}", it.advice()))
-            .collect(),
-    );
-    insta::assert_snapshot!(script);
+    lines.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
+    lines.push(actions_left_text(1));
+    lines.extend([GOAL_NEEDS_TIME, GOAL_MISSED].map(str::to_owned));
+    lines
+}
+
+#[test]
+fn every_sentence() {
+    let status_lines = status_messages().iter().map(ToString::to_string).collect();
+    let http_lines = call_errors()
+        .iter()
+        .map(|error| format!("{error} | {}", error.advice()))
+        .collect();
+    let sections = [
+        (
+            "How an operation ended, and what its client can do",
+            outcome_lines(),
+        ),
+        ("When an anomaly was decided", recurrence_findings()),
+        ("What became of a write", write_outcome_lines()),
+        ("Events: writes", event_lines(&write_events())),
+        ("Events: answers", answer_lines()),
+        ("Events: conflicts", conflict_lines()),
+        ("Events: faults", event_lines(&fault_events())),
+        ("Events: replication", event_lines(&replication_events())),
+        ("Events: changes", config_lines()),
+        ("Steps and conditions", step_lines()),
+        ("Why a replica shows what it shows", findings()),
+        ("Where the copy of a missing write is", missing_writes()),
+        (
+            "What repairs a replica, and what would have prevented it",
+            repairs(),
+        ),
+        ("What became of a write", write_findings()),
+        ("What a message would do now", deliveries()),
+        ("Settings", setting_lines()),
+        ("What to try next", advice_lines()),
+        ("What the laboratory answers", status_lines),
+        ("What an HTTP client receives", http_lines),
+    ];
+
+    let mut text = String::new();
+    for (title, lines) in sections {
+        write!(text, "# {title}\n\n{}\n\n", lines.join("\n")).expect("writing to a string");
+    }
+    insta::assert_snapshot!(text);
 }
 
 #[test]

@@ -10,17 +10,17 @@ use laggard_sim::{
 
 use crate::text::{clip, join};
 
-/// `read your writes`.
+/// Returns the name of a guarantee in words, such as `read your writes`.
 pub fn guarantee_text(guarantee: SessionGuarantee) -> String {
     guarantee.name().replace('_', " ")
 }
 
-/// The values that a replica or a read shows: `jam + fig`.
+/// Returns the values of a state, such as `jam + fig`.
 pub fn values_text(held: &KeyState) -> String {
     join_or_nothing(held.versions().iter().map(|version| &version.value), " + ")
 }
 
-/// The same with the names of their writes: `jam (v2) + fig (v3)`.
+/// Returns the values of a state with their versions, such as `jam (v2) + fig (v3)`.
 pub fn versions_text(held: &KeyState, names: &DisplayNames) -> String {
     join_or_nothing(
         held.versions()
@@ -52,12 +52,12 @@ pub fn split_version_name(text: &str) -> Option<(Option<&str>, u32)> {
     Some((key, digits.parse().ok()?))
 }
 
-/// A value, cut so that a long one leaves room for the sentence.
+/// Shortens a long value, so that it leaves room for the sentence.
 pub(super) fn brief(value: &dyn Display) -> String {
     clip(&value.to_string(), 120, "…")
 }
 
-/// `a, b and 3 more`: at most `max` things, and the number of the others.
+/// Lists at most `max` things and counts the rest, as in `a, b and 3 more`.
 pub fn list_text(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> String {
     let more = things.len().saturating_sub(max);
     let listed = join(things.take(max), ", ");
@@ -68,7 +68,7 @@ pub fn list_text(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> 
     }
 }
 
-/// `a and b`, or `nothing`.
+/// Joins `things` with `between`, or returns `nothing` if there are none.
 pub(super) fn join_or_nothing(
     things: impl Iterator<Item = impl ToString>,
     between: &str,

@@ -5,9 +5,12 @@ use laggard_sim::{DropReason, SimDuration, SimTime};
 
 use super::text::{capitalize, short_duration};
 
+/// What a write does to its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WriteKind {
+    /// It stores a plain value.
     Value,
+    /// It deletes the key.
     Deletion,
     /// A change of a counter or a set.
     Update,
@@ -16,14 +19,17 @@ pub enum WriteKind {
 /// A write as sentences name it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WriteWords {
+    /// The name of the writer.
     pub client: String,
     /// The replica that the client asked.
     pub replica: String,
+    /// What the write does to its key.
     pub kind: WriteKind,
     /// The shortened value or update. For a deletion, the name of the key.
     pub text: String,
     /// The whole value, which decides its colour.
     pub value: String,
+    /// The number of its version, if that is known.
     pub number: Option<u32>,
 }
 
@@ -66,15 +72,19 @@ impl WriteWords {
 /// Where the copy of a write for one replica is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CopyState {
-    /// It arrives after this time.
+    /// It is in flight, and arrives after this time.
     InFlight(SimDuration),
     /// It is in flight, and a partition is in its way.
     BehindPartition,
     /// It is in flight, and the link will lose it.
     WillBeLost,
+    /// The user holds the message.
     HeldByUser,
+    /// It was dropped, for this reason and at this time.
     Dropped(DropReason, SimTime),
+    /// The replica has crashed.
     ReceiverDown,
+    /// The replica is frozen.
     ReceiverFrozen,
     /// A standby has it in its log.
     NotApplied,
@@ -82,7 +92,7 @@ pub enum CopyState {
     HeldBack,
     /// It has arrived, and the conflict rule prefers the replica's own value.
     Overridden,
-    /// The replica no longer misses it; since this time, if the run remembers that.
+    /// The replica has the write. The time is that of its arrival, if the run remembers it.
     CaughtUp(Option<SimTime>),
     /// The replica lacks it, and no more is known.
     Missing,
@@ -132,10 +142,13 @@ impl CopyState {
 /// How replicas decide between two concurrent writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ConflictRule {
+    /// The write with the later timestamp is kept.
     LastWriteWins,
+    /// Both writes are kept.
     Siblings,
     /// One revision is shown, and the other one is kept hidden.
     Winner,
+    /// The leader's log decides.
     LogOrder,
 }
 
@@ -155,19 +168,26 @@ impl ConflictRule {
 pub enum LossCause {
     /// A concurrent write has a timestamp that is later by `lead`. Logical clocks have no lead.
     LaterTimestamp {
+        /// The difference between the timestamps.
         lead: Option<SimDuration>,
     },
     /// The lost write was made later, but has the earlier timestamp. The text is the winner's value.
     ClockSkew(String),
+    /// The timestamps are equal, and this value won the tie.
     EqualTimestamps(String),
+    /// A deletion with an equal timestamp won the tie.
     DeletionWins,
     /// The replicas kept this value in its place.
     Replaced(String),
     /// The log of the leader, which has this role, does not contain it.
     RolledBack(&'static str),
+    /// The write was a deletion, and its tombstone was purged too early.
     TombstonePurged,
+    /// Every replica that had the write lost its memory or its disk.
     StorageLost,
+    /// No replica ever stored the write.
     NeverStored,
+    /// The run no longer remembers the cause.
     Unknown,
 }
 

@@ -13,48 +13,67 @@ use super::{
     text::{brief, list_text, version_text},
 };
 
-/// A longer list of replicas ends in a number.
+/// The number of replicas that a sentence names. It only counts the others.
 const MAX_LISTED: usize = 3;
 
 /// One thing that happened to a write, or that holds for it now.
 #[derive(Debug, Clone, PartialEq)]
 pub enum WriteFinding {
-    /// The preset gave it.
+    /// The write is an initial value from the preset.
     Initial,
     /// A replica accepted it.
     Written {
+        /// The writer.
         client: ClientId,
+        /// The replica.
         node: NodeId,
+        /// The time at which the replica accepted it.
         at: SimTime,
     },
-    /// `None`: the client still waits.
+    /// The writer's answer.
     Answer {
+        /// The writer.
         client: ClientId,
+        /// The replica that it asked.
         node: NodeId,
+        /// The outcome and its time, or `None` if the writer still waits.
         answer: Option<(OperationOutcome, SimTime)>,
     },
     /// It reached these replicas at these times.
     Stored(Vec<(NodeId, SimTime)>),
     /// The first read that returned it.
     Read {
+        /// The reader.
         client: ClientId,
+        /// The replica that it asked.
         node: NodeId,
+        /// The time of the read.
         at: SimTime,
+        /// The number of later reads that returned the write too.
         later_reads: u64,
     },
     /// These replicas gave it up at these times, for the same reason.
     Ended(WriteEnding, Vec<(NodeId, SimTime)>),
-    /// Another client sent the write that replaced it, and had not read it. That write may have been sent first.
+    /// Another client replaced the write without having read it.
     Unseen {
+        /// That client.
         client: ClientId,
+        /// Its write.
         version: Arc<Version>,
+        /// The time at which it sent its write.
         sent: SimTime,
+        /// Whether its write was sent first, but arrived later.
         was_overtaken: bool,
     },
     /// These replicas show it.
     Shown(Vec<NodeId>),
-    /// This replica shows a concurrent write, too.
-    Beside { node: NodeId, sibling: Arc<Version> },
+    /// A replica shows it together with a concurrent write.
+    Beside {
+        /// The replica.
+        node: NodeId,
+        /// The concurrent write.
+        sibling: Arc<Version>,
+    },
     /// These replicas keep it behind a winner.
     Hidden(Vec<NodeId>),
     /// These replicas have applied it to their counter or set.
@@ -68,16 +87,20 @@ pub enum WriteFinding {
 /// Why a replica does not hold a write that it had, or that reached it.
 #[derive(Debug, Clone, PartialEq)]
 pub enum WriteEnding {
+    /// This version replaced it.
     ReplacedBy(Arc<Version>),
     /// It arrived, and the replica kept this version.
     LostTo(Arc<Version>),
+    /// The replica discarded it in a resync, a rollback or a crash.
     Discarded(DiscardReason),
     /// It was a tombstone, and its grace period ended.
     Purged,
+    /// The replica lost its disk.
     DiskLost,
 }
 
 impl WriteFinding {
+    /// Returns the finding about `write` as a sentence.
     pub fn text(&self, write: &Version, names: &DisplayNames) -> String {
         let key = names.key(write.key);
         let nodes = |nodes: &[NodeId]| list_text(names.nodes(nodes).into_iter(), MAX_LISTED);
@@ -109,7 +132,7 @@ impl WriteFinding {
                     }
                     Some((outcome, at)) => {
                         let error =
-                            outcome_text(outcome, (names.node(*node), OperationKind::Write), names);
+                            outcome_text(outcome, names.node(*node), OperationKind::Write, names);
                         format!(
                             "{client} got no OK, but an error at {at}: {}.",
                             error.with_code()
@@ -207,7 +230,7 @@ fn version_of_named_key(version: &Version) -> String {
     format!("{} (v{})", brief(&version.value), version.number)
 }
 
-/// `ams (0.10s), lon (0.20s)`.
+/// Lists replicas with times, as in `ams (0.10s), lon (0.20s)`.
 fn places_text(places: &[(NodeId, SimTime)], names: &DisplayNames) -> String {
     list_text(
         places

@@ -1,4 +1,4 @@
-//! The words of captions that the laws of the screen do not reach.
+//! Tests of caption texts that the tests of the screen do not cover.
 
 use laggard_sim::{SimDuration, scenario::PresetChange};
 

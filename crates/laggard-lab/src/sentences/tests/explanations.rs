@@ -35,7 +35,7 @@ pub(super) fn findings() -> Vec<String> {
     ];
     findings
         .iter()
-        .map(|finding| finding.text((NYC, X), &names()))
+        .map(|finding| finding.text(NYC, X, &names()))
         .collect()
 }
 
@@ -161,7 +161,7 @@ pub(super) fn write_findings() -> Vec<String> {
     let answer = |outcome: Option<_>| WriteFinding::Answer {
         client,
         node,
-        answer: outcome.map(|it| (it, at)),
+        answer: outcome.map(|outcome| (outcome, at)),
     };
     let unseen = |was_overtaken| WriteFinding::Unseen {
         client,
