@@ -149,8 +149,8 @@ fn with_sources(profile: &SystemProfile) -> String {
 
 fn legend() -> String {
     format!(
-        "\n{UNDOCUMENTED} Our choice, because the system documents no default.\n\
-         `laggard systems NAME` prints the source of each default.\n"
+        "\n{UNDOCUMENTED} Our choice, because the system documents no default value.\n\
+         `laggard systems NAME` prints the source of each value.\n"
     )
 }
 

@@ -333,7 +333,7 @@ impl OperationWords<'_> {
             Some(_) => vec![trouble("NO ANSWER")],
         };
         if self.is_lost() {
-            words.push(trouble("LOST"));
+            words.push(trouble("but LOST"));
         }
         words
     }

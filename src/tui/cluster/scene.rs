@@ -1,7 +1,7 @@
 //! Collects everything that the picture of the cluster shows, before it is arranged.
 
 use laggard_lab::{Observer, Snapshot, text::clip};
-use laggard_sim::{KeyId, NodeId, NodeStatus, SharedSort};
+use laggard_sim::{KeyId, NodeId, SharedSort};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -296,7 +296,6 @@ impl<'a> Scene<'a> {
             .iter()
             .any(|other| self.snapshot.blocks(node, *other));
         let words = match OutageLabel::of_replica(replica) {
-            _ if replica.status == NodeStatus::Crashed => vec!["CRASHED", "DOWN"],
             Some(outage) => vec![outage.large],
             None if senders.is_empty() => Vec::new(),
             None if is_cut_both_ways => vec!["LINK CUT", "CUT"],

@@ -5,8 +5,8 @@ use laggard_history::HistoryOutcome;
 use laggard_lab::{
     Snapshot, TimePrecision,
     sentences::{
-        anomaly_text, answer_text, guarantee_abbreviation, outcome_text, request_text,
-        standing_text, write_outcome_text,
+        anomaly_text, answer_text, guarantee_text, outcome_text, request_text, standing_text,
+        write_outcome_text,
     },
 };
 use laggard_run::check::{
@@ -81,15 +81,15 @@ impl<'a> RunRows<'a> {
             return (how.into(), Trouble);
         }
 
-        let broken: Vec<&str> = self
+        let broken: Vec<String> = self
             .wrongs
             .broken(operation.op)
-            .map(guarantee_abbreviation)
+            .map(guarantee_text)
             .collect();
         let broken = if broken.is_empty() {
             String::new()
         } else {
-            format!("breaks {}", broken.join(" "))
+            format!("breaks {}", broken.join(", "))
         };
         let label = match &operation.answer {
             Some(outcome) => {

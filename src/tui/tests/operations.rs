@@ -48,7 +48,7 @@ fn each_row_shows_the_level_and_the_verdict_of_its_operation() {
         .lines()
         .find(|line| line.contains("read  blue v1"))
         .expect("the read");
-    for word in ["1.00s", "ONE", "1/1", "STALE, breaks RYW"] {
+    for word in ["1.00s", "ONE", "1/1", "STALE, breaks read your writes"] {
         assert!(read.contains(word), "no {word} in {read}");
     }
 }

@@ -43,14 +43,14 @@ fn a_card_says_that_its_replica_is_behind_frozen_or_down_only_if_it_is() {
                     "{place}"
                 );
                 assert_eq!(
-                    text.contains("CRASHED"),
+                    text.contains("DOWN"),
                     status == NodeStatus::Crashed,
                     "{place}"
                 );
                 if status != NodeStatus::Crashed {
                     assert_eq!(text.contains("behind"), is_behind, "{place}");
                 }
-                for (count, word) in seen.iter_mut().zip(["FROZEN", "CRASHED", "behind"]) {
+                for (count, word) in seen.iter_mut().zip(["FROZEN", "DOWN", "behind"]) {
                     *count += text.matches(word).count();
                 }
             }

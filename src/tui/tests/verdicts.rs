@@ -117,13 +117,13 @@ fn badges_say_what_held_what_broke_and_what_nobody_tested() {
     stage.keys("⏎");
     let text = stage.text(120, 36);
     assert!(
-        text.contains("RYW ✗ broken ×1") && text.contains("MW ?"),
+        text.contains("read your writes ✗ broken ×1") && text.contains("monotonic writes ?"),
         "{text}"
     );
     stage.glyphs(&ASCII);
     let text = stage.text(120, 36);
     assert!(
-        text.contains("RYW x broken x1") && text.is_ascii(),
+        text.contains("read your writes x broken x1") && text.is_ascii(),
         "{text}"
     );
     stage.keys(":session⏎");

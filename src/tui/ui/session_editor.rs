@@ -2,7 +2,7 @@
 
 use laggard_lab::{
     Snapshot,
-    sentences::{Refusal, guarantee_abbreviation, guarantee_text},
+    sentences::{Refusal, guarantee_text},
 };
 use laggard_run::check::GuaranteeTally;
 use laggard_sim::{
@@ -243,7 +243,7 @@ fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
     }
 }
 
-/// Returns the guarantees of a client in one line, such as `RYW ✗ broken ×2  MW ?  [WFR ✓ 1]`.
+/// Returns the guarantees of a client in one line, such as `[read your writes ✓ 1]  monotonic reads ?`.
 /// Brackets mark those that its policy promises.
 pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> String {
     let Some(view) = snapshot.view.clients.get(client.index()) else {
@@ -259,7 +259,7 @@ pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> 
         } else {
             "?".to_owned()
         };
-        let text = format!("{} {result}", guarantee_abbreviation(tally.guarantee));
+        let text = format!("{} {result}", guarantee_text(tally.guarantee));
         if view.policy.promises(tally.guarantee) {
             format!("[{text}]")
         } else {

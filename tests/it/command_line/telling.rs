@@ -149,11 +149,18 @@ fn the_manual_and_the_help_name_the_subcommands_and_exit_statuses() {
 
 #[test]
 fn systems_are_printed_side_by_side_or_one_under_the_other() {
-    let wide = succeeds(&["systems"]);
+    let wide = command().arg("systems").env("COLUMNS", "200").output();
+    let wide = out(&wide.expect("a program"));
     let head = wide.lines().next().expect("a line");
     for name in ["dynamo", "cassandra", "riak"] {
         assert!(head.contains(name), "{head}");
         assert!(succeeds(&["systems", name]).starts_with(name));
+    }
+    for text in [succeeds(&["systems"]), succeeds(&["systems", "cassandra"])] {
+        assert!(
+            text.lines().all(|line| line.chars().count() <= 80),
+            "{text}"
+        );
     }
     let narrow = command()
         .arg("systems")

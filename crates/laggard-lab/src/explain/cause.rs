@@ -1,6 +1,7 @@
 //! Finds the cause of the problem that is being explained. `sentences::CauseStep` puts it into
 //! words.
 
+use laggard_run::Timeline;
 use laggard_run::check::{
     Anomaly, AnomalyKind,
     run_history::{FaultKind, RunOperation},
@@ -13,12 +14,13 @@ use laggard_sim::{
 
 use super::write_facts::{short_value, written_version};
 use crate::{
-    ReplicaFreshness, Snapshot,
+    Explanation, ReplicaFreshness, Snapshot,
     diagnosis::DiagnosisSubject,
     sentences::{
         Cause, CauseStep, Confirmation, ConflictRule, CopyState, LossCause, Question, ReadSource,
         StepKind, StepPart, WriteWords,
     },
+    snapshot::cache::SnapshotCache,
 };
 
 const MAX_STEPS: usize = 3;
@@ -38,6 +40,22 @@ impl Snapshot {
             .steps
             .shared_sort_by_key(|step| step.at.unwrap_or(SimTime(u64::MAX)));
         Some(cause)
+    }
+
+    /// Returns the cause of an anomaly, a conflict or a stale replica, for callers that have no
+    /// laboratory. Returns `None` if `explanation` is about anything else.
+    pub fn plain_cause(timeline: &Timeline, explanation: &Explanation) -> Option<Cause> {
+        let key = match explanation.subject.as_ref()? {
+            DiagnosisSubject::Anomaly(anomaly) => anomaly.key,
+            DiagnosisSubject::Replica(_, key) if explanation.read.is_none() => *key,
+            DiagnosisSubject::Replica(..) | DiagnosisSubject::Overwrite(_) => return None,
+        };
+        let mut snapshot = Self::of(timeline, key, &mut SnapshotCache::default());
+        snapshot
+            .explanation
+            .subject
+            .clone_from(&explanation.subject);
+        snapshot.cause().filter(|cause| !cause.steps.is_empty())
     }
 
     fn anomaly_cause(&self, anomaly: &Anomaly) -> Cause {

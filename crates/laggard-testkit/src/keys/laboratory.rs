@@ -64,7 +64,7 @@ pub(super) const SCENES: &[Scene] = &[
                 &["A partition: Enter moves a replica"],
             ),
             close("⎋", &["A partition: Enter moves a replica"]),
-            shows(Main, "crash", "c", &["oslo", "CRASHED"]),
+            shows(Main, "crash", "c", &["oslo", "DOWN"]),
             shows(Main, "restart", "C", &["oslo is up again"]),
             shows(Main, "freeze", "z", &["oslo is frozen"]),
             shows(Main, "thaw", "Z", &["oslo has thawed"]),
