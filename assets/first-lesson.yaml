@@ -13,7 +13,7 @@ lesson:
   # What to remember, in a line or two.
   rule: A replica answers with what it has. It does not know what was just written elsewhere.
 
-# Each replica holds everything and answers by itself. What one is told reaches the other a second later.
+# Each replica holds everything and answers by itself. A write at one reaches the other a second later.
 cluster: {replicas: [madrid, quito]}
 network: {latency: 1s}
 clients: [{name: mia, at: madrid}, {name: leo, at: quito}]
@@ -33,7 +33,7 @@ script:
     note: Most say b. Let one of them say why before you press Enter.
   - read: {by: leo, key: photo}
     answer: a
-  - say: The cat. The message from Madrid is still on its way.
+  - say: The cat. The message from Madrid has not arrived yet.
     claim: {read: last, stale: true}
   - until: converged
   - say: Now Quito has the dog, too. Nobody had to do anything but wait.

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# The same cart and the same two edits as in cart-siblings, as a set that merges by itself (an OR-set): each element
-# remembers the add that put it there, and a remove takes away exactly the adds that it has seen.
+# The same cart and the same two edits as in cart-siblings, but stored as an observed-remove set (OR-set).
+# Each element remembers the add that created it, and a remove cancels only the adds that it has seen.
 
-title: The cart that merges itself
-about: In an observed-remove set the removed book stays removed, the added cup stays, and of an add and a remove at once the add wins.
+title: The cart as an OR-set
+about: In an observed-remove set, the removed book stays removed and the added cup stays. An add wins over a concurrent remove.
 seed: 4
 
 cluster:
@@ -26,7 +26,7 @@ script:
   - remove: {by: phone, key: cart, value: book}
   - add: {by: laptop, key: cart, value: cup}
   - until: settled
-  - say: On the phone the book is taken out. On the laptop a cup is added. A partition stands between the two.
+  - say: A partition separates the two. The phone removes the book, and the laptop adds a cup.
     claim: {all: [{replica: lon, key: cart, holds: pen}, {replica: nyc, key: cart, holds: [book, pen, cup]}]}
   - heal: nyc
   - until: converged
@@ -42,7 +42,7 @@ script:
   - heal: nyc
   - until: converged
     claim: {replica: ams, key: cart, holds: [cup, pen]}
-  - say: The pen stays. The remove took away the pen that it had seen, and the laptop's was a new one.
+  - say: The pen stays. The remove cancelled only the pen that it had seen, and the laptop had added a new one.
 
 expect:
   - {replica: lon, key: cart, holds: [cup, pen]}

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Amazon's shopping cart (DeCandia et al. 2007): the store keeps both carts, and the shop puts together whatever any of
-# them has. Nothing that was added is ever lost. But a union cannot tell "never had it" from "took it out".
-# See cart-or-set for a data type that can.
+# Amazon's shopping cart (DeCandia et al. 2007). The store keeps both carts, and the
+# shop merges them by taking their union. No added item is ever lost, but a union cannot
+# distinguish "never added" from "removed". See cart-or-set for a data type that can.
 
-title: The book that came back
-about: Two carts are merged by taking everything that either has; what one side had removed resurfaces.
+title: "The cart as siblings: a book comes back"
+about: Two carts are merged by their union, so an item that one side removed comes back.
 seed: 4
 system: dynamo
 
@@ -30,7 +30,7 @@ script:
   - write: {by: phone, key: cart, value: pen}
   - write: {by: laptop, key: cart, value: book+pen+cup}
   - pause: 2s
-  - say: On the phone the book is taken out. On the laptop a cup is added. A partition stands between the two.
+  - say: A partition separates the two. The phone removes the book, and the laptop adds a cup.
     claim: {all: [{replica: lon, key: cart, holds: pen}, {replica: nyc, key: cart, holds: book+pen+cup}]}
   - heal: nyc
   - until: converged

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# The example of the documentation: the shortest preset that has a bit of everything.
-# One acknowledged write is lost here without an error, although no machine ever failed.
+# The example of the documentation, and the shortest preset that uses most features.
+# One acknowledged write is lost here without an error, although no machine ever fails.
 
-title: Split brain
+title: One cart, two customers
 about: Two customers edit one cart on both sides of a partition.
 seed: 42
 cluster:
@@ -23,7 +23,7 @@ script:
   - write: {by: alice, key: cart, value: jam}
   - write: {by: bob, key: cart, value: fig}
   - until: settled
-  - say: Alice's side has agreed on jam. Bob's cannot know.
+  - say: Alice's side has agreed on jam. Bob's side has not received it.
     claim: {all: [{replica: lon, key: cart, holds: jam}, {replica: nyc, key: cart, holds: fig}]}
   - predict: What will Bob read?
     choices: {a: tea, b: jam, c: fig}

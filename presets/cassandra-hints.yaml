@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Cassandra keeps a hint for a replica that is down - for three hours. What is written after that is not kept for it.
-# (cassandra.yaml: max_hint_window 3h; manual, Hints.)
+# Cassandra stores hints for a replica during the first three
+# hours that it is down. Later writes get no hint.
 
-title: Hints, and the end of their window
-about: A replica is down for four hours. The first write comes back to it, the later one does not.
+title: Cassandra's hints, and the end of their window
+about: A replica is down for four hours. It later receives the first write as a hint, but not the second one.
 seed: 36
 system: cassandra
 
@@ -26,24 +26,24 @@ script:
   - pause: 150min
   - write: {by: alice, key: y, value: 2}
   - pause: 1s
-  - say: Three and a half hours. Alice writes y. The window is over, and no hint is kept any more.
+  - say: After three and a half hours Alice writes y. The hint window is over, so no hint is stored.
     claim: {all: [{replica: b, key: y, holds: 2}, {refused: 0}]}
   - pause: 30min
   - restart: c
   - until: {replica: c, key: x, holds: 2}
-  - say: After four hours c is back. a hands over what it kept - x.
+  - say: After four hours c is back, and a delivers its hint for x.
     claim: {replica: c, key: x, holds: 2}
   - predict: Carol reads y at c, at level ONE. What does she get?
     choices: {a: 2, b: 1}
   - read: {by: carol, key: y}
     answer: b
     claim: {all: [{read: last, stale: true}, {replica: c, key: y, holds: 1}]}
-  - say: The old one. Nothing is on its way that would change it. It takes a repair, or a read that compares.
+  - say: The old value. No message in flight will change it. Only a repair, or a read that compares replicas, will.
   - repair: all
   - until: converged
   - read: {by: carol, key: y}
     claim: {read: last, returns: 2}
-  - say: Hints bridge short failures. Longer ones are for repair.
+  - say: Hints cover short failures. Longer ones need a repair.
 
 expect:
   - converged

@@ -4,8 +4,8 @@
 # two in each, QUORUM four of all six. A partition between the data centres shows what each of them is worth.
 # (Cassandra manual, Architecture, Dynamo: "Picking consistency levels".)
 
-title: LOCAL_QUORUM against EACH_QUORUM
-about: Two data centres and a partition between them. One level goes on and promises little, the other promises and stops.
+title: Cassandra in two data centres
+about: A partition separates two data centres. LOCAL_QUORUM stays available but is stale, and EACH_QUORUM fails.
 seed: 31
 system: cassandra
 
@@ -34,24 +34,24 @@ data: {price: 10, stock: 5}
 script:
   - write: {by: alice, key: price, value: 12}
   - until: converged
-  - say: Six copies of everything. Alice writes at LOCAL_QUORUM, and all six have it in no time.
+  - say: There are six copies of each key. Alice writes at LOCAL_QUORUM, and soon all six have her write.
     claim: {all: [{replica: ams, key: price, holds: 12}, {replica: yul, key: price, holds: 12}]}
   - partition: [[ams, ber, par], [nyc, sfo, yul]]
-  - say: Now the ocean is wide. Nothing passes between the data centres.
+  - say: Now a partition separates the two data centres.
   - write: {by: alice, key: price, value: 15}
   - pause: 200ms
   - read: {by: carol, key: price}
     claim: {all: [{read: last, returns: 15}, {timed_out: 0}, {refused: 0}]}
-  - say: In Europe, LOCAL_QUORUM sees LOCAL_QUORUM - two of three and two of three overlap.
+  - say: Within Europe, a LOCAL_QUORUM read sees a LOCAL_QUORUM write, because two sets of two out of three overlap.
   - predict: Bob reads the price in New York, at LOCAL_QUORUM. What does he get?
     choices: {a: 15, b: 12}
   - read: {by: bob, key: price}
     answer: b
     claim: {all: [{read: last, stale: true}, {timed_out: 0}]}
-  - say: Twelve, and without a word of warning. Quorums of two data centres have no replica in common.
+  - say: Twelve, without any warning. The local quorums of two data centres have no replica in common.
     claim: {stale_reads: 1}
   - pause: 100ms
-  - say: For the stock, Alice asks more - EACH_QUORUM, two of three on both sides of the ocean.
+  - say: Alice writes the stock at EACH_QUORUM, which needs two of three replicas in each data centre.
   - write: {by: alice, key: stock, value: 4, level: each_quorum}
   - until: {timed_out: 1}
   - predict: Alice's write has timed out. Carol reads the stock in Berlin. What does she get?
@@ -59,7 +59,7 @@ script:
   - read: {by: carol, key: stock}
     answer: b
     claim: {all: [{replica: ams, key: stock, holds: 4}, {replica: nyc, key: stock, holds: 5}]}
-  - say: Four. A timeout is no refusal. Europe has the write, America does not.
+  - say: Four. A timeout does not undo a write. Europe has the write, and America does not.
     claim: {timed_out: 1}
   - pause: 100ms
   - heal: all
@@ -70,7 +70,7 @@ script:
     claim: {read: last, returns: 15}
   - read: {by: bob, key: stock}
     claim: {read: last, returns: 4}
-  - say: Everybody agrees again. LOCAL_QUORUM stayed up and was stale. EACH_QUORUM gave up, and yet its write stayed.
+  - say: All replicas agree again. LOCAL_QUORUM stayed available but was stale. EACH_QUORUM timed out, yet its write took effect.
 
 expect:
   - converged

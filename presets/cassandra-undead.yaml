@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# A tombstone that is older than gc_grace_seconds is left out of what a replica answers, even before any compaction has removed
-# it. So a read at ALL returns the deleted value of the one replica that missed the delete, and repairs nothing: the others
-# still have the tombstone, which wins against what is written to them. (Measured with Cassandra 5.0.9, three nodes.)
+# A replica leaves a tombstone older than gc_grace_seconds out of its answers, even before compaction has removed it.
+# So a read at ALL returns the deleted value from the one replica that missed the delete. Read repair changes nothing,
+# because the other replicas still have the tombstone, which wins. (Measured with Cassandra 5.0.9, three nodes.)
 
-title: Deleted by everybody, read at ALL
-about: Cassandra. All replicas are asked, two of three have deleted it, and the answer is the deleted value, each time.
+title: "Cassandra's undead value: deleted, but read at ALL"
+about: Cassandra. Two of three replicas have deleted a value, yet every read at ALL returns it.
 seed: 4
 system: cassandra
 
@@ -13,7 +13,7 @@ cluster:
   replication:
     leaderless:
       hints: {window: 5s}
-      tombstones: {gc_grace: 30s, compact_every: 1h}    # ten days, out of the box
+      tombstones: {gc_grace: 30s, compact_every: 1h}    # the default is ten days
 
 network: {latency: 20ms}
 
@@ -38,7 +38,7 @@ script:
   - read: {by: alice, key: photo, level: all}
     answer: b
     claim: {read: last, returns: embarrassing}
-  - say: Two delete marks against one photo, and the photo wins. The marks are older than gc_grace, so a and b do not mention them.
+  - say: The photo. a and b have tombstones, but those are older than gc_grace, so a and b leave them out of their answers.
     claim: {replica: a, key: photo, lacks: embarrassing}
   - read: {by: alice, key: photo, level: all}
     claim: {all: [{read: last, returns: embarrassing}, {replica: b, key: photo, lacks: embarrassing}]}

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# A delete is a write: of a tombstone. It is kept for gc_grace_seconds - ten days - and then forgotten. A replica that
-# missed it for longer brings the value back to life, unless it is repaired first. Ten days are thirty seconds here.
-# (Cassandra manual, Tombstones: "zombies".)
+# A delete writes a tombstone, which is kept for gc_grace_seconds and then
+# purged. A replica that misses it for longer brings the value back, unless
+# it is repaired first. The default of ten days is thirty seconds here.
 
-title: The dead rise after gc_grace
-about: A replica sleeps through a delete and wakes when everybody else has forgotten that there was one.
+title: A Cassandra zombie after gc_grace
+about: A replica misses a delete, and returns after the others have purged the tombstone.
 seed: 66
 system: cassandra
 
@@ -32,7 +32,7 @@ script:
   - say: c is down. Alice deletes the letter; a and b have a tombstone, and it is too late for a hint.
     claim: {all: [{replica: a, key: secret, lacks: love-letter}, {replica: c, key: secret, holds: love-letter}]}
   - pause: 60s
-  - say: gc_grace is over. a and b compact, and forget the tombstone. Now they know of no letter and of no delete.
+  - say: gc_grace is over, so a and b purge the tombstone. Now they have neither the letter nor a record of its deletion.
   - restart: c
   - predict: c comes back with what it had. Repair runs. What does Alice read?
     choices: {a: null, b: love-letter}

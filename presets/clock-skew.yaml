@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Last write wins, but "last" is what the clocks say. Amsterdam's clock runs five seconds ahead, so what is
-# written there counts as written in the future, and for five seconds nobody else can change it.
+# Last write wins, but the clocks decide which write is last. Amsterdam's clock is five seconds fast,
+# so its writes get timestamps in the future. For five seconds no other replica can overwrite them.
 
-title: A clock that runs ahead
-about: The later write loses, is acknowledged all the same, and nobody gets an error.
+title: "Clock skew: the later write loses"
+about: The later write is acknowledged but loses, and nobody gets an error.
 seed: 5
 
 cluster:
@@ -37,15 +37,15 @@ script:
     choices: {a: 9, b: 10, c: 12}
   - read: {by: bob, key: price}
     answer: b
-  - say: Still 10. Its stamp lies in the future, so the replica that acknowledged 12 dropped it on the spot.
+  - say: Still 10. Its timestamp is in the future, so the replica that acknowledged 12 dropped it at once.
   - pause: 600ms
-  - say: His messages to the others fare no better. The 12 is nowhere any more.
+  - say: The other replicas drop it too. No replica has the 12.
     claim: {lost_writes: 1}
   - pause: 2s
   - skew: {replica: ams, by: -5s}
-  - say: Amsterdam's clock is right again, but the 10 keeps its stamp from the future. Until then, every new write loses to it.
+  - say: Amsterdam's clock is right again, but the 10 keeps its future timestamp. Until that time, every new write loses to it.
   - pause: 5s
-  - say: That moment has passed. Carol writes 15, and later is later again.
+  - say: That time has passed. Carol writes 15, and the later write wins again.
   - write: {by: carol, key: price, value: 15}
   - until: converged
   - read: {by: bob, key: price}
@@ -54,5 +54,5 @@ script:
 expect:
   - converged: {within: 500ms}
   - lost_writes: 1                              # bob's 12
-  - stale_reads: 0                              # it is not late: it will never come
+  - stale_reads: 0                              # the 12 is lost, so reads without it are not stale
   - available: 100%                             # and nobody ever saw an error

@@ -1,12 +1,13 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Alice posts, Bob replies, and Carol, far away, sees the answer before the question: the link from Alice's
-# data centre to Carol's is slow. Nothing is lost and nothing is stale for long; the order is wrong.
+# Alice posts, and Bob replies. Carol sees the reply before the post, because the link from Alice's data centre to
+# hers is slow. Nothing is lost, but the order is wrong. The guarantee "writes follow reads" prevents this: whoever
+# sees Bob's reply also sees what Bob had read before he wrote it.
 #
 # Writes follow reads: whoever sees Bob's reply sees what Bob had read before he wrote it.
 
-title: The answer comes before the question
-about: A reply overtakes its post on the way to a third replica, until writes follow reads.
+title: "Comments: the answer before the question"
+about: A reply overtakes its post on the way to a third replica. The guarantee "writes follow reads" prevents that.
 seed: 1994
 
 cluster:
@@ -33,21 +34,21 @@ script:
   - until: {replica: nyc, key: reply, holds: how sad}
   - read: {by: carol, key: reply}
     claim: {read: last, returns: how sad}
-  - predict: Carol in New York reads "how sad". How sad what? What does she see as the post?
+  - predict: Carol in New York reads the reply "how sad". What does she see as the post?
     choices: {a: null, b: lost my cat}
   - read: {by: carol, key: post}
     answer: a
     claim: {violated: writes_follow_reads, by: bob}
   - say: Nothing at all. The reply has overtaken the post that it answers.
   - until: settled
-  - say: Now Bob's session asks that its writes follow its reads. His replies carry the name of what he has read.
+  - say: Now Bob's session guarantees that writes follow reads. Each of his replies names the writes that he has read.
   - set: {client: bob, guarantees: [writes_follow_reads]}
   - write: {by: alice, key: post2, value: found her}
   - until: {replica: lon, key: post2, holds: found her}
   - read: {by: bob, key: post2}
   - write: {by: bob, key: reply2, value: wonderful}
   - pause: 1s
-  - say: Bob's reply has reached New York and waits there, unseen and unacknowledged, until the post is in.
+  - say: Bob's reply has reached New York. It stays hidden and unacknowledged there until the post arrives.
     claim: {all: [{replica: lon, key: reply2, holds: wonderful}, {replica: nyc, key: reply2, lacks: wonderful}]}
   - read: {by: carol, key: reply2}
     claim: {read: last, returns: null}

@@ -4,8 +4,8 @@
 # them for an acknowledgement. The account is set to bounded staleness, so a read may ask for that or for less. What
 # strong would cost is in the notes: there every write waits for every region.
 
-title: The levels of a far reader
-about: One log, two regions. What a reader in the far one gets at each level, and what the write pays for it.
+title: The consistency levels of Cosmos DB
+about: One log and two regions. It shows what each level returns in the far region, and what it costs the writers.
 seed: 8
 system: cosmos
 
@@ -37,14 +37,14 @@ clients:
 data: {price: 10, stock: 5}
 
 script:
-  - say: Ann writes in the region us. Three of the four replicas there acknowledge; eu learns of it later.
+  - say: Ann writes in the region us. Three of the four replicas there acknowledge, and eu receives the write later.
   - write: {by: ann, key: price, value: 11}
   - {pause: 50ms}
   - read: {by: bob, key: price, level: eventual}
     claim: {read: last, returns: 10}
   - read: {by: bob, key: price, level: bounded_staleness}
     claim: {all: [{read: last, returns: 10}, {read: last, stale: {versions: 1}}]}
-  - say: One version behind, which the bound of three allows. Eventual and bounded staleness look alike on a good day.
+  - say: The read is one version behind, which the bound of three allows. Without faults, eventual and bounded staleness look alike.
   - until: converged
 
   - say: Bob writes from eu. His write goes to the region us and comes back; until then no replica of eu has it.
@@ -54,22 +54,22 @@ script:
     choices: {a: 5, b: 4}
   - read: {by: bob, key: stock, level: session}
     answer: b
-  - say: His session carries a token, the least version that he must be shown. So he reads his own write.
+  - say: His session token names the oldest version that he may be shown. So he reads his own write.
   - until: converged
   - pause: 3s
 
-  - say: Now a partition lies across the ocean. Ann goes on writing in the region us, as long as the bound allows.
+  - say: Now a partition separates the regions. Ann keeps writing in the region us, as long as the bound allows.
   - partition: [[us], [eu]]
   - write: {by: ann, key: price, value: 12}
   - {after: 100ms, write: {by: ann, key: price, value: 13}}
   - {after: 100ms, write: {by: ann, key: price, value: 14}}
   - {after: 100ms, write: {by: ann, key: price, value: 15}}
   - pause: 100ms
-  - say: Three versions, and the fourth was refused. The write region holds back what eu could not keep up with.
+  - say: Three writes succeeded, and the fourth was refused, because eu would have fallen too far behind.
     claim: {all: [{refused: 1}, {replica: us1, key: price, holds: 14}, {replica: eu1, key: price, holds: 11}]}
   - read: {by: eve, key: price, level: bounded_staleness}
     claim: {read: last, stale: {versions: 3}}
-  - say: So no reader is ever more than three behind. That is paid for by writers, while the partition lasts.
+  - say: So no reader is ever more than three versions behind. Writers pay for that while the partition lasts.
   - heal: all
   - until: converged
   - pause: 3s
@@ -78,7 +78,7 @@ script:
   - until: converged
   - read: {by: eve, key: price, level: consistent_prefix}
     claim: {read: last, returns: 15}
-  - say: Consistent prefix and eventual ask one replica and promise no age. What one replica shows is a prefix of the log.
+  - say: Consistent prefix and eventual ask one replica, and set no limit on staleness. Each replica shows a prefix of the log.
   - say: Set the level to strong in the preset and run it again. Every write then takes a round trip to eu, and none succeeds during the partition.
 
 expect:

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# A note on a phone and on a laptop, both offline. CouchDB and PouchDB have no clock to ask who was last. Every database
-# picks the same winner by a rule instead, shows that one alone, and keeps the other beside it without a word.
+# A note is edited on a phone and on a laptop, both offline. CouchDB and PouchDB use no clocks. Every
+# database picks the same winner by a fixed rule, shows only that one, and silently keeps the loser.
 
-title: The note that would not go away
+title: "CouchDB: the note that would not go away"
 about: Without a clock an edit beats a delete, a longer history beats a shorter one, and the loser stays until somebody deletes it.
 seed: 3
 system: couchdb
@@ -48,7 +48,7 @@ script:
   - until: converged
   - read: {by: ann, key: note}
     claim: {all: [{read: last, returns: figs}, {replica: phone, key: note, siblings: 2}]}
-  - say: Figs wins, for more edits led to it. Ann's jam is still on every device, beside it, and nobody is told.
+  - say: Figs wins, because more edits led to it. Ann's jam is still stored on every device, but no read shows it.
   - predict: Ben deletes the note. What does Ann read then?
     choices: {a: null, b: jam, c: figs}
   - delete: {by: ben, key: note}

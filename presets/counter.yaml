@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Counting on both sides of a partition. "Read, add one, write back" loses what the other side counted, for the last write
-# wins. A counter that merges (a PN-counter) keeps what each replica has added and taken, and loses nothing.
+# Counting on both sides of a partition. "Read, add one, write back" loses the other side's count, because the
+# last write wins. A PN-counter keeps each replica's increments and decrements separately, and loses nothing.
 
-title: Counting on both sides
+title: A counter on both sides of a partition
 about: Read, add one and write back loses increments across a partition; a counter that merges loses none.
 seed: 12
 
@@ -26,13 +26,13 @@ data:
   tally: 10                # a plain number, read and written back
 
 script:
-  - say: Ten likes, kept twice. Once as a counter, once as a plain number.
+  - say: Ten likes are stored twice, once as a counter and once as a plain number.
   - isolate: nyc
   - increment: {by: alice, key: likes}
   - increment: {by: bob, key: likes}
   - increment: {by: bob, key: likes}
   - decrement: {by: alice, key: likes, amount: 4}
-  - say: On the counter, Alice counts one up and four down, and Bob counts two up, on the other side of a partition.
+  - say: On the counter, Alice adds 1 and subtracts 4. Bob adds 2, on the other side of a partition.
   - read: {by: alice, key: tally}
   - write: {by: alice, key: tally, value: 11}
   - write: {by: alice, key: tally, value: 7}
@@ -40,12 +40,12 @@ script:
   - read: {by: bob, key: tally}
   - write: {by: bob, key: tally, value: 11}
   - write: {by: bob, key: tally, value: 12}
-  - say: On the plain number they do the same sums by hand.
+  - say: On the plain number they do the same, by reading it and writing the result back.
   - until: settled
     claim: {all: [{replica: ams, key: likes, holds: 7}, {replica: nyc, key: likes, holds: 12}]}
   - heal: nyc
   - until: converged
-  - predict: Ten, three down, two up. What does the plain number say?
+  - predict: It began at ten. Alice subtracted three in all, and Bob added two. What does the plain number say?
     choices: {a: 7, b: 9, c: 12}
   - read: {by: alice, key: tally}
     answer: c

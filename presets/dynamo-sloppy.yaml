@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Dynamo with N = 3, W = 2, R = 2. Two and two are more than three, so every read should meet every write - if the
-# three are always the same three. Dynamo's are not: while some are down, the next healthy nodes stand in for them.
-# (DeCandia et al., 2007, section 4.6: sloppy quorum and hinted handoff.)
+# Dynamo with N = 3, W = 2, R = 2. Since 2 + 2 > 3, every read should see every write, but only if the
+# three replicas are always the same. In Dynamo they are not: while some are down, the next healthy
+# nodes stand in for them. (DeCandia et al., 2007, section 4.6: sloppy quorum and hinted handoff.)
 
-title: R + W > N, and a stale read all the same
-about: Two of three home replicas are down. Stand-ins take the write; the read meets those who never got it.
+title: Dynamo's sloppy quorum misses a write
+about: Two of three home replicas are down, and stand-ins take the write. A read then asks the replicas that missed it.
 seed: 17
 system: dynamo
 
@@ -25,7 +25,7 @@ clients:
 data: {cart: tea}
 
 script:
-  - say: Five nodes. The cart lives on three of them - a, b and c. Alice looks into it.
+  - say: There are five nodes, and a, b and c hold the cart. Alice reads it.
     claim:
       all:
         - {replica: a, key: cart, holds: tea}
@@ -38,7 +38,7 @@ script:
   - say: Two of the three go down. A strict quorum of two would now refuse every write.
   - write: {by: alice, key: cart, value: tea+jam}
   - pause: 1500ms
-  - say: Dynamo takes it. a has it, and d and e stand in for b and c; each keeps a hint of whom it belongs to.
+  - say: Dynamo accepts the write. a has it, and d and e stand in for b and c. Each keeps a hint that names the real owner.
     claim: {all: [{replica: a, key: cart, holds: tea+jam}, {refused: 0}, {timed_out: 0}]}
   - restart: b
   - restart: c
@@ -47,14 +47,14 @@ script:
   - read: {by: bob, key: cart}
     answer: b
     claim: {read: last, stale: true}
-  - say: b and c answered first, and neither of them has the write. It is with a, d and e.
+  - say: b and c answered first, and neither of them has the write. Only a, d and e have it.
     claim: {stale_reads: 1}
   - pause: 100ms
   - say: a was asked as well. When its answer comes, b repairs itself and c. The hints would do that later.
   - until: converged
   - read: {by: bob, key: cart}
     claim: {all: [{read: last, returns: tea+jam}, {replica: b, key: cart, siblings: 1}]}
-  - say: R + W > N promises an overlap only while the N are always the same.
+  - say: R + W > N guarantees an overlap only while the N replicas stay the same.
 
 expect:
   - converged: {within: 15s}

@@ -4,8 +4,8 @@
 # them the leader, a write acknowledged by two. Between regions writes travel later, and of each item the last writer
 # wins. A condition is judged in the region of its client: elsewhere the same condition may hold as well.
 
-title: A global table sells one seat twice
-about: A conditional write is judged in its own region. Two regions can say yes at once, and one yes is then lost.
+title: A DynamoDB global table sells one seat twice
+about: A condition is checked only in its own region. Two regions can both accept a write, and one of them is then lost.
 seed: 17
 system: dynamodb-global
 
@@ -37,7 +37,7 @@ script:
     choices: {a: hello, b: howdy}
   - read: {by: bob, key: motto, level: strong}
     answer: a
-  - say: Strong means strong within the region. Ann's write is still on its way to eu.
+  - say: A strong read is strong only within its region. Ann's write has not reached eu yet.
   - until: converged
   - read: {by: bob, key: motto, level: strong}
     claim: {read: last, returns: howdy}
@@ -47,7 +47,7 @@ script:
   - write: {by: cid, key: seat 1, value: cid, if_absent: true}
   - until: {refused: 1}
   - until: converged
-  - say: The leader judged one after the other. One has the seat, the other was told that it is taken.
+  - say: The leader checked one request after the other. The first got the seat, and the second was refused.
     claim: {refused: 1}
 
   - say: Now the same from two regions at once.
@@ -66,7 +66,7 @@ script:
   - read: {by: ann, key: seat 2, level: strong}
     answer: b
     claim: {lost_writes: 1}
-  - say: The later stamp survives, in both regions. Ann was told yes, and no error ever took that back.
+  - say: The later timestamp wins in both regions. Ann's booking was acknowledged and then lost, without any error.
 
 expect:
   - converged: {within: 10s}

@@ -4,7 +4,7 @@
 # two have it. A read asks any one of them, at random, unless it asks to be strongly consistent: then the leader
 # answers. (Amazon DynamoDB Developer Guide, "Read consistency"; Elhemali et al., USENIX ATC 2022, section 3.)
 
-title: Two reads of one item, at the same moment
+title: A stale read in DynamoDB
 about: DynamoDB's default read may be stale; a strongly consistent one, from the leader, is not.
 seed: 4
 system: dynamodb
@@ -25,18 +25,18 @@ clients:
 data: {stock: 5}
 
 script:
-  - say: zone-a leads. The way from it to zone-c is slow today, and now zone-c is isolated altogether.
+  - say: zone-a is the leader. Its link to zone-c is slow today, and now zone-c is cut off completely.
     claim: {primary: zone-a}
   - isolate: zone-c
   - write: {by: shop, key: stock, value: 4}
   - pause: 100ms
-  - say: One piece is sold, and the write is acknowledged. zone-a and zone-b have it - two of three.
+  - say: One item is sold. The write is acknowledged, because two of three replicas have it, zone-a and zone-b.
     claim:
       all:
         - {replica: zone-b, key: stock, holds: 4}
         - {replica: zone-c, key: stock, holds: 5}
         - {timed_out: 0}
-  - predict: A reader who stands in zone-c asks in the usual way. How many are left?
+  - predict: A reader in zone-c makes a default read. How many are left?
     choices: {a: 5, b: 4}
   - read: {by: reader, key: stock}
     answer: a
@@ -46,20 +46,20 @@ script:
   - say: The same reader asks again, and this time for a strongly consistent read.
   - read: {by: reader, key: stock, level: strong}
     claim: {timed_out: 1}
-  - say: No answer. Only the leader may give one. The copy beside the reader is there all the while, and must not.
+  - say: No answer. Only the leader may answer a strong read. The replica in zone-c is up, but must not.
   - heal: all
   - until: converged
   - write: {by: shop, key: stock, value: 3}
   - pause: 100ms
-  - say: The partition is gone, another piece is sold, and the slow way is as slow as before. Now the strong read.
+  - say: The partition has healed and another item is sold. The link is still slow. Now the reader tries the strong read again.
     claim: {all: [{replica: zone-b, key: stock, holds: 3}, {replica: zone-c, key: stock, holds: 4}]}
   - read: {by: reader, key: stock, level: strong}
     claim: {all: [{read: last, returns: 3}, {read: last, stale: false}]}
-  - say: Three. The leader answered, over a second later - it is a long way there and back. Right, and slow.
+  - say: Three. The leader's answer is right, but the round trip took over a second.
   - until: converged
   - read: {by: reader, key: stock}
     claim: {all: [{read: last, returns: 3}, {stale_reads: 1}]}
-  - say: Now zone-c has it too. Eventually consistent is not wrong for ever, only for a while.
+  - say: Now zone-c has it too. An eventually consistent read is stale only for a while.
     claim: converged
 
 expect:

@@ -17,8 +17,8 @@ cluster:
       write: one          # a write is acknowledged as soon as one copy has it,
       read: one           # a read trusts the first copy it finds,
       timeout: 30s        # and people here are patient.
-      # Messages can die at a partition. Every five seconds each city compares notes with another one, so that after a
-      # heal all agree again. While they agree already there is nothing to see.
+      # A partition drops messages. Every five seconds each replica compares its data with another
+      # one, so all agree again after a heal. While they already agree, this changes nothing.
       anti_entropy: {every: 5s, style: push_pull}
 
 network:
@@ -36,7 +36,7 @@ script:
   - say: Three cities hold a copy of Ann's favorite color. They all say blue.
   - pause: 1s
   - write: {by: ann, key: color, value: green}
-  - say: Oslo has stored green and has told Ann OK. Lima and Tokyo have not received it yet.
+  - say: Oslo has stored green and has sent Ann an OK. Lima and Tokyo have not received it yet.
     claim: {all: [{replica: oslo, key: color, holds: green}, {replica: tokyo, key: color, holds: blue}]}
   - pause: 1s
   - predict: Ben, in Tokyo, looks at her profile now. Which color does he see?

@@ -7,8 +7,8 @@
 # Act two shows what no clock can do: of two writes that know nothing of each other, one loses, and it may be
 # the later one.
 
-title: A fast clock that harms less
-about: Hybrid logical clocks keep cause before effect, however wrong the clocks on the partition are.
+title: Hybrid logical clocks (HLC)
+about: Hybrid logical clocks keep cause before effect, however wrong the machines' clocks are.
 seed: 2014
 
 cluster:
@@ -35,23 +35,23 @@ script:
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 10}
-  - say: Bob sees 10 and corrects it to 12. Stamped by New York's own clock, his write would count as older than Alice's.
+  - say: Bob sees 10 and corrects it to 12. By New York's own clock, his write would count as older than Alice's.
   - write: {by: bob, key: price, value: 12}
   - predict: Bob's write has been acknowledged. What does he read now?
     choices: {a: 9, b: 10, c: 12}
   - read: {by: bob, key: price}
     answer: c
   - until: converged
-  - say: 12, everywhere. Amsterdam's message had pushed New York's stamps ahead, so what comes after is stamped after.
+  - say: 12, everywhere. Amsterdam's message had pushed New York's clock ahead, so the later write got the later timestamp.
     claim: {all: [{lost_writes: 0}, {replica: ams, key: price, holds: 12}]}
   # Act two.
-  - say: Now New York is isolated, Amsterdam sells down to 90, and much later New York counts 70.
+  - say: Now New York is cut off. Alice writes 90 in Amsterdam, and later Bob writes 70 in New York.
   - isolate: nyc
   - write: {by: alice, key: stock, value: 90}
   - pause: 4s
   - write: {by: bob, key: stock, value: 70}
   - heal: all
-  - predict: Bob wrote four seconds after Alice, and had heard nothing of her. The partition falls. What remains?
+  - predict: Bob wrote four seconds after Alice, without seeing her write. The partition heals. Which value remains?
     choices: {a: 70, b: 90}
   - until: converged
   - read: {by: bob, key: stock}

@@ -12,7 +12,7 @@ lesson:
   rule: During a partition, refuse (CP) or answer with old data (AP). Without one, wait for the others, or answer sooner with what may be old.
   beyond: Refusing is needed for C, but not enough. With plain quorums a read can still go back, as "Writes without an OK" shows.
   goal:
-    say: Give up C. Let Zoe read the old gate although Ann has been told OK.
+    say: Give up C. Let Zoe read the old gate although Ann has received her OK.
     actions: 5
     reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, by: zoe, outcome: stale}]}
     hints:
@@ -41,11 +41,11 @@ script:
   - set: {write: one, read: one}
   - predict: Now every replica that is up answers alone. That is availability (A). Zoe asks again. What does the store give up?
     choices: {a: nothing, b: consistency, c: speed}
-    note: Some say a, for Perth could ask the others. Ask how, during a partition.
+    note: Some say a, because Perth could ask the others. Ask how, during a partition.
   - read: {by: zoe, key: gate}
   - judge: {a: {all: [{read: last, outcome: ok}, {history: linearizable}]}, b: {not: {history: linearizable}}, c: {read: last, took: 1ms}}
     answer: b
-  - say: Consistency. Zoe reads A1, although Ann has been told OK for B7. This choice is AP.
+  - say: Consistency. Zoe reads A1, although Ann has received an OK for B7. This choice is AP.
     claim: {all: [{read: last, returns: A1}, {read: last, stale: true}]}
   - say: Nobody chooses whether partitions happen. While one lasts, a store can keep C or A, but not both.
     claim: {replica: perth, key: gate, holds: A1}

@@ -3,7 +3,7 @@
 # `laggard lesson cassandra`: a machine is away for an hour.
 # (Cassandra manual, "Hints".)
 
-title: "The real ones: Cassandra"
+title: "Real systems: Cassandra"
 about: A replica is away for an hour while writes go on. It returns, and is asked at once.
 lesson:
   minutes: 3
@@ -36,7 +36,7 @@ script:
   - pause: 1s
   - predict: Rome is back, and Ben asks it a second later. One answer is enough for him. What does he get?
     choices: {a: none, b: tea, c: an error}
-    note: Most say b, for a node surely catches up before it serves. Ask who would answer until then.
+    note: Most say b, because a node surely catches up before it serves. Ask who would answer until then.
   - read: {by: ben, key: order, level: one}
     answer: a
   - say: The old answer. Rome answers before it has caught up. Oslo thinks that Rome is still down, so it has not sent the hint.

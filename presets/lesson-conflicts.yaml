@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# `laggard lesson conflicts`: both are told OK, and one of the writes is gone.
+# `laggard lesson conflicts`: both writers receive an OK, and one of the writes is lost.
 
 title: Two writes at once
 about: Both sides of a partition change one shopping list. What is on it afterwards?
@@ -8,7 +8,7 @@ lesson:
   minutes: 5
   predict: what is left of two writes that did not know of each other, and what a wrong clock does to the last of them
   terms: [last write wins, timestamp, concurrent]
-  rule: If the last write wins, a concurrent write is lost. Its client is never told. "Last" is what the clocks of the machines say.
+  rule: If the last write wins, a concurrent write is lost. Its client gets no error. "Last" is what the clocks of the machines say.
   beyond: Other stores keep both writes, and the application must merge them.
   goal:
     say: Lose a confirmed write without a partition.
@@ -33,9 +33,9 @@ script:
   - write: {by: ben, key: list, value: eggs}
   - say: "During a partition Ann adds milk to the list, and then Ben adds eggs. Neither sees the other: the writes are concurrent."
     claim: {all: [{replica: home, key: list, holds: milk}, {replica: shop, key: list, holds: eggs}]}
-  - predict: Both were told OK. Now the partition will end. What does Ann read then?
+  - predict: Both received an OK. Now the partition will end. What does Ann read then?
     choices: {a: milk, b: eggs, c: milk and eggs}
-    note: Some say c, for surely a database merges lists. Others expect that the loser gets an error. Ask when it would come, after an OK.
+    note: Some say c, because surely a database merges lists. Others expect that the loser gets an error. Ask when it would come, after an OK.
   - heal: all
   - until: converged
   - read: {by: ann, key: list}
@@ -49,7 +49,7 @@ script:
     claim: {replica: shop, key: list, holds: tea}
   - read: {by: ben, key: list}
   - write: {by: ben, key: list, value: jam}
-  - predict: Ben has seen the tea, changes it to jam and is told OK. What does he read?
+  - predict: Ben has seen the tea, changes it to jam and gets an OK. What does he read?
     choices: {a: tea, b: jam}
     note: Nearly everybody says b, as it was written last. Ask by whose clock.
   - read: {by: ben, key: list}

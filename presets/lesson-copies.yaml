@@ -14,7 +14,7 @@ lesson:
     actions: 2
     reached: {all: [{write: last, outcome: error}, {timed_out: 1}]}
     hints:
-      - Three of four must confirm. Which replica could be without the others?
+      - Three of four must confirm. What if one replica cannot reach the others?
       - Cut off Bern (1, p), write there (w), and let time run (Space).
     solution: [isolate: bern, write: {key: balance, value: 150}]
 
@@ -36,7 +36,7 @@ script:
   - crash: lima
   - predict: A second machine fails. Ben asks for the balance. What does he get?
     choices: {a: 100, b: 150, c: an error}
-    note: Many say b, for two machines hold it. Let them count how many are more than half of four.
+    note: Many say b, because two machines hold it. Let them count how many are more than half of four.
   - read: {by: ben, key: balance}
     answer: c
   - say: An error, although two healthy machines hold 150. With four copies, a quorum is three. Only two can answer.
@@ -55,7 +55,7 @@ script:
   - repair: all
   - until: converged
   - set: {write: one}
-  - predict: All four are back. Ann will write 175 at level ONE. How many copies lack it when she is told OK?
+  - predict: All four are back. Ann will write 175 at level ONE. How many copies lack it when she gets her OK?
     choices: {a: none, b: one, c: three}
     note: Many expect that more copies make fresher data. At level ONE it is the other way round.
   - write: {by: ann, key: balance, value: 175}

@@ -3,7 +3,7 @@
 # `laggard lesson dynamo`: two of three copies are away.
 # (DeCandia et al. 2007, §4.6, "sloppy quorum".)
 
-title: "The real ones: Dynamo"
+title: "Real systems: Dynamo"
 about: Two of three copies are away, and others stand in for them. Does R + W > N still hold?
 lesson:
   minutes: 3
@@ -35,11 +35,11 @@ script:
   - crash: lima
   - write: {by: ann, key: order, value: tea}
   - pause: 1500ms
-  - say: The order lives in Oslo, Rome and Lima; two must confirm. Rome and Lima have failed. Bern and Cork stand in, and Ann is told OK.
+  - say: The order lives in Oslo, Rome and Lima; two must confirm. Rome and Lima have failed. Bern and Cork stand in, and Ann gets an OK.
     claim: {all: [{replica: oslo, key: order, holds: tea}, {refused: 0}]}
   - predict: Rome and Lima will come back. At once Ben asks Rome, and waits for two of three. What does he get?
     choices: {a: tea, b: an error, c: none}
-    note: Most say a, for 2 + 2 is more than 3. Ask which three machines that sum is about.
+    note: Most say a, because 2 + 2 is more than 3. Ask which three machines that sum is about.
   - restart: rome
   - restart: lima
   - read: {by: ben, key: order}

@@ -28,7 +28,7 @@ clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
 data: {x: 0, "y": 0, z: 0, post: none, reply: none}
 
 script:
-  - say: A history is what all clients asked and were told. Linearizable means that one copy could have given these answers, at these times.
+  - say: A history lists all requests and their answers. Linearizable means that one copy could have given these answers, at these times.
     claim: {replica: oslo, key: x, holds: 0}
   - say: Causal is weaker. If you see Ben's write, you also see all that Ben wrote or read before it. Time does not matter.
     claim: {replica: lima, key: x, holds: 0}
@@ -43,7 +43,7 @@ script:
     claim: {read: last, returns: 1}
   - predict: Ann writes x = 1 at 0 s and gets her OK at 1.4 s. Ben reads 0 at 0.2 s. Cleo reads 1 at 1.6 s. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Many say b, for Ben read after Ann began. Ask at which moment her write took effect.
+    note: Many say b, because Ben read after Ann began. Ask at which moment her write took effect.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
     answer: a
   - say: Linearizable. A write takes effect at some moment between its request and its OK. Here that was after Ben's read.
@@ -53,9 +53,9 @@ script:
   - pause: 200ms
   - read: {by: ben, key: x}
     claim: {read: last, returns: 1}
-  - predict: Next, Ann writes 2 and is told OK. After that, Ben reads 1. Which is the strongest model now?
+  - predict: Next, Ann writes 2 and gets an OK. After that, Ben reads 1. Which is the strongest model now?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Some say c, for the read is stale. Ask what Ben had seen of the 2.
+    note: Some say c, because the read is stale. Ask what Ben had seen of the 2.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
     answer: b
   - say: Causal. One copy would have answered 2. But Ben has seen nothing that depends on the 2, so he may miss it.
@@ -70,7 +70,7 @@ script:
     claim: {read: last, returns: 0}
   - predict: Ann writes y = 1, and then reads z = 0. Meanwhile Ben writes z = 1, and then reads y = 0. Which model now?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Many say c, for no single order explains both. Causal does not ask for a single order.
+    note: Many say c, because no single order explains both. Causal does not ask for a single order.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
     answer: b
   - say: Still causal. The two writes are concurrent, so each client may see them in an order of its own.
@@ -88,7 +88,7 @@ script:
     claim: {read: last, returns: none}
   - predict: Ann posts "lost my cat". Ben reads it and replies. Cleo reads his reply, and then finds no post. Which model now?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Many say b, for it is only one more stale read. Ask what Cleo had seen before it.
+    note: Many say b, because it is only one more stale read. Ask what Cleo had seen before it.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
     answer: c
   - say: Neither. Cleo saw the reply without the post that its writer had seen. `laggard judge` checks the histories of real stores.

@@ -56,10 +56,10 @@ script:
   - pause: 2s
   - predict: The manual says "usually within a second". Ann wrote 15 two seconds ago, during a partition. What does Dora read in Perth?
     choices: {a: 13, b: 15, c: an error}
-    note: Many take "usually within a second" for a promise and say b. Ask what a broken cable knows of the manual.
+    note: Many take "usually within a second" for a promise and say b. Ask how a manual could limit a partition.
   - read: {by: dora, key: price}
     answer: a
-  - say: Still 13. "Usually" tells what is common and sets no limit. A partition stretches the lag for as long as it lasts.
+  - say: Still 13. "Usually" says what is common and sets no limit. A partition stretches the lag for as long as it lasts.
     claim: {read: last, returns: 13}
   - heal: perth
   - until: converged

@@ -51,7 +51,7 @@ script:
   - isolate: perth
   - predict: The cart is a set that merges. Zoe wants to add a pen while Perth is cut off. Which level can she use?
     choices: {a: only ONE, b: ONE or QUORUM, c: any level}
-    note: Some want QUORUM, for a cart is money. Ask what Zoe does when the shop refuses her item.
+    note: Some want QUORUM, because a cart is money. Ask what Zoe does when the shop refuses her item.
   - add: {by: zoe, key: cart, value: pen, level: quorum}
   - add: {by: zoe, key: cart, value: pen, level: all}
   - add: {by: zoe, key: cart, value: pen}
@@ -63,7 +63,7 @@ script:
   - until: converged
   - write: {by: ann, key: balance, value: 80}
   - read: {by: zoe, key: balance}
-  - say: Now the balance. At ONE, Ann writes 80 and is told OK, but Zoe still reads the old 100.
+  - say: Now the balance. At ONE, Ann writes 80 and gets an OK, but Zoe still reads the old 100.
     claim: {all: [{write: last, outcome: ok}, {read: last, returns: 100}, {read: last, stale: true}]}
   - predict: A read of the balance must never miss a confirmed write. Reads and writes use the same level. Which is the lowest level that is enough?
     choices: {a: ONE, b: QUORUM, c: ALL}
@@ -74,7 +74,7 @@ script:
   - read: {by: zoe, key: balance}
   - judge: {a: {stale_reads: 2}, b: {read: last, stale: false}}
     answer: b
-  - say: QUORUM. Ann writes 60 and is told OK, and then Zoe reads 60.
+  - say: QUORUM. Ann writes 60 and gets an OK, and then Zoe reads 60.
     claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
   - say: "The price: Ann waited 80 ms for her write, and Zoe 280 ms for her read. During a partition Perth would answer nothing."
     claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}

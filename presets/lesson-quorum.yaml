@@ -65,7 +65,7 @@ script:
   - until: converged
   - read: {by: alice, key: savings}
     answer: c
-  - say: "120. Both were told OK, and Alice's 50 are lost. Bob's read missed nothing: he read before she wrote."
+  - say: "120. Both received an OK, and Alice's 50 are lost. Bob's read missed nothing: he read before she wrote."
     claim: {all: [{lost_writes: 1}, {stale_reads: 1}, {write: last, by: alice, outcome: ok}, {write: last, by: bob, outcome: ok}]}
   - say: A quorum is no lock. To add safely, use a counter that merges, or a write that fails if the value has changed.
     claim: {lost_writes: 1}

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# `laggard lesson redis`: the machine fails that has just said OK.
-# (redis.io, "High availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)
+# `laggard lesson redis`: the primary fails right after its OK. (redis.io, "High
+# availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)
 
-title: "The real ones: Redis"
+title: "Real systems: Redis"
 about: The primary says OK and fails, and a replica takes over. Where is the write?
 lesson:
   minutes: 3
@@ -33,7 +33,7 @@ script:
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
   - isolate: redis1
   - write: {by: ann, key: order, value: tea}
-  - say: The primary, redis1, loses contact with its replicas. Ann orders tea there, and is told OK.
+  - say: The primary, redis1, loses contact with its replicas. Ann orders tea there, and gets an OK.
     claim: {all: [{write: last, outcome: ok}, {replica: redis1, key: order, holds: tea}, {replica: redis2, key: order, holds: none}]}
   - predict: Now redis1 will crash, and a replica will take over. Then Ben reads Ann's order at the new primary. What does he get?
     choices: {a: tea, b: none, c: an error}

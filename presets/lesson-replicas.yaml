@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# `laggard lesson replicas`: a write has many places, and agreeing is work.
+# `laggard lesson replicas`: a write must reach every replica, and a missed write needs a repair.
 
 title: One write, many replicas
 about: Ann changes her favorite color. Who has it when, and what if a message is lost?
@@ -11,7 +11,7 @@ lesson:
   rule: "Eventual consistency: if writes stop, all replicas agree in the end. A write is sent to every replica, even if only one must confirm it."
   beyond: A replica that has missed a write needs a repair. Nothing says how long it takes until all replicas agree.
   goal:
-    say: Let somebody read the old color although Ann has been told OK.
+    say: Let somebody read the old color although Ann has received her OK.
     actions: 2
     reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, stale: true}]}
     hints:
@@ -30,9 +30,9 @@ script:
   - say: There are N = 3 copies. A write waits until W = 1 replica confirms it. A read asks R = 1 replica.
     claim: {replica: rome, key: color, holds: blue}
   - write: {by: ann, key: color, value: green}
-  - predict: Ann writes green in Oslo and is told OK. At once Ben asks Lima. What does he get?
+  - predict: Ann writes green in Oslo and gets an OK. At once Ben asks Lima. What does he get?
     choices: {a: green, b: blue, c: an error}
-    note: Many say a, for Oslo has said OK. Ask what that OK can know of Lima.
+    note: Many say a, because Oslo has said OK. Ask what that OK can know of Lima.
   - read: {by: ben, key: color}
     answer: b
   - say: Blue, the old color. That is a stale read. Nothing is broken, but Lima has not received the write yet.

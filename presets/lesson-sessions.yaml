@@ -6,7 +6,7 @@ title: Read your own writes
 about: Ann changes her photo and reloads the page. How can she be sure to see her own change?
 lesson:
   minutes: 5
-  predict: why your own change may be missing after a reload, and which remedy outlives a failed server
+  predict: why your own change may be missing after a reload, and which remedy survives a failed server
   terms: [session, sticky, token, read your writes]
   rule: Read-your-writes is a promise to one session. A sticky session keeps it while its server lives; a token keeps it at any server.
   beyond: Another session, even of the same person, is promised nothing.
@@ -67,6 +67,6 @@ script:
     answer: c
   - say: A slower read. She wrote at web3 and reads at web1. web1 waits 400 ms for her write, and then answers with the bee.
     claim: {all: [{read: last, returns: bee}, {read: last, took: {at_least: 400ms, at_most: 400ms}}]}
-    note: Ask about her phone. It has a session of its own, and is promised nothing. Many take the promise for one to the person.
+    note: Ask about her phone. It has a session of its own, so it gets no guarantee. Many think that the guarantee is for the person.
 
 expect: [converged]

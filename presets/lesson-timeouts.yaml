@@ -15,7 +15,7 @@ lesson:
     actions: 3
     reached: {all: [{write: last, outcome: error}, converged, {replica: ams, key: balance, lacks: 100}, {available: {at_most: 0%}}]}
     hints:
-      - Which replica could take a write, and not hear a second confirmation?
+      - Which replica could take a write, and not receive a second confirmation?
       - Cut off New York (3, p), write there (w), let time run (Space) until the error, and heal the partition (P).
     solution: [isolate: nyc, write: {by: carol, key: balance, value: 200}, pause: 1500ms, heal: all]
 
@@ -47,7 +47,7 @@ script:
   - pause: 500ms
   - predict: Alice will change this price to 12. Before her OK, Carol will read 12 at QUORUM. Can Bob then read 10 at QUORUM?
     choices: {a: "yes", b: "no"}
-    note: Most say b, for two quorums always share a replica. Ask whether that replica must have the write.
+    note: Most say b, because two quorums always share a replica. Ask whether that replica must have the write.
   - set: {latency_percent: 400}
   - write: {by: alice, key: price, value: 12}
   - set: {latency_percent: 100}

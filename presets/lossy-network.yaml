@@ -1,12 +1,13 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# A bad day on the network: one message in five is lost, one in ten arrives twice, and they overtake each other.
-# Clients read and write all the while. What a lost message should have brought, gossip brings later.
+# One message in five is lost, one in ten arrives twice, and messages overtake each other. Clients read and write all
+# the time, and gossip later delivers what the lost messages carried. Each seed gives a different run, and in all of
+# them the replicas agree in the end.
 #
 # Every seed tells another story (try some), and all of them end well: the replicas agree.
 
-title: A bad day on the network
-about: Loss, duplication and reordering under load. Single messages fail; repetition does not.
+title: A lossy network
+about: Loss, duplication and reordering under load. Single messages fail, but gossip repeats until all agree.
 seed: 20
 
 cluster:

@@ -4,7 +4,7 @@
 # default wait point, AFTER_COMMIT, other clients see the row during that wait. If the primary dies then, the promoted
 # replica lacks a row that they have seen. With `semi_sync: after_sync` nobody sees it. MySQL was not measured.
 
-title: The order that everybody saw, and the failover lost
+title: MariaDB loses an order that everybody saw
 about: MariaDB (or MySQL), semi-synchronous with AFTER_COMMIT. Others read a commit that no replica has; then the primary dies.
 seed: 1
 system: mariadb
@@ -46,7 +46,7 @@ script:
   - say: db1 dies, and Alice never gets her OK. The administrator promotes db2, and tells db3 to follow it.
     claim: {all: [{primary: db2}, {not: {primary: db1}}, {write: last, outcome: error}]}
   - read: {by: packer, at: db2, key: order}
-  - say: The order that two clients saw is gone. No OK was broken. With AFTER_SYNC nobody would have seen it.
+  - say: The order that two clients saw is gone, but it was never acknowledged. With AFTER_SYNC nobody would have seen it.
     claim: {all: [{read: last, returns: none}, {violated: monotonic_reads, by: packer}, {lost_writes: 0}]}
 
 expect:

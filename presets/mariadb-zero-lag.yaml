@@ -5,7 +5,7 @@
 # figure stays 0, and a balancer that trusts it goes on sending readers there. A row with the time, written at the real
 # primary every second, would show the true lag. MySQL was not measured.
 
-title: "Seconds_Behind_Master: 0, and the replica is hours old"
+title: MariaDB reports zero lag, and is hours behind
 about: MariaDB (or MySQL). After a failover one replica still follows the old primary. It reports no lag, and gets nothing new.
 seed: 1
 system: mariadb

@@ -4,7 +4,7 @@
 # primary has (w: 1) is rolled back when it rejoins, and kept aside in a file. (MongoDB manual, "Rollbacks During
 # Replica Set Failover", "Write Concern".)
 
-title: "w: 1 is rolled back, w: majority survives"
+title: "A MongoDB rollback: w: 1 is lost, w: majority survives"
 about: A replica set of three loses its primary to a partition. One acknowledged write is rolled back, one is not.
 seed: 7
 system: mongodb
@@ -42,9 +42,9 @@ script:
   - say: "The refund asked for w: majority and ran into its timeout. A timeout undoes nothing: ams has it."
     claim: {replica: ams, key: refund, holds: asked}
   - until: {primary: lon}
-  - say: After ten silent seconds lon stood for election and won with par's vote. par itself has priority 0.
+  - say: After ten seconds of silence, lon stood for election and won with par's vote. par itself has priority 0.
   - until: {not: {primary: ams}}
-  - say: ams has seen no majority for as long, and has stepped down. It still holds what nobody else has.
+  - say: ams has reached no majority for ten seconds, and has stepped down. It still holds writes that no other member has.
     claim: {all: [{replica: ams, key: coupon, holds: used}, {lost_writes: 0}]}
   - write: {by: bob, key: order, value: shipped}
   - pause: 1s

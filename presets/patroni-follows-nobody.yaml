@@ -4,7 +4,7 @@
 # nothing else. Its Patroni stops it, and starts it again as a standby. Only etcd could tell it whom to follow, so it
 # follows nobody. The check `/replica` says 200 for every standby that runs, so the balancer sends it readers.
 
-title: The healthy replica that follows nobody
+title: "Patroni: a healthy replica follows nobody"
 about: PostgreSQL under Patroni. After a failover the old primary passes every health check, and its lag grows without end.
 seed: 1
 system: postgres

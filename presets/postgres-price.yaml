@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Two standbys behind a balancer that takes them in turn. db2 applies a write within milliseconds, db3 after 3 s.
-# Bob writes nothing, so no cure for reading one's own writes helps him. He needs monotonic reads: one standby for
+# Bob writes nothing, so no fix for reading one's own writes helps him. He needs monotonic reads: one standby for
 # each user gives him those, as long as that standby runs.
 
-title: A price that goes back and forth
+title: "PostgreSQL: a price goes back and forth"
 about: PostgreSQL with two read replicas behind a load balancer. One has more lag, so each reload shows another price.
 seed: 1
 system: postgres
@@ -52,7 +52,7 @@ script:
     claim: {read: last, returns: 60}
   - pause: 300ms
   - read: {by: bob, key: price}
-  - say: "One cure: the balancer keeps Bob at one standby, db2. The price falls to 60, and he sees 60 twice."
+  - say: "One fix: the balancer keeps Bob at one standby, db2. The price falls to 60, and he sees 60 twice."
     claim: {all: [{read: last, returns: 60}, {replica: db3, key: price, holds: 80}]}
   - until: converged
 

@@ -4,7 +4,7 @@
 # standbys. The network takes 1 ms. The standbys are busy: they have a write at once, and apply it 400 ms later.
 # Only then do their readers see it. A faster network would not help, and neither would `synchronous_commit = on`.
 
-title: I saved my profile, and the next page shows the old one
+title: "PostgreSQL: I saved my profile, and see the old one"
 about: PostgreSQL with read replicas. A standby has received the write, and has not applied it yet (replica lag).
 seed: 1
 system: postgres
@@ -41,7 +41,7 @@ script:
   - write: {by: ann, key: city, value: Bern}
   - pause: 50ms
   - read: {by: ann, key: city}
-  - say: "One cure: the application reads from the primary. Ann saves Bern and sees it at once. The standbys still show Rome."
+  - say: "One fix: the application reads from the primary. Ann saves Bern and sees it at once. The standbys still show Rome."
     claim: {all: [{read: last, returns: Bern}, {read: last, took: {at_most: 10ms}}, {replica: db2, key: city, holds: Rome}]}
   - until: converged
 

@@ -4,7 +4,7 @@
 # standbys already, and each shows it as soon as it has applied it. So the primary is not always the newest server.
 # Here db2 is frozen, which makes the wait long enough to watch. On a healthy cluster it lasts about a millisecond.
 
-title: The replica that is ahead of its primary
+title: "PostgreSQL: a standby is ahead of its primary"
 about: PostgreSQL with a synchronous standby. While a commit waits, another standby shows it, and the primary does not.
 seed: 1
 system: postgres

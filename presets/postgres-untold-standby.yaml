@@ -4,7 +4,7 @@
 # has received anything that the old primary wrote after the promotion, it cannot follow the new one. It goes on
 # answering reads, and only its log file tells. `pg_rewind` or a new copy brings it back.
 
-title: The standby that nobody told
+title: "PostgreSQL: the standby that nobody told"
 about: PostgreSQL, failover by hand. One replica stays with the old primary, and then cannot follow the new one.
 seed: 1
 system: postgres

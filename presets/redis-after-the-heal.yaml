@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# A shop takes orders in Redis. Its primary was cut off, the Sentinels promoted another, and now the cable is plugged in again.
-# For ten seconds more the old primary does not know that it is one no longer: a Sentinel looks at it every ten seconds, and
-# gives it time to hear the news by itself. What it takes meanwhile gets an OK, and is lost. (Measured with Redis 7.0.15 and
-# 7.4.1, three servers with a Sentinel each: 10.0 to 10.8 s.)
+# A shop takes orders in Redis. Its primary was cut off, the Sentinels promoted another, and now the partition
+# has healed. The old primary keeps its role for ten more seconds, because a Sentinel checks it only every ten
+# seconds and first gives it time to step down by itself. The writes that it acknowledges meanwhile are lost.
+# (Measured with Redis 7.0.15 and 7.4.1, three servers with a Sentinel each: 10.0 to 10.8 s.)
 
-title: Orders taken after everything was repaired
-about: Redis and Sentinel. The partition is healed, and for ten seconds more the old primary says OK to what it will lose.
+title: Redis loses orders after the heal
+about: Redis and Sentinel. For ten seconds after a partition heals, the old primary acknowledges writes that it will lose.
 seed: 3
 system: redis
 
@@ -15,7 +15,7 @@ cluster:
   replication:
     primary:
       priorities: {redis2: 50}
-      failover: {after: 3s}     # down-after-milliseconds is 30 s out of the box
+      failover: {after: 3s}     # down-after-milliseconds is 30 s by default
 
 network: {latency: 20ms}
 
@@ -36,18 +36,18 @@ script:
     claim: {primary: redis1}
   - write: {by: alice, key: order, value: tea}
     claim: {all: [{refused: 0}, {replica: redis1, key: order, holds: tea}]}
-  - say: She orders tea, and redis1 says OK. Both take themselves for the primary, though nothing stands between them.
+  - say: She orders tea, and redis1 says OK. Both servers act as the primary, although no partition separates them.
     claim: {all: [{primary: redis1}, {primary: redis2}]}
   - predict: Nobody else orders anything. What does Alice read once all servers agree?
     choices: {a: tea, b: none}
   - until: {not: {primary: redis1}}
-  - say: Ten seconds after the heal a Sentinel tells redis1 to follow. It asks for everything, and waits.
+  - say: Ten seconds after the heal, a Sentinel tells redis1 to follow redis2. redis1 asks for a full copy, and waits.
     claim: {replica: redis1, key: order, holds: tea}
   - until: converged
   - read: {by: alice, key: order}
     answer: b
     claim: {lost_writes: 1}
-  - say: There was never any tea. Whoever repairs a network should wait half a minute before opening the shop.
+  - say: The order of tea is lost. After you repair a network, wait half a minute before you accept writes again.
     claim: {not: {primary: redis1}}
 
 expect:

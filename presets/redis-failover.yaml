@@ -5,7 +5,7 @@
 # the new one: it throws its own writes away, acknowledged or not. (redis.io, "Example 2: basic setup with three
 # boxes": what the isolated primary accepted is lost for ever.)
 
-title: An acknowledged write lost in a failover
+title: A Redis failover loses acknowledged writes
 about: Redis and Sentinel. Split brain while the old primary is isolated; then it rejoins and discards its writes.
 seed: 5
 system: redis
@@ -15,7 +15,7 @@ cluster:
   replication:
     primary:
       priorities: {redis2: 50}
-      failover: {after: 3s}     # a Sentinel beside each; down-after-milliseconds is 30 s out of the box
+      failover: {after: 3s}     # a Sentinel beside each; down-after-milliseconds is 30 s by default
 
 network:
   latency: 50ms
@@ -29,12 +29,12 @@ data: {ticket: free, visits: 0}
 script:
   - write: {by: alice, key: visits, value: 1}
   - until: converged
-  - say: redis1 is the primary. Now it is isolated, together with Alice. Nobody tells them.
+  - say: redis1 is the primary. Now it is cut off, together with Alice. Neither of them notices.
     claim: {primary: redis1}
   - partition: [[redis1], [redis2, redis3]]
   - write: {by: alice, key: ticket, value: alice}
   - pause: 1s
-  - say: Alice has her OK. The stream dies at the partition; the Sentinels over there (the log calls them monitors) hear nothing from redis1 either.
+  - say: Alice has her OK, but the partition stops the write. The Sentinels (monitors) on the other side cannot reach redis1 either.
     claim: {all: [{replica: redis1, key: ticket, holds: alice}, {replica: redis2, key: ticket, holds: free}, {refused: 0}]}
   - until: {primary: redis2}
   - say: Two of three Sentinels agreed and promoted redis2. redis1 has not noticed. This is split brain.

@@ -4,15 +4,15 @@
 # acknowledged the client's last write. It counts; it neither undoes anything nor promises that the write survives.
 # (redis.io: "WAIT does not make Redis a strongly consistent system".)
 
-title: WAIT counts, and undoes nothing
-about: A Redis primary with one replica. WAIT answers 1, 1 of 2, and 0 - and the write is there all the same.
+title: Redis WAIT counts replicas, and undoes nothing
+about: A Redis primary with one replica. WAIT reports how many replicas have a write, and the write stays even if that is 0.
 seed: 11
 system: redis
 
 cluster:
   replicas: [redis1, redis2]
   replication:
-    primary: {max_lag: 3s}     # min-replicas-max-lag is 10 s out of the box: long to wait for
+    primary: {max_lag: 3s}     # min-replicas-max-lag is 10 s by default, too long to watch
 
 network:
   latency: 100ms
@@ -24,22 +24,22 @@ clients:
 data: {stock: 10}
 
 script:
-  - say: redis1 takes the writes and streams them to redis2. Alice sells one and asks WAIT 1 1000.
+  - say: redis1 takes the writes and streams them to redis2. Alice sells one item, and then sends WAIT 1 1000.
   - write: {by: alice, key: stock, value: 9, wait: {replicas: 1, timeout: 1s}}
   - pause: 500ms
   - say: "WAIT answered 1 after one round trip: redis2 has it."
     claim: {all: [{replica: redis2, key: stock, holds: 9}, {timed_out: 0}]}
-  - say: Now WAIT 2 1000, with one replica in the world.
+  - say: Now she sends WAIT 2 1000, although there is only one replica.
   - write: {by: alice, key: stock, value: 8, wait: {replicas: 2, timeout: 1s}}
   - pause: 1500ms
-  - say: It waited its whole second and answered 1. Fewer than asked for is an answer, not an error.
+  - say: It waited for a whole second and answered 1. WAIT returns no error when too few replicas have the write.
     claim: {all: [{refused: 0}, {timed_out: 0}, {replica: redis2, key: stock, holds: 8}]}
   - freeze: redis2
   - write: {by: alice, key: stock, value: 7, wait: {replicas: 1, timeout: 1s}}
   - pause: 1500ms
   - say: redis2 is paused. WAIT answered 0, and redis1 keeps the write all the same.
     claim: {all: [{replica: redis1, key: stock, holds: 7}, {replica: redis2, key: stock, holds: 8}]}
-  - predict: redis2 goes on. What does Bob read there?
+  - predict: redis2 resumes. What does Bob read there?
     choices: {a: 8, b: 7, c: 10}
   - thaw: redis2
   - pause: 1s
@@ -48,13 +48,13 @@ script:
   - say: The stream waited in redis2's socket. Now Bob tries to write there himself.
   - write: {by: bob, key: stock, value: 99}
   - pause: 500ms
-  - say: "READONLY: a replica takes no writes. Who wants a refusal instead of a risk sets min-replicas-to-write."
+  - say: "READONLY: a replica takes no writes. To make the primary refuse risky writes too, set min-replicas-to-write."
     claim: {refused: 1}
   - set: {min_replicas: 1}
   - isolate: redis1
   - write: {by: alice, key: stock, value: 6}
   - pause: 5s
-  - say: redis1 has not heard of redis2 for more than max-lag. It accepted 6 - the lag was short then.
+  - say: redis2 has now been silent for longer than max-lag. redis1 accepted the 6 earlier, when the lag was still short.
     claim: {all: [{replica: redis1, key: stock, holds: 6}, {refused: 1}]}
   - write: {by: alice, key: stock, value: 5}
   - pause: 1s

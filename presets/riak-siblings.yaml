@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Riak as it comes with a bucket type of one's own: three copies, a quorum for every read and write, and
-# allow_mult: values that were written at the same time are kept as siblings. The quorum does not prevent them.
-# What makes them few or many is the context: whether a client that writes has read first.
+# Riak's defaults for a custom bucket type: three copies, a quorum for every read and write, and
+# allow_mult, which keeps concurrent values as siblings. A quorum does not prevent siblings.
+# Their number depends on the context, that is, on whether a client reads before it writes.
 
 title: Siblings in Riak
-about: A quorum each way, and still two values. A write replaces what its client has read, and nothing else.
+about: Quorum reads and writes still leave two values, because a write replaces only what its client has read.
 seed: 23
 system: riak
 
@@ -19,7 +19,7 @@ clients:
 data: {cart: tea}
 
 script:
-  - say: Three copies; a write waits for two of them, a read for two. Alice and Bob both look into the cart.
+  - say: There are three copies, and each read or write waits for two. Alice and Bob both read the cart.
   - read: {by: alice, key: cart}
     claim: {read: last, returns: tea}
   - read: {by: bob, key: cart}
@@ -33,7 +33,7 @@ script:
   - read: {by: carol, key: cart}
     answer: c
     claim: {lost_writes: 0}
-  - say: Both, as siblings. A quorum says who takes part, not who comes first.
+  - say: Both, as siblings. A quorum decides which replicas take part, but it does not order the writes.
   - pause: 1s
   - say: Alice adds gum without looking again. Her context still says that she has seen tea, and tea alone.
   - write: {by: alice, key: cart, value: tea+jam+gum}
@@ -58,7 +58,7 @@ script:
         - {replica: a, key: cart, siblings: 1}
         - {replica: b, key: cart, siblings: 1}
         - {replica: c, key: cart, siblings: 1}
-  - say: One value again, and nothing was lost. Read, merge, write - that is the whole discipline.
+  - say: There is one value again, and nothing was lost. With siblings, a client must always read, merge and then write.
 
 expect:
   - converged: {within: 20s}

@@ -1,12 +1,14 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# A web shop behind a load balancer. Ann changes her address, presses reload, and sees the old one.
+# A web shop behind a load balancer. Ann changes her address, reloads, and sees the old one. The same two clicks are
+# then repeated with a sticky session, with a sticky session whose server crashes, and with a session token that any
+# server can check.
 #
 # Four ways to route and promise the same two clicks: taking turns, a sticky session, a sticky session whose
 # server dies, and a session token that any server can check.
 
-title: My change has vanished
-about: Read your own writes behind a load balancer - taking turns, sticky, and by session token.
+title: "Sessions: my change has vanished"
+about: Read-your-writes behind a load balancer, with round robin, a sticky session and a session token.
 seed: 94
 
 cluster:
@@ -22,14 +24,14 @@ clients:
 data: {address: Oslo}
 
 script:
-  - say: Three servers, each with a copy of the data. The load balancer takes turns.
+  - say: Three servers each hold a copy of the data. The load balancer sends requests to them in turn.
   - write: {by: ann, key: address, value: Rome}
   - predict: Ann has moved to Rome, and her change is confirmed. She presses reload at once. What does she see?
     choices: {a: Oslo, b: Rome}
   - read: {by: ann, key: address}
     answer: a
     claim: {violated: read_your_writes, by: ann}
-  - say: Oslo. The reload went to web2, which has not heard of Rome yet. She clicks save again, and support gets a call.
+  - say: Oslo. The reload went to web2, which has not received her change yet. She clicks save again, and calls support.
   - until: converged
   # Sticky.
   - set: {client: ann, route: sticky}
@@ -41,7 +43,7 @@ script:
   # The sticky server dies.
   - write: {by: ann, key: address, value: Bern}
   - crash: web1
-  - predict: Ann's server has died, a moment after it confirmed Bern. She presses reload. What does she see?
+  - predict: Ann's server has crashed, a moment after it confirmed Bern. She presses reload. What does she see?
     choices: {a: Paris, b: Bern}
   - read: {by: ann, key: address}
     answer: a
@@ -51,7 +53,7 @@ script:
   # A token.
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
   - write: {by: ann, key: address, value: Lima}
-  - predict: Now Ann carries a token, what she must see. The load balancer takes turns again. What does she see?
+  - predict: Now Ann carries a token that names her last write. The load balancer uses the servers in turn again. What does she see?
     choices: {a: Bern, b: Lima}
   - read: {by: ann, key: address}
     answer: b

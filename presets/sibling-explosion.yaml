@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Two people write in turn to one key, each on top of what they read themselves. Two values are really concurrent at
-# any time: the latest of each. A server with one version vector for the whole key (Riak before 2.0) cannot tell, and
-# keeps every value there ever was. Dots, one for each value, tell (Riak since 2.0). The same script, on both.
+# Two people take turns writing one key, each on top of their own last read. Only the latest value of each is
+# really concurrent. A server with one version vector for the whole key (Riak before 2.0) cannot detect that,
+# and keeps every value. With a dot for each value (Riak since 2.0) it can. The script runs on both kinds.
 
 title: Sibling explosion
 about: The same four writes leave four siblings under one version vector, and two where each value has a dot of its own.
@@ -36,7 +36,7 @@ script:
   - read: {by: mary, key: vector}
   - read: {by: mary, key: dotted}
     claim: {all: [{replica: ams, key: vector, siblings: [egg, fig]}, {replica: ams, key: dotted, siblings: [egg, fig]}]}
-  - say: Neither had seen the other's, so both stay. So far there is no difference.
+  - say: Neither had seen the other's write, so both values stay. So far the two keys behave alike.
   - predict: Peter, who has read egg only, now writes ham. What should remain?
     choices: {a: ham, b: [fig, ham], c: [egg, fig, ham]}
   - write: {by: peter, key: vector, value: ham}
@@ -49,7 +49,7 @@ script:
   - write: {by: mary, key: dotted, value: jam}
   - until: converged
     claim: {all: [{replica: nyc, key: vector, siblings: 4}, {replica: nyc, key: dotted, siblings: [ham, jam]}]}
-  - say: Four against two, and it goes on. Only a client that reads all siblings before it writes ends it.
+  - say: Four siblings against two, and the gap keeps growing. It ends only when a client reads all siblings before it writes.
   - read: {by: mary, key: vector}
   - write: {by: mary, key: vector, value: tea}
   - until: converged

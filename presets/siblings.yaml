@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# The same partition as in the cart preset, and nothing is lost: concurrent values are kept side by side until somebody
-# who has seen them all writes one that replaces them. Nobody decides who is right - except the reader, who must.
+# The same partition as in the cart preset, but nothing is lost. Concurrent values are kept side by side until
+# a client that has read them all writes one that replaces them. The store picks no winner, so the reader must.
 
-title: Keep both, decide later
+title: "Siblings: keep both, decide later"
 about: Siblings keep what last-write-wins would drop; a write by somebody who has read both merges them.
 seed: 8
 
@@ -29,7 +29,7 @@ script:
   - write: {by: alice, key: cart, value: tea+jam}
   - write: {by: bob, key: cart, value: tea+fig}
   - until: settled
-  - say: Alice adds jam, Bob adds fig, and neither can know of the other.
+  - say: Alice adds jam and Bob adds fig. Neither can see the other's write.
     claim: {all: [{replica: lon, key: cart, holds: tea+jam}, {replica: nyc, key: cart, holds: tea+fig}]}
   - heal: nyc
   - until: converged

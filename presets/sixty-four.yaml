@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# One rumour, sixty-four people. Nobody sends anything to everybody: each replica tells one other, picked at random,
-# every half second. How many rounds until all know? In theory about log2 n + ln n + 1, eleven for 64 when all speak
-# at the same moment; here everybody speaks in their own time.
+# Gossip spreads one write to 64 replicas. Every half second, each replica sends its data
+# to one other, picked at random. In theory that takes about log2 n + ln n + 1 rounds, or
+# eleven for 64, if all replicas send at the same moment. Here each one has its own timer.
 
-title: A rumour among sixty-four
+title: Gossip among sixty-four replicas
 about: Gossip alone spreads a write to 64 replicas; push-pull is quicker than push.
 seed: 64
 
@@ -15,7 +15,7 @@ cluster:
       n: 64
       write: one
       read: one
-      replicate: gossip               # the coordinator tells nobody; anti-entropy carries the write on
+      replicate: gossip               # the coordinator sends nothing; anti-entropy spreads the write
       anti_entropy: {every: 500ms, style: push, fan_out: 1}
 
 network:
@@ -24,19 +24,19 @@ network:
 data: {rumour: nothing}
 
 script:
-  - say: One replica of sixty-four learns something new.
+  - say: One of sixty-four replicas receives a write.
   - pause: 1s
   - write: {key: rumour, value: push}
   - pause: 1s
-  - say: Two, four, eight... In the beginning, nearly everybody who is told did not know.
+  - say: Two, four, eight... At first, nearly every message reaches a replica that lacks the write.
     claim: diverged
   - until: converged
-  - say: Sixty-four. The last ones took the longest - most calls reach people who know already.
+  - say: All sixty-four have it. The last ones took the longest, because most messages reached replicas that already had it.
   - pause: 1s
   - set: {anti_entropy: {every: 500ms, style: push_pull}}
   - write: {key: rumour, value: push-pull}
   - until: converged
-  - say: The same with push-pull. Those who do not know yet now ask, too, so the end comes sooner.
+  - say: Now the same with push-pull. Replicas that lack the write also ask for it, so it reaches the last ones sooner.
 
 expect:
   - converged: {within: 5s}

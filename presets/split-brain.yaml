@@ -6,8 +6,8 @@
 # Act two: W = R = QUORUM. The smaller half can no longer confirm anything. Better, but look closely at what
 # became of the request that timed out: a timeout means "I do not know", never "it did not happen".
 
-title: Seat 12A is sold twice
-about: Both sides of a partition take bookings. Last write wins; somebody's ticket does not.
+title: "Split brain: seat 12A is sold twice"
+about: Both sides of a partition take bookings. The last write wins, and the other ticket is lost.
 seed: 12
 
 cluster:
@@ -29,7 +29,7 @@ clients:
 data: {seat12a: free, seat12b: free}
 
 script:
-  - say: Five data centres sell seats. The ocean between them is about to become very wide.
+  - say: Five data centres sell seats. A partition is about to split them, three against two.
   - partition: [[ams, lon, par], [nyc, sfo]]
   - pause: 1s
   # Act one.
@@ -37,7 +37,7 @@ script:
   - pause: 500ms
   - write: {by: bob, key: seat12a, value: bob}
   - until: settled
-  - say: Alice and Bob both hold a confirmed ticket for seat 12A. Each side is consistent, and sure of itself.
+  - say: Alice and Bob both hold a confirmed ticket for seat 12A. The replicas on each side agree with each other.
     claim:
       all:
         - {replica: par, key: seat12a, holds: alice}
@@ -54,14 +54,14 @@ script:
   - say: Bob wrote half a second later, so Bob wins. Alice's ticket was confirmed and then lost, without an error.
   - pause: 1s
   # Act two.
-  - say: "The second act: the same with W = R = QUORUM, three of five."
+  - say: Now the same with W = R = QUORUM, which is three of five.
   - set: {write: quorum, read: quorum}
   - partition: [[ams, lon, par], [nyc, sfo]]
   - write: {by: alice, key: seat12b, value: alice}
   - pause: 1s
   - write: {by: bob, key: seat12b, value: bob}
   - until: {timed_out: 1}
-  - say: Alice's side is a majority and confirms. Bob's side finds two of three and gives up - without an answer.
+  - say: Alice's side is a majority and confirms. Bob's side has only two of the three replicas that it needs, and times out.
     claim: {all: [{timed_out: 1}, {refused: 0}]}
   - predict: The partition heals. Who sits in 12B?
     choices: {a: alice, b: bob, c: free}

@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# How it all began: somebody changed a profile with curl, was told OK, and the next request still said blue. This one is
-# made for `laggard serve user-profile` and `laggard --serve user-profile`; docs/http.md goes through it line by line.
+# A user changes a profile with curl and gets OK, but the next request still returns blue. This preset is made for
+# `laggard serve user-profile` and `laggard --serve user-profile`, and docs/http.md explains it line by line. A load
+# balancer in front of the three replicas sends each request to the next one.
 #
 # A load balancer in front of the three replicas sends each request to the next one.
 
 title: A user's profile, by curl
-about: A profile is written over HTTP, the cluster says OK, and the next request is answered by a replica that has not heard of it.
-phones: shared            # requests from outside are the point, also during the story
+about: A profile is written over HTTP and acknowledged. The next request goes to a replica that has not received it.
+phones: shared            # HTTP requests may write during the script too
 seed: 1
 
 cluster:
@@ -18,7 +19,7 @@ cluster:
       write: one          # a write is OK as soon as one copy has it,
       read: one           # and a read trusts the copy it finds.
       timeout: 30s
-      # What dies at a partition is made good after it.
+      # Repairs the writes that a partition dropped.
       anti_entropy: {every: 5s, style: push_pull}
 
 network:
@@ -32,7 +33,7 @@ script:
   - say: Three cities hold a copy of user123's profile. They all say blue.
   - write: {by: visitor, key: user123.profile, value: '{"favorite_color":"green"}'}
     claim: {replica: lima, key: user123.profile, holds: '{"favorite_color":"blue"}'}
-  - say: PUT was answered with OK. Only Oslo knows what was written.
+  - say: PUT was answered with OK. Only Oslo has the write so far.
   - read: {by: visitor, at: lima, key: user123.profile}
     claim: {read: last, stale: {versions: 1}}
   - say: GET went to the next replica, and that still says blue.

@@ -205,9 +205,9 @@ fn run_preset(args: &RunArgs) -> CliResult {
 /// For a command line that has more words than a preset, and begins with no command.
 fn misplaced_argument_error(first: &str) -> String {
     if first.starts_with('-') {
-        let why = "error: options before a command are for the screen, which takes a preset and no command";
+        let why = "error: options before a command apply only to the screen, which takes a preset and no command";
         format!(
-            "{why}\na command's own come behind it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
+            "{why}\nput a command's options after it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
         )
     } else if is_name(first) {
         format!(
@@ -259,10 +259,7 @@ fn no_match_error(words: &[String]) -> String {
     let near = nearest(unknown, known).map_or_else(String::new, |near| {
         format!("did you mean {}? ", quoted(near))
     });
-    format!(
-        "error: no preset has to do with {}\n{near}{ALL}",
-        quoted(unknown)
-    )
+    format!("error: no preset matches {}\n{near}{ALL}", quoted(unknown))
 }
 
 fn man() -> u8 {

@@ -18,7 +18,7 @@ play:
     - Delay ada's second request, the one that writes plan1.
   debrief: |
     ada's check was right, but its write arrived after bob's and replaced the newer plan. Then bob deleted plan1. That is a race between check and write.
-    At Amazon one of three enactors was very slow, and the same happened. DynamoDB's regional name had no address until people mended it by hand.
+    At Amazon one of three enactors was very slow, and the same happened. DynamoDB's regional name had no address until people repaired it by hand.
     Here a small database stands for the DNS, and bob deletes plan1 without looking.
   never_promised: that what you checked is still true when you write.
   source: AWS, "Summary of the Amazon DynamoDB Service Disruption in Northern Virginia (US-EAST-1) Region", aws.amazon.com/message/101925

@@ -9,8 +9,8 @@ play:
   least: 1
   allow: [{do: partition, at: [db2, db3]}, {do: crash, at: [db1]}]
   hints:
-    - Eve needs a primary that has never heard of Ann's repository.
-    - The watcher cannot tell a dead db1 from a broken line.
+    - Eve needs a primary that has never received Ann's repository.
+    - The watcher cannot tell a dead db1 from a broken link.
     - Cut db3 off before Ann's write reaches it.
   debrief: |
     db3 missed Ann's write and made itself the primary, alone. Two primaries (a split brain) then gave out the same number.

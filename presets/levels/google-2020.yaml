@@ -1,7 +1,7 @@
 title: "Google, 2020: rather no answer than an old one"
 about: >-
   A leader keeps the accounts, and copies in europe and asia answer when people sign in (a read). For safety, a copy
-  refuses after 60 seconds without news from the leader. Ann signs in at 0, 50 and 100 seconds; Ben at 25, 75 and 100.
+  refuses after 60 seconds without a message from the leader. Ann signs in at 0, 50 and 100 seconds; Ben at 25, 75 and 100.
 play:
   goal: Let Ann and Ben sign in twice each. Then have both refused, with one partition.
   reached:
@@ -17,13 +17,13 @@ play:
     - The 60 seconds must end after the sign-in at 75 seconds, and before those at 100.
     - Cut the leader off at 25 seconds.
   debrief: |
-    Both copies were up, and their data was right. But without news they could not know that, so they refused. They chose consistency over availability.
+    Both copies were up, and their data was right. But without messages they could not know that, so they refused. They chose consistency over availability.
     At Google a quota system took the database's space away. The leader could not write, and soon most reads were too old. Signing in failed for 47 minutes.
     Here a partition stands for the quota, and the 60 seconds are this level's own.
   never_promised: an answer. Only that an answer is not too old.
   source: Google Cloud, incident 20013, 14 December 2020, status.cloud.google.com/incident/zall/20013
   cures:
-    - {say: Let the leader send news twice as often, set: [cluster.replication.primary.ack_every=500ms]}
+    - {say: Let the leader send heartbeats twice as often, set: [cluster.replication.primary.ack_every=500ms]}
     - say: Let a copy answer, however old its data is
       set: [cluster.replication.primary.cut_off=answer]
       price: An account that the leader has locked can still sign in at a copy that is cut off.

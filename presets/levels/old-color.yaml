@@ -11,7 +11,7 @@ play:
   hints:
     - Ben asks only lima. He reads blue if green is not there yet.
   debrief: |
-    Ann was told "done" as soon as oslo had green. lima had not heard of it yet, so it gave Ben the old color. That is a stale read.
+    Ann got "done" as soon as oslo had green. lima had not received it yet, so it gave Ben the old color. That is a stale read.
     Nothing was lost: green reached lima later. Copies that differ for a while and agree in the end are called eventually consistent.
   never_promised: that Ben sees the newest color at once.
   cures:

@@ -3,7 +3,7 @@ about: >-
   PagerDuty wakes people when their servers fail. It runs at three sites, so that one may fail. An alarm goes out when
   two sites have it (a quorum). linode takes the alarm, sends copies, and waits at most 2 seconds for one receipt.
 play:
-  goal: Let the test alarm succeed, and make the fire alarm fail. All sites stay up, and no line is cut.
+  goal: Let the test alarm succeed, and make the fire alarm fail. All sites stay up, and no link is cut.
   reached: {all: [{write: last, by: monitor, outcome: ok}, {write: last, by: sensor, outcome: error}]}
   moves: 2
   least: 2
@@ -28,7 +28,7 @@ play:
       price: An alarm that only one site has is lost if that site fails.
     - say: Wait up to 5 seconds (write_request_timeout)
       set: [cluster.replication.leaderless.timeout=5s]
-      price: A real failure shows only after 5 seconds, and a still slower line beats this limit too.
+      price: A real failure shows only after 5 seconds, and a still slower link beats this limit too.
 seed: 1
 system: cassandra
 cluster:

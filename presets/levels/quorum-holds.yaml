@@ -16,7 +16,7 @@ play:
     - Not every goal can be reached. When a story is over, you may say so.
   debrief: |
     Two machines have a confirmed write, and two answer a read. Among three machines these pairs always share one (W + R > N).
-    That machine has the new code, and the newer stamp wins. After an OK for Ann, Ben could get an error, but no old answer.
+    That machine has the new code, and the newer timestamp wins. After an OK for Ann, Ben could get an error, but no old answer.
     The search proves this only for these moves and this story. It tried no lost disk, no wrong clock and no second writer.
   never_promised: that an answer comes, or that a write that timed out had no effect.
 cluster:

@@ -1,7 +1,7 @@
 title: The vanishing ticket
 about: >-
   Ann books the last seat. oslo is the machine in charge (the primary): it confirms at once, then sends copies to lima and rome.
-  If those two hear nothing from oslo for 3 seconds, they elect lima to take charge. Later Ann checks her seat.
+  If those two receive nothing from oslo for 3 seconds, they elect lima to take charge. Later Ann checks her seat.
 play:
   goal: Ann's ticket is confirmed. Make it vanish, so that all three machines say that the seat is free.
   reached:
@@ -18,7 +18,7 @@ play:
     - Cut oslo off before any copy of the ticket has arrived.
   debrief: |
     oslo confirmed the ticket while no other machine had it. Your cut in the network (a partition) stopped the copies.
-    lima heard nothing from oslo and took charge (a failover). It knew of no ticket.
+    lima received nothing from oslo and took charge (a failover). It knew of no ticket.
     When oslo came back, it undid the ticket to match lima (a rollback). Now no machine shows it: a lost write.
   never_promised: that a confirmed change survives when another machine takes charge.
   cures:

@@ -1,6 +1,6 @@
 title: The later write loses
 about: >-
-  Cassandra stamps each write with the time, here by the clock of the machine that takes it. The highest stamp wins.
+  Cassandra stamps each write with the time, here by the clock of the machine that takes it. The highest timestamp wins.
   Ann sets a price to 10 at oslo. Three seconds later Ben corrects it to 12 at lima. No message gets lost.
 system: cassandra
 play:
@@ -16,14 +16,14 @@ play:
   turns: [story]
   allow: [{do: clock, at: [oslo, lima], by: +2s}, {do: clock, at: [oslo, lima], by: -2s}]
   hints:
-    - A write gets its stamp once, at the machine that takes it. The copies keep that stamp.
+    - A write gets its timestamp once, at the machine that takes it. The copies keep that timestamp.
     - The writes are 3 seconds apart. One clock that is 2 seconds wrong is not enough.
     - Set oslo's clock ahead before Ann writes, and lima's clock back before Ben writes.
   debrief: |
     oslo's clock was ahead and lima's was behind (clock skew). Together they erred by 4 seconds, and the writes were only 3 apart.
-    So Ann's 10 had the higher stamp. Every machine kept it and dropped Ben's 12. Ben got OK all the same.
+    So Ann's 10 had the higher timestamp. Every machine kept it and dropped Ben's 12. Ben got OK all the same.
     The rule is called "last write wins", but the clocks decide what is last. Real drivers often stamp with the client's clock, which can be wrong too.
-  never_promised: that the later write wins. Only that the higher stamp wins.
+  never_promised: that the later write wins. Only that the higher timestamp wins.
   cures:
     - {say: Write and read at consistency level ALL, set: [cluster.replication.leaderless.write=all, cluster.replication.leaderless.read=all]}
     - {say: Let the machines compare and repair their data every second, set: ["cluster.replication.leaderless.anti_entropy={every: 1s}"]}

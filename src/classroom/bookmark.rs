@@ -187,7 +187,7 @@ impl BookmarkWriter {
             let why = describe_io_error(&error);
             let path = file.display().to_string();
             self.file = None;
-            format!("this lesson will not go on where it stood: {why} ({path})")
+            format!("this lesson will not resume where you left it: {why} ({path})")
         })
     }
 }

@@ -18,14 +18,17 @@ pub(super) fn startup_text(server: &ServerInfo) -> String {
         return links;
     };
     if !io::stdout().is_terminal() {
-        return format!("{links}\nadmin code, for faults: {}", codes.admin);
+        return format!(
+            "{links}\nadmin code, needed to inject faults: {}",
+            codes.admin
+        );
     }
     match write_code(
         &codes.admin,
         server.addresses[0].rsplit(':').next().unwrap_or_default(),
     ) {
-        Ok(file) => format!("{links}\nthe admin code, for faults, is in {file}"),
-        Err(why) => format!("{links}\nno file has the admin code: {why}"),
+        Ok(file) => format!("{links}\nthe admin code, needed to inject faults, is in {file}"),
+        Err(why) => format!("{links}\nthe admin code could not be saved: {why}"),
     }
 }
 

@@ -10,11 +10,11 @@ use crate::{
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]
 pub(super) struct AppearanceArgs {
-    /// Colours of the screen [default: auto, what the terminal seems to want]
+    /// Colours of the screen [default: auto]
     #[arg(long, value_enum)]
     pub(super) theme: Option<ThemeArg>,
 
-    /// How many colours the screen may use [default: auto, what the terminal says; `NO_COLOR` is honoured]
+    /// How many colours the screen may use [default: auto; `NO_COLOR` is honoured]
     #[arg(long, value_enum)]
     pub(super) color: Option<ColorArg>,
 
@@ -33,7 +33,7 @@ pub(super) struct AppearanceArgs {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum ThemeArg {
-    /// What the terminal seems to want
+    /// Match the background of the terminal
     Auto,
     Dark,
     Light,
@@ -43,14 +43,14 @@ pub(super) enum ThemeArg {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum ColorArg {
-    /// What the terminal says
+    /// As many as the terminal supports
     Auto,
     /// No colour at all
     Never,
     /// The sixteen colours of the terminal
     #[value(name = "16")]
     Sixteen,
-    /// The table of 256
+    /// The palette of 256 colours
     #[value(name = "256")]
     Indexed,
     /// 24 bits

@@ -98,7 +98,7 @@ fn behaviour(scenario: &Scenario) -> String {
 fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
     let mut rows = vec![NamedRow {
         group: None,
-        name: "as it is".into(),
+        name: "no change".into(),
         figures: &ranking.as_it_is,
     }];
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
@@ -117,9 +117,9 @@ fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
 
 fn settings_text(ranking: &CureRanking, scenario: &Scenario) -> String {
     if ranking.cures.is_empty() {
-        return "\nNo cure is known that this preset does not use already.\n".into();
+        return "\nThis preset already uses every fix that laggard knows.\n".into();
     }
-    let mut text = String::from("\nTo paste:\n");
+    let mut text = String::from("\nThe options for each fix:\n");
     for (number, cure) in (1..).zip(&ranking.cures) {
         let _ = writeln!(text, "{number}. {}", set_options(&cure.change.set));
         if let Some(settings) = own_settings(scenario, &cure.change) {

@@ -35,7 +35,7 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
         };
         let help = "leave --key out";
         return Err(format!(
-            "error: {what} has every event, and --key picks operations\nhelp: {help}"
+            "error: {what} contains every event, so --key does not apply\nhelp: {help}"
         ));
     }
     let Some(format) = format else {

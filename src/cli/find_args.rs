@@ -24,7 +24,7 @@ pub(super) struct FindArgs {
     pub(super) goal: String,
     /// A built-in name, a YAML file, or - for standard input
     pub(super) preset: String,
-    /// Change the preset first, such as levels=quorum; as often as wanted
+    /// Change the preset first, such as levels=quorum; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
     /// The faults that scripts may have: none, or some of partition,crash,freeze,skew,promote,destroy [default: all]
@@ -36,7 +36,7 @@ pub(super) struct FindArgs {
     /// Search with this seed instead of the preset's
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
-    /// The result is the same with any number [default: one for each core]
+    /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
     pub(super) threads: Option<u16>,
     /// A new file for the found preset, or - for standard output [default: PRESET-GOAL.yaml]

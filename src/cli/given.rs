@@ -210,13 +210,13 @@ pub(super) fn export_error(refused: &ExportError, key: &str) -> String {
                     "--key picks one key; --format json and csv take them all"
                 }
                 Unmodelled::Siblings { .. } => {
-                    "--key picks another key; --format json and csv show every sibling"
+                    "choose another key with --key, or use --format json or csv, which show every sibling"
                 }
                 Unmodelled::Nothing => {
-                    "a history needs operations: is there a script or a workload, and the right --key?"
+                    "a history needs operations; check that the preset has a script or a workload, and that --key is right"
                 }
             };
-            format!("error: this run has no EDN: {why}\nhelp: {help}")
+            format!("error: this run cannot be written as EDN: {why}\nhelp: {help}")
         }
         ExportError::CannotReplay(why) => format!("error: {why}\nhelp: export a shorter run"),
     }

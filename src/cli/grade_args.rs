@@ -24,7 +24,7 @@ pub(super) struct GradeArgs {
     /// Files, or folders with .yaml and .yml files at any depth
     #[arg(required_unless_present = "seeds")]
     pub(super) submissions: Vec<PathBuf>,
-    /// Grade nothing: print the seed of each of these students. Exit status 1 if the challenge's solution fails with one
+    /// Only print the seed of each of these students. Exits with 1 if the solution fails with one of them
     #[arg(long, value_name = "NAME", num_args = 1.., conflicts_with_all = ["submissions", "seed", "names"])]
     pub(super) seeds: Vec<String>,
     /// One seed for all students
@@ -36,16 +36,16 @@ pub(super) struct GradeArgs {
     /// How to write the results
     #[arg(long, value_enum, default_value_t = GradeFormat::Table)]
     pub(super) format: GradeFormat,
-    /// The result is the same with any number [default: one for each core]
+    /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
     pub(super) threads: Option<u16>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum NameSource {
-    /// ann.yaml is ann's
+    /// The name of the file, as in ann.yaml
     File,
-    /// ann/answer.yaml is ann's
+    /// The name of the folder, as in ann/answer.yaml
     Folder,
 }
 

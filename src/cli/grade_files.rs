@@ -79,7 +79,7 @@ pub(super) fn student_name(path: &Path, source: NameSource) -> String {
 /// Never opens a pipe or a device: reading those may not end.
 pub(super) fn read_submission(path: &Path) -> Result<Vec<u8>, String> {
     if fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
-        return Err("this is no file that can be read".into());
+        return Err("this is not a readable file".into());
     }
     if is_journal(&path.to_string_lossy()) {
         return Err("a journal cannot be graded; hand in the steps as YAML".into());

@@ -288,7 +288,7 @@ fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     scenario.allowed_actions.as_ref()?;
     let start = RunPosition::default();
     laggard_lab::encode_session(scenario, scenario.seed, &[], start).err()?;
-    let why = "students cannot save an answer with :save; write one section a line, without quotes, anchors or `...`";
+    let why = "students cannot save an answer with :save; start each section on a new line, without quotes, anchors or `...`";
     Some(ExpectationResult::other(
         0,
         "the form of the file",

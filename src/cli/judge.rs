@@ -92,10 +92,18 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
                 HistoryValue::set(members)
             }
             (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
-            (ObjectModel::Set, _) => return Err(unfit("a set starts as its members", "'#{1 2}'")),
+            (ObjectModel::Set, _) => {
+                return Err(unfit(
+                    "the initial value of a set is a list of its members",
+                    "'#{1 2}'",
+                ));
+            }
             (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
             (ObjectModel::Counter, _) => {
-                return Err(unfit("a counter starts as a whole number", "0"));
+                return Err(unfit(
+                    "the initial value of a counter is a whole number",
+                    "0",
+                ));
             }
         },
     ))

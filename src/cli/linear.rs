@@ -17,7 +17,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     if preset == "-" {
         let help = "name the preset or its file";
         return Err(format!(
-            "error: with --linear standard input has the commands\nhelp: {help}"
+            "error: with --linear, standard input is needed for the commands\nhelp: {help}"
         ));
     }
     let (scenario, seed) = load_with_seed(preset, args.seed)?;

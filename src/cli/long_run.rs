@@ -37,10 +37,7 @@ pub(super) fn with_progress_message<T>(
     thread::scope(|scope| {
         scope.spawn(move || {
             if waits.recv_timeout(PROGRESS_DELAY) == Err(mpsc::RecvTimeoutError::Timeout) {
-                let _ = writeln!(
-                    io::stderr(),
-                    "{name} takes long and goes on; Ctrl-C ends it."
-                );
+                let _ = writeln!(io::stderr(), "{name} is still running; Ctrl-C ends it.");
             }
         });
         let result = work();

@@ -36,7 +36,7 @@ pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
     let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
     match args.presentation() {
         Some(presentation) if presentation.watch => {
-            Err(super::output::watch_error("a link is none"))
+            Err(super::output::watch_error("a link is not a file"))
         }
         Some(presentation) if presentation.serve.is_none() => Ok(()),
         None if is_game => Ok(()),

@@ -27,13 +27,15 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
     let path = Path::new(&name);
     write_whole_file(path, &LESSON.replace(NAME, &name), WriteMode::New).map_err(|error| {
         match error.kind() {
-            ErrorKind::AlreadyExists => exists_error(path, "`laggard new NAME` takes another name"),
+            ErrorKind::AlreadyExists => {
+                exists_error(path, "`laggard new NAME` writes to another file")
+            }
             _ => file_error(path, &error),
         }
     })?;
     let typed = shell_quote(&name);
     print(&format!(
-        "{name} is a whole lesson: watch it, then make it yours\n"
+        "{name} is a complete lesson. Watch it, then edit it:\n"
     ));
     write_output(
         &format!("  laggard {typed}\n  laggard check {typed}\n"),

@@ -102,7 +102,7 @@ pub(super) fn file_error(path: &Path, error: &io::Error) -> String {
 /// Says that a file is in the way.
 pub(super) fn exists_error(path: &Path, help: &str) -> String {
     format!(
-        "error: there is a file {} already\nhelp: {help}",
+        "error: the file {} already exists\nhelp: {help}",
         quoted(&path.to_string_lossy())
     )
 }

@@ -84,7 +84,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
             "a level has a `play` section with `allow`: docs/play.md"
         };
         return Err(format!(
-            "error: {} is no level\nhelp: {help}",
+            "error: {} is not a level\nhelp: {help}",
             quoted(argument)
         ));
     }

@@ -7,7 +7,7 @@ use crate::tui::ui::Motion;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct PlayArgs {
-    /// Where to begin, by its name (razorpay-2019) or number; or several levels, or files of your own, in the order wanted
+    /// The level to begin with, by name (razorpay-2019) or number. Several levels or files are played in order
     /// [default: the list of all levels]
     pub(super) levels: Vec<String>,
 
@@ -15,7 +15,7 @@ pub(super) struct PlayArgs {
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "lan", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) class: Option<SocketAddr>,
 
-    /// The code that lets a class take part [default: another one each time]
+    /// The code that lets a class take part [default: a new one each time]
     #[arg(long, requires = "class", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
 
@@ -27,7 +27,7 @@ pub(super) struct PlayArgs {
     #[arg(long, conflicts_with = "class")]
     pub(super) linear: bool,
 
-    /// How much may move [default: full]
+    /// How much is animated [default: full]
     #[arg(long, value_enum)]
     pub(super) motion: Option<Motion>,
 

@@ -81,7 +81,7 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
         course.push(name);
     }
     if course.is_empty() && !wanted.is_empty() {
-        let help = "a line each, such as `quorum` or `my-lesson.yaml`";
+        let help = "write one lesson per line, such as `quorum` or `my-lesson.yaml`";
         return Err(format!("error: this file lists no lesson\nhelp: {help}"));
     }
     let first = course.first().unwrap_or(&all[0]).clone();

@@ -191,7 +191,8 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
     if there.has_wide_buckets() || back.has_wide_buckets() {
         positions.extend([BucketPosition::LowerEdge, BucketPosition::UpperEdge]);
         notes.push(
-            "Buckets are wide. Ranges cover values spread evenly, and all at either edge.".into(),
+            "The buckets are wide. Each range covers values spread evenly, or all at either edge."
+                .into(),
         );
     }
     let model = |position: BucketPosition, shares: &[f64; 2]| {
@@ -209,7 +210,7 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         .flat_map(|position| splits.iter().map(|shares| model(*position, shares)));
     let report = from_models(&models.collect::<Vec<_>>(), args)?;
     notes.push(
-        "The max is not the worst case: a file misses outages. No trial goes beyond it.".into(),
+        "The max is not the worst case, because a file misses outages. No trial exceeds it.".into(),
     );
     notes.extend(
         measured
@@ -315,7 +316,7 @@ fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<Stal
         .push("Writer and reader ask random replicas, which reach themselves in no time.".into());
     report
         .notes
-        .push("The model knows no loss, timeouts, clocks or repair.".into());
+        .push("The model ignores loss, timeouts, clocks and repair.".into());
     let count = args.runs.unwrap_or_else(|| {
         budget(PRESET_RUN_BUDGET, scenario.replicas.len()).min(MAX_DEFAULT_RUNS)
     });

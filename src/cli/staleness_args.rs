@@ -29,14 +29,14 @@ pub(super) struct StalenessArgs {
     /// Take round trips from the file of a tool such as ping, pgbench or Prometheus; - is standard input
     #[arg(long, group = "latencies")]
     pub(super) file: Option<PathBuf>,
-    /// Take the latencies of the paper
+    /// Take the latencies from a fit that Bailis et al. published
     #[arg(long, group = "latencies", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
     pub(super) fit: Option<String>,
 
-    /// The unit of a file that names none: ns, us, ms or s
+    /// The unit of the times, if the file does not name it: ns, us, ms or s
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_parser = parse_unit)]
     pub(super) unit: Option<LatencyUnit>,
-    /// The series of a file that has several: its name, or a part of it
+    /// The series to use if the file has several, by its name or a part of it
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "NAME")]
     pub(super) series: Option<String>,
     /// The share of a round trip that the way to the replica takes [default: 50%, with the range for 20% to 80%]
@@ -55,7 +55,7 @@ pub(super) struct StalenessArgs {
     /// W: the replicas that a write waits for
     #[arg(short, long, value_name = "W", default_value_t = 1, value_parser = value_parser!(u8).range(1..=16))]
     pub(super) write: u8,
-    /// Change the preset first, such as levels=one; as often as wanted
+    /// Change the preset first, such as levels=one; may be repeated
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
 
@@ -74,7 +74,7 @@ pub(super) struct StalenessArgs {
     /// Draw with this seed [default: the preset's, else 0]
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
-    /// The result is the same for any number [default: one for each core]
+    /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "COUNT", value_parser = threads_parser())]
     pub(super) threads: Option<u16>,
     /// One JSON object; times in milliseconds, chances from 0 to 1
@@ -93,5 +93,5 @@ fn chance(text: &str) -> Result<Probability, String> {
         |chance: &Probability| ![Probability::NEVER, Probability::ALWAYS].contains(chance);
     Some(share(text)?)
         .filter(is_open)
-        .ok_or_else(|| "a chance lies above 0% and below 100%".into())
+        .ok_or_else(|| "a chance must be above 0% and below 100%".into())
 }

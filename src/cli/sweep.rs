@@ -85,7 +85,7 @@ impl SweepPrinter {
         let name = |settings: &VariantSettings| {
             let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
             if values.is_empty() {
-                "as it is".into()
+                "no change".into()
             } else {
                 values.join(", ")
             }
@@ -180,7 +180,7 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
         if let Err(error) = write_shard(&plan, &file, args.runs.threads) {
             let why = file_error(&file, &error);
             print_error(&format!(
-                "{why}\nhelp: the same command goes on where it was"
+                "{why}\nhelp: run the same command again to resume"
             ));
             return Ok(EXIT_INCOMPLETE);
         }
@@ -278,12 +278,12 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
     let name = file.display();
     let runs = group_digits(plan.runs());
     let Some(mut writer) = ShardWriter::begin(plan, file)? else {
-        print_error(&format!("complete already: {name}"));
+        print_error(&format!("already complete: {name}"));
         return Ok(());
     };
     if writer.resumed > 0 {
         print_error(&format!(
-            "goes on after {} of {runs} runs",
+            "resuming after {} of {runs} runs",
             group_digits(writer.resumed)
         ));
     }

@@ -33,7 +33,7 @@ Exit status: 0 complete, also if expectations fail; 1 a second try may help; 2 i
 pub(super) struct CuresArgs {
     /// A built-in name, a YAML file, or - for standard input
     pub(super) preset: String,
-    /// Change the preset first, as for `run`; as often as wanted
+    /// Change the preset first, as for `run`; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
     /// The seeds to play, both ends included
@@ -48,13 +48,13 @@ pub(super) struct CuresArgs {
 pub(super) struct SweepArgs {
     #[command(flatten)]
     pub(super) runs: CuresArgs,
-    /// A setting as for --set, and its values; several times: every combination
+    /// A setting as for --set, and its values. If repeated, every combination is run
     #[arg(long, value_name = "PATH=A,B,C")]
     pub(super) over: Vec<SweepAxis>,
-    /// Play only the seeds that leave I when divided by N; I may count from 0 or from 1
+    /// Run only shard I of N, which has every Nth seed. I may count from 0 or from 1
     #[arg(long, value_name = "I/N")]
     pub(super) shard: Option<ShardIndex>,
-    /// Keep the runs in this folder: after a kill, the same command goes on where it was
+    /// Save the runs in this folder, so that the same command can resume after an interruption
     #[arg(long, value_name = "FOLDER")]
     pub(super) out: Option<PathBuf>,
     #[command(flatten)]

@@ -25,9 +25,9 @@ pub(super) fn watcher(
         return Ok(PresetWatcher::new(files, seed));
     }
     let what = match preset {
-        "-" => "standard input is none".to_owned(),
+        "-" => "standard input is not a file".to_owned(),
         _ if is_journal(preset) => format!("{} is a journal", quoted(preset)),
-        _ if Path::new(preset).exists() => format!("{} is no regular file", quoted(preset)),
+        _ if Path::new(preset).exists() => format!("{} is not a regular file", quoted(preset)),
         _ => format!("{} is built in", quoted(preset)),
     };
     Err(watch_error(&what))

@@ -325,7 +325,7 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     let script = &snapshot.script;
     let quoted = |lead: &str, text: &str| Headline {
         lead: lead.into(),
-        rest: format!("The story says: {text}"),
+        rest: format!("The script says: {text}"),
     };
     Some(match (script.said.as_ref()?, &script.claim_result) {
         // The question itself is in the panel.

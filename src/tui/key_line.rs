@@ -297,7 +297,7 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 hints.add(Action::TellOn, "begin");
             } else {
                 hints.add_all(&[Action::Write, Action::Read], snapshot);
-                hints.add(Action::TellOn, "play the story");
+                hints.add(Action::TellOn, "play the script");
             }
         }
         None => {}

@@ -62,7 +62,7 @@ impl Repl {
         }
         lines.extend(state::describe_challenge(&snapshot));
         lines.extend(state::describe_attempt(&snapshot));
-        lines.push("help tells what can be said, status how things stand, quit ends.".into());
+        lines.push("Type help for the commands, status for the state, or quit to end.".into());
         lines
             .iter()
             .map(|line| to_plain_text(line) + "\n")
@@ -78,7 +78,7 @@ impl Repl {
             return ControlFlow::Continue(());
         }
         if line.len() > MAX_LINE_LENGTH {
-            say("that line is too long: help tells what can be said");
+            say("that line is too long: help lists the commands");
             return ControlFlow::Continue(());
         }
         let snapshot = self.snapshot();
@@ -203,7 +203,7 @@ impl Repl {
             Overlay::None | Overlay::Question if arguments.is_empty() => {}
             Overlay::None | Overlay::Question => {
                 say(&format!(
-                    "{name} takes no words: {} was not heeded",
+                    "{name} takes no words: {} was ignored",
                     quoted(arguments)
                 ));
             }

@@ -46,6 +46,6 @@ pub(super) fn describe_messages(replica: &ReplicaView) -> String {
     } else if replica.status == NodeStatus::Up {
         "its host is up".to_owned()
     } else {
-        format!("{} messages died here", replica.dropped)
+        format!("{} messages dropped here", replica.dropped)
     }
 }

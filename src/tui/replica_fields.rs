@@ -348,7 +348,7 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     if let Replica { of: Some(primary) } = member.role {
         let primary = snapshot.replica_name(primary);
         let report = match member.lag {
-            Some(lag) => format!("{primary} heard its offset {lag} ago"),
+            Some(lag) => format!("{primary} received its offset {lag} ago"),
             None => format!("{primary} does not know how far it is"),
         };
         let link = match member.link {
@@ -479,7 +479,7 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
     fields.add(
         "client",
         &format!(
-            "{} is promised {promised}, by {}",
+            "{}: guaranteed {promised}, by {}",
             client.name,
             policy.mechanism.name()
         ),

@@ -558,7 +558,7 @@ fn a_common_yaml_mistake_is_reported_with_its_correction() {
             10,
             "write `\"{jam} is lost\"`",
         ),
-        ("dash", "  -say: hi", 3, "has a blank after its `-`"),
+        ("dash", "  -say: hi", 3, "needs a space after its `-`"),
     ] {
         let place = format!("{name}.yaml:3:{column}\n");
         check_bad(

@@ -88,7 +88,7 @@ fn last_write_wins_loses_an_acknowledged_write_across_a_cut() {
     );
     assert!(
         timeline.simulation().partitions().active()[0].dropped >= 3,
-        "messages die at the partition and are counted"
+        "the partition drops its messages and are counted"
     );
 
     timeline

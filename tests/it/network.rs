@@ -83,7 +83,7 @@ impl Server {
         Self {
             child,
             join,
-            admin: after("admin code, for faults: "),
+            admin: after("admin code, needed to inject faults: "),
         }
     }
 }

@@ -117,7 +117,7 @@ pub(crate) fn random_token() -> HttpResult<String> {
     let random = || {
         getrandom::u64().map_err(|_| {
             let detail =
-                "This machine gives no random numbers, so the server cannot tell phones apart.";
+                "This machine provides no random numbers, so the server cannot identify phones.";
             HttpError::temporary(detail, "Ask again.")
         })
     };
@@ -262,14 +262,15 @@ fn required_role(method: &Method, path: &str) -> AccessRole {
 
 fn access_denied(role: AccessRole) -> HttpError {
     if role == AccessRole::Student {
-        let detail = "A class reads and writes values; everything else is for the teacher.";
-        let advice = "Bring the admin code: laggard said at its start where it is, and Enter in its view :join copies it.";
+        let detail =
+            "Participants may only read and write values. Everything else needs the admin code.";
+        let advice = "Send the admin code. laggard printed its location at the start, and Enter in the view :join copies it.";
         return HttpError::new(StatusCode::FORBIDDEN, detail, advice);
     }
     HttpError::new(
         StatusCode::UNAUTHORIZED,
-        "This cluster is open to a network, so each request needs a code. This one has none, or a wrong one.",
-        "The code stands on the screen of the class: add ?code=CODE, or the header Authorization: Bearer CODE.",
+        "This cluster is open to a network, so each request needs a code. The code is missing or wrong.",
+        "The code is shown on the class's screen. Add ?code=CODE, or the header Authorization: Bearer CODE.",
     )
 }
 

@@ -152,9 +152,9 @@ fn bind_advice(error: &io::Error) -> String {
             )
         }
         io::ErrorKind::PermissionDenied => {
-            "ports below 1024 are for the system: take 8080".to_owned()
+            "ports below 1024 are reserved for the system; try 8080".to_owned()
         }
-        _ => "another port may be free; without one, a free one is taken".to_owned(),
+        _ => "try another port, or leave the port out and the server picks a free one".to_owned(),
     }
 }
 

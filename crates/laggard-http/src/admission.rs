@@ -200,9 +200,10 @@ async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
 impl From<JoinError> for HttpError {
     fn from(error: JoinError) -> Self {
         match error {
-            JoinError::NoName => {
-                Self::bad_request("That is no name.", "Give letters or digits: ada.")
-            }
+            JoinError::NoName => Self::bad_request(
+                "That is not a valid name.",
+                "Use letters or digits, such as ada.",
+            ),
             JoinError::Taken(free) => {
                 let detail = "Another participant has that name, or one that looks like it.";
                 Self::new(StatusCode::CONFLICT, detail, format!("{free} is free."))

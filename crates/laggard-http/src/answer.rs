@@ -141,7 +141,7 @@ fn operation_error(
 /// Returns the error for a request that has exceeded the timeout which its client chose.
 pub(crate) fn timeout_error(after: Duration, operation: OperationKind) -> HttpError {
     let detail = format!(
-        "No answer came within {} s, and you wait no longer.",
+        "No answer came within {} s, so the request stopped waiting.",
         after.as_secs()
     );
     let advice = unknown_outcome_advice(operation);

@@ -167,7 +167,7 @@ pub(crate) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
         let advice = "Wait, or serve the cluster with --when-asked.";
         return Err(HttpError::new(
             StatusCode::CONFLICT,
-            "Time passes by itself here.",
+            "The clock of this cluster runs by itself.",
             advice,
         ));
     }
@@ -210,8 +210,8 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         };
         // Remove the position in the generated script, which means nothing to the caller.
         let why = why.split(" in `script").next().unwrap_or(why);
-        let advice = format!("Send what a preset has behind the colon: {example}.");
-        HttpError::bad_request(format!("That is no {step_name}: {why}."), advice)
+        let advice = format!("Send what a preset would have after the colon: {example}.");
+        HttpError::bad_request(format!("That is not a valid {step_name}: {why}."), advice)
     };
 
     // A `set` may name a client. The script first repeats all joins and leaves, so that each client
@@ -235,7 +235,7 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
     let is_alone = step_name == "set" || changed.script.len() == 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {
         (StepAction::Do(command), StepTiming::Next, None) if is_alone => Ok(command),
-        _ => Err(refused("it says something else beside")),
+        _ => Err(refused("it contains something else as well")),
     };
     changed
         .script

@@ -161,7 +161,7 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
 }
 
 fn too_many_connections() -> Response {
-    let detail = "Too many are connected, in all or from your address.";
+    let detail = "There are too many connections, in total or from your address.";
     let problem = HttpError::temporary(detail, "Close other pages and programs.");
     ([(header::CONNECTION, "close")], problem).into_response()
 }
@@ -183,7 +183,12 @@ pub(crate) async fn read_body(request: Request, next: Next) -> Response {
                 "The body did not arrive within {} seconds.",
                 BODY_TIMEOUT.as_secs()
             );
-            HttpError::new(StatusCode::REQUEST_TIMEOUT, detail, "Send it at once.").into_response()
+            HttpError::new(
+                StatusCode::REQUEST_TIMEOUT,
+                detail,
+                "Send the body right after the headers.",
+            )
+            .into_response()
         }
     }
 }

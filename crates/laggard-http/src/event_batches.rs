@@ -57,7 +57,7 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, 
     let mut since = step;
     if now.step < step || snapshot.run.generation() != generation {
         let sentence =
-            "the run went to another moment, or its past has changed: ask how things stand";
+            "the run moved to another moment, or its past has changed; fetch the state again";
         text += &format_event("rewind", now, sentence);
         since = step.min(now.step);
     }

@@ -29,8 +29,9 @@ pub(crate) async fn history(
     query: Result<Query<HistoryQuery>, QueryRejection>,
 ) -> HttpResult {
     let Query(HistoryQuery { format, key }) = query.map_err(|_| {
-        let advice = "There are format=json, csv, edn or shiviz, and key=NAME, joined by &.";
-        HttpError::bad_request("That is no history.", advice)
+        let advice =
+            "The parameters are format=json, csv, edn or shiviz, and key=NAME, joined by &.";
+        HttpError::bad_request("That is not a valid query for a history.", advice)
     })?;
 
     // Replays run one at a time, because a long session takes much time and memory.
@@ -64,17 +65,17 @@ impl From<ExportError> for HttpError {
                 )
             }
             ExportError::Unmodelled(why) => {
-                let advice =
-                    "Ask for another key (?key=NAME), or for format=json, which says everything.";
+                let advice = "Ask for another key (?key=NAME), or for format=json, which can express every run.";
                 Self::new(
                     StatusCode::CONFLICT,
-                    format!("This run has no EDN: {why}."),
+                    format!("This run cannot be written as EDN: {why}."),
                     advice,
                 )
             }
             ExportError::CannotReplay(why) => {
                 let detail = format!("The session is too long to be run again: {why}.");
-                let advice = "Record what your own program does; GET /events tells what happens from now on.";
+                let advice =
+                    "Record your program's own operations, or follow new events with GET /events.";
                 Self::new(StatusCode::CONFLICT, detail, advice)
             }
         }

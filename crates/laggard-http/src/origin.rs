@@ -29,7 +29,8 @@ pub(crate) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<(
         ));
     }
     if is_cross_site(&request.headers, &host) && !opens_link(request) {
-        let detail = "That comes from another site, and only its own pages may ask this one.";
+        let detail =
+            "The request comes from another site, and this server accepts only its own pages.";
         let advice = "Use the address that laggard printed, from a shell or a program.";
         return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
     }

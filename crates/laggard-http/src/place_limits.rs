@@ -247,8 +247,8 @@ impl From<PlaceRefusal> for HttpError {
         let exhausted = |detail| Self::too_many_requests(REFILL_SECS, detail);
         match refusal {
             PlaceRefusal::AddressFull => full(
-                format!("Your address uses {MAX_PLACES} places already."),
-                "Go on with a place that you have, or ask again when another one has ended.",
+                format!("Your address already has {MAX_PLACES} sessions."),
+                "Continue a session that you have, or ask again when one has ended.",
             ),
             PlaceRefusal::ClassFull => full(
                 format!("The class is full: {MAX_CLIENTS} take part at most."),

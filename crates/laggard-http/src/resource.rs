@@ -63,9 +63,9 @@ impl PatchOperation {
             if (1..=MAX_AMOUNT).contains(&by) {
                 return Ok(by);
             }
-            let advice = format!("Count by 1 to {MAX_AMOUNT}.");
+            let advice = format!("Use an amount from 1 to {MAX_AMOUNT}.");
             Err(HttpError::bad_request(
-                "That is no step for a counter.",
+                "That is not a valid amount for a counter.",
                 advice,
             ))
         };
@@ -86,7 +86,7 @@ impl PatchOperation {
 fn single_line(text: &str) -> HttpResult<&str> {
     if text.is_empty() || text.chars().any(char::is_control) {
         let advice = "Send a line of text, or a number: curl -X PUT -d jam ...";
-        return Err(HttpError::bad_request("That is no value.", advice));
+        return Err(HttpError::bad_request("That is not a valid value.", advice));
     }
     Ok(text)
 }
@@ -104,7 +104,7 @@ impl Resource {
             .await
             .map_err(|_| {
                 HttpError::bad_request(
-                    "That name is no text.",
+                    "That name is not valid text.",
                     "Write it in UTF-8, percent-encoded.",
                 )
             })?;
@@ -160,7 +160,7 @@ impl Resource {
                     "This replica holds {} versions that conflict.",
                     several.len()
                 );
-                let advice = "GET shows them; settle it with PUT, by the same client.";
+                let advice = "GET shows them. Resolve the conflict with a PUT by the same client.";
                 return Err(HttpError::new(StatusCode::CONFLICT, detail, advice));
             }
         };
@@ -178,9 +178,8 @@ impl Resource {
         match live_values(versions).as_slice() {
             [] => Err(HttpError::new(
                 StatusCode::NOT_FOUND,
-                "The replica that was asked holds nothing here.",
-                "No client has written it, or one has deleted it, or the replica has not heard of it: ask again, or ask \
-                 another one (?at=NAME).",
+                "The replica that was asked has no value for this key.",
+                "The key was never written, was deleted, or has not reached this replica yet. Ask again, or ask another replica (?at=NAME).",
             )),
             [Value::Text(text)] if self.format == ValueFormat::Plain => {
                 Ok(format!("{text}\n").into_response())
@@ -228,7 +227,7 @@ fn parse_object(body: &[u8]) -> HttpResult<JsonObject> {
     serde_json::from_slice(body).map_err(|error| {
         let advice = r#"Send one, such as {"favorite_color":"green"}."#;
         HttpError::bad_request(
-            format!("That is no JSON object{}.", json_error_text(&error)),
+            format!("That is not a JSON object{}.", json_error_text(&error)),
             advice,
         )
     })
@@ -241,11 +240,11 @@ fn value_to_object(value: &Value) -> HttpResult<JsonObject> {
         None
     };
     object.ok_or_else(|| {
-        let detail = "The value here is no JSON object.";
+        let detail = "The stored value is not a JSON object.";
         HttpError::new(
             StatusCode::CONFLICT,
             detail,
-            "Read it at /kv/, or write over it with PUT.",
+            "Read it at /kv/, or overwrite it with PUT.",
         )
     })
 }
@@ -266,14 +265,18 @@ pub(crate) fn body_error(status: StatusCode) -> HttpError {
         return body_too_large();
     }
     HttpError::bad_request(
-        "That body is no text, or its end never came.",
-        "Send UTF-8, all of it.",
+        "The body is not valid text, or it is incomplete.",
+        "Send the whole body in UTF-8.",
     )
 }
 
 fn body_too_large() -> HttpError {
     let detail = format!("A value has at most {MAX_BODY} bytes.");
-    HttpError::new(StatusCode::PAYLOAD_TOO_LARGE, detail, "Write less at once.")
+    HttpError::new(
+        StatusCode::PAYLOAD_TOO_LARGE,
+        detail,
+        "Send a shorter value.",
+    )
 }
 
 /// JSON Merge Patch (RFC 7396): null removes a member, objects merge, anything else replaces the old value.

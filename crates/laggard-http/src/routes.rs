@@ -205,13 +205,13 @@ impl KeyRequest {
                     .and_then(|tag| tag.strip_prefix("\"w")?.strip_suffix('"'));
                 let write = name.and_then(|number| number.parse().ok()).map(WriteId);
                 let advice =
-                    "Send the ETag of an answer as it stands, with its quotes: If-Match: \"w3\"";
+                    "Send the ETag exactly as you received it, with its quotes: If-Match: \"w3\"";
                 let write = write
-                    .ok_or_else(|| HttpError::bad_request("That names no version.", advice))?;
+                    .ok_or_else(|| HttpError::bad_request("That ETag names no version.", advice))?;
                 WritePrecondition::Version(write)
             }
             _ => {
-                let detail = "A write takes one condition: that nothing is there, or that a certain version is.";
+                let detail = "A write takes only one condition: that the key is empty, or that it holds a given version.";
                 return Err(HttpError::bad_request(
                     detail,
                     "Send If-None-Match: * or If-Match: ETAG.",

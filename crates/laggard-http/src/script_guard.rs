@@ -73,7 +73,7 @@ pub(crate) fn operation_for_copy(
         (CallerKind::Presenter, _) | (_, PhoneAccess::Shared) => Ok(None),
         _ if is_read => Ok(Some(CopyOperation::Read(key.into()))),
         _ => Err(write_refusal(
-            "The screen tells a story, and a write would change it.",
+            "The screen is playing a script, and a write would change it.",
             caller,
             class,
         )),
@@ -101,7 +101,7 @@ fn write_refusal(reason: &str, caller: Caller, class: &ClassState) -> HttpError 
         .find(|participant| Some(participant.number) == caller.participant)
     {
         Some(participant) => format!("Write your own key: /kv/{}.", participant.name),
-        None => "Join by a name (POST /join). Then you have a key of your own.".to_owned(),
+        None => "Join with a name (POST /join) to get a key of your own.".to_owned(),
     };
     HttpError::new(
         StatusCode::FORBIDDEN,

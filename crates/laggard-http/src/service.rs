@@ -151,7 +151,7 @@ impl ClusterService {
             let detail = format!(
                 "A key has at most {MAX_KEY_LENGTH} characters, and no control characters."
             );
-            return Err(HttpError::bad_request(detail, "Take another name."));
+            return Err(HttpError::bad_request(detail, "Choose another name."));
         }
 
         let RequestContext {
@@ -172,8 +172,8 @@ impl ClusterService {
                 .check_level(level, operation)
                 .map_err(|unfit| {
                     let advice =
-                        "Ask for another, or for none: the cluster has a level of its own.";
-                    HttpError::bad_request(format!("That level cannot be: {unfit}."), advice)
+                        "Choose another level, or leave it out to use the cluster's default.";
+                    HttpError::bad_request(format!("That level cannot be used: {unfit}."), advice)
                 })?;
         }
 
@@ -291,7 +291,7 @@ impl ClusterService {
 
     pub(crate) fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
         let Ok(Query(options)) = Query::<RequestOptions>::try_from_uri(&parts.uri) else {
-            let advice = "There are client=NAME, at=REPLICA and level=LEVEL, joined by &.";
+            let advice = "The parameters are client=NAME, at=REPLICA and level=LEVEL, joined by &.";
             return Err(HttpError::bad_request(
                 "The server does not know this query.",
                 advice,
@@ -463,7 +463,7 @@ fn parse_level(name: &str) -> HttpResult<ConsistencyLevel> {
             "There are: {}, or a number.",
             names.collect::<Vec<_>>().join(", ")
         );
-        HttpError::bad_request("That is no consistency level.", advice)
+        HttpError::bad_request("That is not a consistency level.", advice)
     })
 }
 

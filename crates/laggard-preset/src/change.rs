@@ -81,11 +81,11 @@ pub enum ChangeProblem {
         reason: String,
     },
     /// The short form `clocks` has a value other than `right`.
-    #[error("clocks can only be made right; what stamps writes is cluster.clocks")]
+    #[error("`clocks` can only be set to `right`; cluster.clocks chooses the kind of timestamp")]
     UnknownClocksValue,
     /// The path names an item that a list does not have.
     #[error(
-        "{list} is a list of {length}: a name in it is wanted, or a number from 0, not {}",
+        "{list} is a list of {length}: expected a name in it or an index from 0, not {}",
         quoted(.item)
     )]
     NoSuchItem {

@@ -93,7 +93,7 @@ fn read_error(name: &str, path: &FilePath, error: &std::io::Error) -> DocumentEr
             (format!("there is no file `{name}`"), help)
         }
         ErrorKind::IsADirectory => {
-            let help = "a file is wanted, such as `split-brain.yaml`";
+            let help = "expected a file, such as `split-brain.yaml`";
             (format!("`{name}` is a directory"), Some(help.to_owned()))
         }
         ErrorKind::PermissionDenied => {

@@ -13,7 +13,7 @@
   meaning: The writes of a key are numbered in the order in which replicas accepted them, from v1. The number decides no conflict.
 - name: OK
   aliases: [confirmed, confirm, confirms, ack, acknowledged]
-  meaning: A write is confirmed when as many replicas have it as its level asks for. Then its client is told OK.
+  meaning: A write is confirmed when as many replicas have it as its level asks for. Then its client receives OK.
 - name: fresh
   meaning: The replica has every confirmed write.
 - name: stale
@@ -40,7 +40,7 @@
   meaning: The number of replicas that hold a key.
 - name: W
   aliases: ["W#", "W=#"]
-  meaning: The number of replicas that must confirm a write before its client is told OK.
+  meaning: The number of replicas that must confirm a write before its client receives OK.
 - name: R
   aliases: ["R#", "R=#"]
   meaning: The number of replicas that must answer a read.

@@ -386,12 +386,12 @@ impl<'a> SchemaValidator<'a, '_> {
                 Some("`#` begins a comment: text that begins with it needs quotes")
             }
             NodeContent::Scalar(Value::String(text)) if takes("object") && text.contains(':') => {
-                Some("a setting has a blank after its `:`")
+                Some("a setting needs a space after its `:`")
             }
             NodeContent::Map(map)
                 if takes("array") && map.keys().any(|key| key.starts_with('-')) =>
             {
-                Some("an item of a list has a blank after its `-`")
+                Some("an item of a list needs a space after its `-`")
             }
             NodeContent::Scalar(_) | NodeContent::List(_) | NodeContent::Map(_) => None,
         }

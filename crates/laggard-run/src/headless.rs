@@ -251,7 +251,7 @@ pub fn replay(
 fn cut_off(timeline: &Timeline) -> Verdict {
     let RunPosition { step, at } = timeline.position();
     Verdict::Unknown(format!(
-        "the run was cut off at {at}, after {step} steps: it is too long"
+        "the run is too long, and was cut off at {at} after {step} steps"
     ))
 }
 

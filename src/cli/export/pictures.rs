@@ -75,7 +75,7 @@ impl PictureExport {
         let from = from.unwrap_or_default();
         let at = at.unwrap_or(report.timeline.end().at);
         if from > at {
-            let help = "begin earlier, or say with --at where to end";
+            let help = "choose an earlier --from, or a later --at";
             return Err(format!(
                 "error: --from {from} is later than the end, {at}\nhelp: {help}"
             ));
@@ -118,9 +118,9 @@ pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
         return write_output(&text, args.output.as_deref());
     }
     let limit = MAX_BYTES / 1_000;
-    let help = "a shorter stretch (--from, --at), a smaller --size, or --format cast";
+    let help = "choose a shorter part (--from, --at), a smaller --size, or --format cast";
     Err(format!(
-        "error: this part of the run takes more than {limit} kB in motion\nhelp: {help}"
+        "error: an animation of this part of the run would exceed {limit} kB\nhelp: {help}"
     ))
 }
 
@@ -203,7 +203,7 @@ fn parse_size(text: &str) -> CliResult<Size> {
             MAX_SIZE.width, MAX_SIZE.height
         );
         format!(
-            "error: --size {}: columns and rows are wanted\nhelp: {help}",
+            "error: --size {}: expected columns and rows\nhelp: {help}",
             quoted(text)
         )
     })

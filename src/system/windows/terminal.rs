@@ -36,7 +36,7 @@ impl TerminalReader {
 /// Why the screen cannot be drawn on this console; `None` if it can. Also turns escape sequences on.
 pub(crate) fn plain_output_reason() -> Option<String> {
     (!supports_ansi())
-        .then(|| "this console knows no escape sequences (Windows 10 and later do)".into())
+        .then(|| "this console does not support escape sequences (Windows 10 and later do)".into())
 }
 
 pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {

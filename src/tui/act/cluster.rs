@@ -70,7 +70,7 @@ impl Ui {
             (
                 PromotionMethod::Hand,
                 "by hand",
-                "REPLICAOF NO ONE: it alone is told, and monitors undo it",
+                "REPLICAOF NO ONE: only it changes, and monitors undo that",
             ),
             (
                 PromotionMethod::Sentinel,

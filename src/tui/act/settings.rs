@@ -92,7 +92,7 @@ impl Ui {
             TurnDirection::Cycle => Some((index + 1) % choices.len()),
         };
         let next = next.and_then(|next| choices.get(next).copied());
-        let next = next.ok_or_else(|| refusal("it goes no further that way"))?;
+        let next = next.ok_or_else(|| refusal("this is its limit"))?;
         self.settings.pending = if next == current { None } else { Some(next) };
         Ok(Vec::new())
     }
@@ -131,7 +131,7 @@ fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) 
         Ok(state) => match state.command_for(direction) {
             Some(command) => return Ok(request_from_key(Action::Settings, vec![command.clone()])),
             None if state.is_fixed() => format!("{name}: it cannot change in this run"),
-            None => format!("{name}: it goes no further that way"),
+            None => format!("{name}: this is its limit"),
         },
     };
     Err(refusal(why))

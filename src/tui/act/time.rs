@@ -128,7 +128,7 @@ impl Ui {
         let entries = [
             with_heading("Branches", branch_entries(snapshot)),
             with_heading(
-                "Side by side with this line",
+                "Side by side with this branch",
                 branch_candidates(snapshot).collect(),
             ),
             with_heading("Marks", self.marks.iter().map(mark).collect()),

@@ -230,7 +230,7 @@ impl Ui {
                 self.options.mouse = mouse;
                 self.status.show(match mouse {
                     MouseCapture::On => "mouse on: clicks pick and press, the wheel scrolls",
-                    MouseCapture::Off => "mouse off: it is the terminal's",
+                    MouseCapture::Off => "mouse off: the terminal handles it",
                 });
                 vec![Effect::Mouse(mouse)]
             }

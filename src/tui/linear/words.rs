@@ -46,9 +46,9 @@ pub(super) enum LineError {
     MissingTime,
     #[error("run until what? run until converged; run until lists them")]
     MissingCondition,
-    #[error("nothing is called {}: help tells what can be said", quoted(.word))]
+    #[error("nothing is called {}: help lists the commands", quoted(.word))]
     UnknownWord { word: String },
-    #[error("nothing is called {}: did you mean {nearest}? help tells what can be said", quoted(.word))]
+    #[error("nothing is called {}: did you mean {nearest}? help lists the commands", quoted(.word))]
     MisspelledWord { word: String, nearest: String },
     #[error("no replica is called {}; {replicas}", quoted(.name))]
     UnknownReplica { name: String, replicas: String },
@@ -56,7 +56,7 @@ pub(super) enum LineError {
     MisspelledReplica { name: String, nearest: String },
     #[error("{action}: time stands still here; wait 3s, step or run until converged lets it pass")]
     NeedsClock { action: &'static str },
-    #[error("{action} is for the screen; help tells what can be said here")]
+    #[error("{action} is for the screen; help lists the commands here")]
     NeedsScreen { action: &'static str },
     #[error(
         "set takes a setting and a value, such as set loss 5% or set read repair next; settings lists them"
@@ -77,12 +77,12 @@ pub(super) enum LineError {
 const COMMANDS: [(&str, &str); 8] = [
     (
         "status",
-        "how things stand: every replica, what it holds, whether it is stale",
+        "the state of every replica, what it holds, whether it is stale",
     ),
     ("wait TIME", "let time pass: wait 3s, wait 250ms"),
     (
         "run until WHAT",
-        "run on until it comes: converged, settled, lima holds green; without a word it lists them all",
+        "run until it holds: converged, settled, lima holds green; without a word it lists them all",
     ),
     (
         "why [REPLICA]",
@@ -92,12 +92,12 @@ const COMMANDS: [(&str, &str); 8] = [
         "pick REPLICA",
         "pick a replica by its name or number; either alone picks too, unless it is a key or a command",
     ),
-    ("settings", "every setting and how it stands"),
+    ("settings", "every setting and its value"),
     (
         "set SETTING VALUE",
         "change one: set loss 5%, set read repair next",
     ),
-    ("quit", "the end; so is the end of the input"),
+    ("quit", "end the program, as the end of the input does"),
 ];
 
 impl<'a> ReplCommand<'a> {
@@ -284,7 +284,7 @@ pub(super) fn print_help(say: LineOutput<'_>) {
         say(&format!("{usage}: {doc}"));
     }
     say(
-        "Every other line is an action of the screen, by its key or its name, with its words behind it:",
+        "Every other line is an action of the screen, by its key or its name, followed by its arguments:",
     );
     for &group in ActionGroup::VARIANTS {
         let layer = if group == ActionGroup::Question {

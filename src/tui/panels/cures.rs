@@ -134,7 +134,7 @@ impl StatefulWidget for CuresPage<'_> {
         let head = vec![
             row(&filter, &table.heading[0], ColourRole::Dim),
             row("", &table.heading[1], ColourRole::Dim),
-            row("as it is", &table.rows[0], ColourRole::Text),
+            row("no change", &table.rows[0], ColourRole::Text),
         ];
 
         let below_head = inner.height.saturating_sub(cells(head.len()));

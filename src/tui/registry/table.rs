@@ -166,15 +166,15 @@ actions! {
     Delete "delete" Data Hidden "delete" =>
         "Delete the shown key at the selected replica; on the join page, take the chosen participant out of the class.",
     WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
-        "Ask more replicas to acknowledge a write, then one again.",
+        "Raise the write level. After the highest level it returns to one.",
     ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
-        "Ask more replicas to answer a read, then one again.",
+        "Raise the read level. After the highest level it returns to one.",
     PartitionLink "partition-link" Faults Shown "partition link" also "cut-link", Main: key('x') =>
         "Partition the link from the selected replica to a second one.",
     RestoreLink "restore-link" Faults Hidden "restore link", Main: key('X') =>
         "Restore the link from the selected replica to a second one.",
     Groups "groups" Faults Hidden "groups" also "partition cut" =>
-        "Draw up a partition: who stands on which side, one way or both; or heal one of several.",
+        "Design a partition by choosing its sides and direction, or heal one of several.",
     Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
         "Crash the selected replica: what it had only in memory is lost.",
     Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
@@ -216,7 +216,7 @@ actions! {
     Undo "undo" Time Shown "undo", Main: key('u') =>
         "Take the last command back, as if it had never been given.",
     Redo "redo" Time Hidden "redo" =>
-        "Give the command again that was taken back last.",
+        "Redo the command that was undone last.",
     Branches "branches" Time Hidden "branches" =>
         "List the branches and marks of the session; Enter goes there.",
     MarkMoment "mark" Time Hidden "mark" =>
@@ -225,18 +225,18 @@ actions! {
         "Go to the next thing that goes wrong: a stale read, a broken guarantee, a lost write.",
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
-    RecurrenceCurve "luck-curve" Time Hidden "when decided?" also "chance probability" =>
-        "When was it decided? Draw how often the explained or last anomaly returns with other seeds from each moment; run it again to hide the curve.",
+    RecurrenceCurve "seed-curve" Time Hidden "when decided?" also "chance probability" =>
+        "Draw how often the explained or latest anomaly recurs with other seeds, replayed from each moment. Run it again to hide the curve.",
     TurningPoint "turning-point" Time Hidden "turning point" =>
         "Go to the turning point of that curve: the step at which it rises most.",
     TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
-        "Go on with the preset's story, to its next sentence or question; on the way there, do not wait.",
+        "Play the preset's script up to its next sentence or question. Pressed again on the way, it skips the wait.",
     TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
         "Go back to the sentence or question before.",
     NextStep "next-step" Time Hidden "next step" =>
         "Do only the next step of the preset.",
     Verdicts "verdicts" Views Aside "verdicts" =>
-        "List every verdict with what shows it, and stop the clock at the next anomaly of a kind.",
+        "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
         "Show the next view.",
     PreviousView "previous-view" Views Hidden "previous view" =>
@@ -246,15 +246,15 @@ actions! {
     Settings "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
         "Show the settings below the cards: Up and Down choose one, Left and Right change it, Enter types a value.",
     Fog "fog" Views Hidden "fog of war" =>
-        "Fog of war: only what the selected replica can know, from what it was told; again: only what the client can know, from its answers; again: everything.",
+        "Fog of war: show only what the selected replica can know. Press again for what the client can know, and again for everything.",
     Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
         "Side by side on one clock: the same seed under another setting from the beginning, or an abandoned future; pressed again, end.",
     NextTheme "next-theme" Views Hidden "theme" also "colours colors" =>
         "Change the theme: dark, light, high contrast, monochrome.",
     Names "names" Views Hidden "names" also "privacy participants" =>
-        "Put numbers for the names of all who joined by phone, wherever they stand on the screen, or show them again.",
+        "Replace the names of participants by numbers everywhere on the screen, or show the names again.",
     Big "big" Views Hidden "big", Main: key('b') =>
-        "The big mode for projectors, or back: the picture gets all rows.",
+        "Switch the big mode for projectors on or off. It gives the picture all rows.",
     Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
         "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, Ctrl-Y copies its line.",
     CopyCommand "copy-command" Program Hidden "share" =>
@@ -266,7 +266,7 @@ actions! {
     Save "save" Program Hidden "save" =>
         "Save the session up to now as a preset in the working directory: it replays identically.",
     Resume "resume" Program Hidden "resume" =>
-        "Resume the last session where it ended, also after a kill: its run, its story, its class and their votes.",
+        "Resume the last session where it ended, also after a kill: its run, its script, its class and their votes.",
     Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
     Record "record" Program Hidden "record" also "video" =>
@@ -317,7 +317,7 @@ actions! {
     Forward "forward" Remote Shown "forward", Remote RemoteQuestion: Key(PageDown) =>
         "Forward: reveal the answer; do the next step of the preset; else what the advice says if that is one key; else go to the next event.",
     Backward "backward" Remote Shown "back", Remote RemoteQuestion: Key(PageUp) =>
-        "Back one sentence of the story; without a story, back one event.",
+        "Go back one sentence of the script or, without a script, back one event.",
     RemotePause "remote-pause" Remote Shown "pause", Remote: key('.'), key('b') =>
         "Pause, or run again.",
 }

@@ -51,7 +51,7 @@ pub(crate) enum ValueError {
     ImpossibleLevel { reason: String },
     #[error("no replica is called {}", quoted(.name))]
     UnknownReplica { name: String },
-    #[error("{text} is no number of copies")]
+    #[error("{text} is not a number of copies")]
     NotANumber { text: String },
     #[error("{copies} copies are more than there are replicas: {replicas}")]
     TooManyCopies { copies: u16, replicas: u16 },

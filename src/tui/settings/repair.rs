@@ -39,7 +39,7 @@ pub(super) const ANTI_ENTROPY: SettingParser = SettingParser {
 };
 
 pub(super) const MAX_LAG: SettingParser = SettingParser {
-    usage: "how long ago a good replica was heard at most: 10s",
+    usage: "the longest silence of a good replica: 10s",
     parse: |text, _| {
         Ok(Command::Set(SettingChange::MaxLag(parse_duration(
             text, "10s",

@@ -173,8 +173,8 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
         })
         .collect();
     let mut stage = Stage::new(scenario);
-    assert!(stage.text(80, 24).contains("n play the story"));
-    walk(&mut stage, &[("n ", "Press n to go on with the story")]);
+    assert!(stage.text(80, 24).contains("n play the script"));
+    walk(&mut stage, &[("n ", "Press n to continue the script")]);
     stage.keys("n||| ");
     assert!(
         advice(&stage).starts_with("Press w to"),

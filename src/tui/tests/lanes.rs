@@ -22,7 +22,7 @@ fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_it
     let mut stage = Stage::built_in("lossy-network");
     stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoRecurrenceCurve));
-    stage.keys(":next-anomaly⏎|:next-anomaly⏎|:luck-curve⏎");
+    stage.keys(":next-anomaly⏎|:next-anomaly⏎|:seed-curve⏎");
     let mut stage = with_curve(stage);
     let curve = stage.snapshot().recurrence_curve.clone().expect("a curve");
     stage.keys(":turning-point⏎");
@@ -34,7 +34,7 @@ fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_it
 
 #[test]
 fn the_curve_is_drawn_at_any_size_in_big_mode_and_in_ascii() {
-    let mut stage = with_curve(Stage::after(3, "w|2re:luck-curve⏎"));
+    let mut stage = with_curve(Stage::after(3, "w|2re:seed-curve⏎"));
     stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoTurningPoint));
     for keys in ["", "⏎", "b"] {

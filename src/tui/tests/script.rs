@@ -214,7 +214,7 @@ fn a_sentence_is_marked_if_the_run_has_gone_another_way() {
             let script = &stage.snapshot().script;
             if let Some(LessonPrompt::Text(_)) = script.said {
                 let text = stage.text(120, 36);
-                let shown_marks = ["This run went another way.", "You changed this run."]
+                let shown_marks = ["This run differs from the script.", "You changed this run."]
                     .map(|mark| text.contains(mark));
                 let fails = script
                     .claim_result

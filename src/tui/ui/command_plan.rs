@@ -54,7 +54,7 @@ impl CommandPlan {
         };
         Ok(Self::new(
             command,
-            format!("{name} is isolated: messages die at the partition"),
+            format!("{name} is isolated: the partition drops its messages"),
         ))
     }
 
@@ -75,7 +75,7 @@ impl CommandPlan {
         snapshot: &Snapshot,
     ) -> PlanResult {
         let fault = registry::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
-        let fault = fault.ok_or_else(|| refusal("this key is no fault of a replica"))?;
+        let fault = fault.ok_or_else(|| refusal("this key does not cause a fault"))?;
         let info = fault.info();
         let name = selection.replica_name(snapshot);
         let status = snapshot.replica(selection.replica).status;
@@ -140,7 +140,7 @@ impl CommandPlan {
                 None => "becomes a primary; the others follow it only if you tell them (f)",
             },
             (None, PromotionMethod::Hand | PromotionMethod::Sentinel) => {
-                "takes itself for the primary from now on"
+                "acts as the primary from now on"
             }
             (None, PromotionMethod::Failover) => "becomes the primary once it has every write",
         };
@@ -215,7 +215,7 @@ impl CommandPlan {
                 name: None,
                 shape: PartitionShape::Link(node, other),
             };
-            let text = format!("the link {link} is partitioned: what it carries dies there");
+            let text = format!("the link {link} is partitioned: its messages are dropped");
             return Ok(Self::new(command, text));
         }
 
@@ -313,7 +313,7 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
 fn fault_confirmation(fault: NodeFault) -> &'static str {
     match fault {
         NodeFault::Crash => "crashed",
-        NodeFault::Stop => "is shut down, with all it had saved; C starts it again",
+        NodeFault::Stop => "is shut down, and saved all its data; C starts it again",
         NodeFault::Restart => "is up again",
         NodeFault::Destroy => "is gone, and its disk with it; C brings back an empty one, u undoes",
         NodeFault::Freeze => "is frozen: messages wait",

@@ -55,7 +55,7 @@ impl FogMode {
     ) -> Option<Refusal> {
         let observer = self.observer(selection)?;
         let hidden = match action {
-            Action::Messages => "messages on their way",
+            Action::Messages => "messages in flight",
             Action::Verdicts => "verdicts",
             Action::NextAnomaly
             | Action::PreviousAnomaly

@@ -39,7 +39,7 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
         None | Some(BlockedBy::Held(_)) => "",
         Some(BlockedBy::Loss) => ": the link will lose it",
         Some(BlockedBy::AwaitingRetry) => ": then it is tried again",
-        Some(BlockedBy::Partition) => ": it will die at a partition",
+        Some(BlockedBy::Partition) => ": a partition will drop it",
     };
     let preview = snapshot.delivery_previews.get(&message.id);
     let preview = preview.map_or_else(String::new, |preview| format!(": {preview}"));

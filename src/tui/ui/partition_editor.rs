@@ -94,7 +94,7 @@ impl PartitionEditor {
             .into_iter()
             .map(|shape| Command::Partition { name: None, shape })
             .collect();
-        let confirmation = "partitioned: messages die between the two sides".into();
+        let confirmation = "partitioned: no message passes between the two sides".into();
         ListChoice::Plan(
             Action::Groups,
             CommandPlan {
@@ -113,7 +113,7 @@ fn heal_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
         let heal = Command::Heal(HealTarget::One(partition.id));
         let plan = CommandPlan::new(heal, format!("{name} is healed"));
         let age = snapshot.view.position.at.since(partition.since);
-        let text = format!("{name}, {age} old, {} died at it", partition.dropped);
+        let text = format!("{name}, {age} old, {} dropped there", partition.dropped);
         entries.push(ListEntry::new(
             ListChoice::Plan(Action::Groups, plan),
             "heal",

@@ -64,7 +64,7 @@ impl PromptKind {
             Self::Write => "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
             Self::Read => "key=K level=quorum by=CLIENT at=REPLICA",
             Self::Replicas => {
-                "a number; Enter discards this run and its story, and begins a new run"
+                "a number; Enter discards this run and its script, and begins a new run"
             }
             Self::Clock => "how far ahead: +2s, -300ms, 0",
             Self::Links => "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",

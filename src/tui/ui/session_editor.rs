@@ -142,7 +142,7 @@ const GUARANTEES: &Choices<SessionGuarantee> = &[
     ),
     (
         SessionGuarantee::MonotonicReads,
-        "what it has read, it never reads older",
+        "it never reads an older value than before",
     ),
     (
         SessionGuarantee::MonotonicWrites,
@@ -182,7 +182,10 @@ const FALLBACKS: &Choices<GuaranteeFallback> = &[
     ),
 ];
 const ROUTES: &Choices<RoutingPolicy> = &[
-    (RoutingPolicy::Fixed, "its own replica, up or down"),
+    (
+        RoutingPolicy::Fixed,
+        "its own replica, even if that is down",
+    ),
     (
         RoutingPolicy::Sticky,
         "bound to one; when that is down, to the nearest",
@@ -192,7 +195,7 @@ const ROUTES: &Choices<RoutingPolicy> = &[
         "its own, or while that is down the nearest",
     ),
     (RoutingPolicy::RoundRobin, "one replica after the other"),
-    (RoutingPolicy::Random, "any replica that is up, by chance"),
+    (RoutingPolicy::Random, "any replica that is up, at random"),
 ];
 /// The routes as a SQL database has them. All but the first lead through the load balancer.
 const SQL_ROUTES: &Choices<RoutingPolicy> = &[
@@ -214,7 +217,7 @@ const SQL_ROUTES: &Choices<RoutingPolicy> = &[
     ),
     (
         RoutingPolicy::Random,
-        "writes to the primary, reads to any standby, by chance",
+        "writes to the primary, reads to any standby, at random",
     ),
 ];
 

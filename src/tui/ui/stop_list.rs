@@ -37,7 +37,7 @@ pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<Li
         entry(
             State(Condition::Settled),
             "settled",
-            "nothing on its way changes data any more",
+            "nothing in flight changes data any more",
         ),
         entry(
             is_fresh,

@@ -21,7 +21,7 @@ impl TimelineMark {
         let at = self.at.at;
         let here = snapshot.view.position.at;
         let relative = match at.cmp(&here) {
-            _ if at > snapshot.end.at => "this line has not come that far".into(),
+            _ if at > snapshot.end.at => "this branch has not come that far".into(),
             Ordering::Less => format!("{} ago", here.since(at)),
             Ordering::Equal => "now".into(),
             Ordering::Greater => format!("{} ahead", at.since(here)),

@@ -19,7 +19,7 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
     let anomalies = snapshot.run.known_anomalies();
     if anomalies.count() > 0 {
         entries.push(ListEntry::heading(
-            "Anomalies of this line, the newest first",
+            "Anomalies of this branch, the newest first",
         ));
     }
     for anomaly in anomalies.iter().rev().take(MAX_ANOMALIES) {

@@ -198,7 +198,7 @@ impl JoinPage<'_> {
             );
             paragraphs.push((text, ColourRole::Trouble));
         } else if is_empty {
-            let advice = "No phone comes? Guest networks often keep devices apart: try another \
+            let advice = "Phones cannot connect? Guest networks often keep devices apart: try another \
                           network, or a phone's hotspot. A firewall may be in the way, too.";
             paragraphs.push(("Nobody has joined yet.".into(), ColourRole::Title));
             paragraphs.push((advice.into(), ColourRole::Text));

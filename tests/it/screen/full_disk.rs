@@ -64,7 +64,7 @@ fn a_failed_save_warns_until_dismissed_and_leaves_no_file() {
     pty.send("w");
     dismiss_warning(
         &mut pty,
-        "a kill would lose the last commands: file size limit reached",
+        "killing the program would lose the last commands: file size limit reached",
     );
     // The journal's warning is not repeated, and each of the two new warnings is dismissed
     // separately.

@@ -299,5 +299,5 @@ fn a_long_check_says_that_it_is_still_running() {
     let mut command = with(&["check", "busy.yaml"]);
     command.cwd(&folder);
     let pty = Pty::start(command, 80, 24);
-    pty.wait_text("busy.yaml takes long and goes on; Ctrl-C ends it.");
+    pty.wait_text("busy.yaml is still running; Ctrl-C ends it.");
 }

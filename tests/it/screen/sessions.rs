@@ -120,7 +120,7 @@ fn without_a_place_for_state_nothing_is_lost_but_the_journal() {
     fs::write(folder.join("state"), "a file where a folder should be").expect("a file");
     let mut pty = start(at_home(&folder, &[]), 80, 24);
     pty.send(" w");
-    pty.wait_text("a kill would lose this session");
+    pty.wait_text("killing the program would lose this session");
     pty.send("r");
     pty.wait_text("Ann read");
     ended(&mut pty);

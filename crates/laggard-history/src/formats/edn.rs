@@ -38,7 +38,10 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
         let Some(form) = reader.next_form()? else {
             if let Some(place) = opened {
                 let message = "the file ends inside this vector";
-                return Err(place.error(message, "the file is cut: end it with ] or get the rest"));
+                return Err(place.error(
+                    message,
+                    "the file is truncated: end it with ] or get the rest",
+                ));
             }
             break;
         };
@@ -85,7 +88,7 @@ fn parse_event(form: HistoryValue, position: LineColumn) -> ParseResult<Option<H
             .event(position)
         }
         other => {
-            let message = format!("this is no event: {}", quoted(&other));
+            let message = format!("this is not an event: {}", quoted(&other));
             Err(position.error(message, FORMAT_HELP))
         }
     }

@@ -77,7 +77,7 @@ fn read_calls(text: &str) -> ParseResult<Vec<(LineColumn, EtcdCall)>> {
         let call = EtcdCall::deserialize(Value::Object(object)).map_err(|error| {
             let why = shortened(&error.to_string().escape_debug().to_string());
             position.error(
-                format!("this is no operation of etcd's robustness tests: {why}"),
+                format!("this is not an operation of etcd's robustness tests: {why}"),
                 FORMAT_HELP,
             )
         })?;

@@ -100,7 +100,10 @@ impl<'a> JsonReader<'a> {
             }
             if self.cursor.is_at_end() {
                 let message = "the file ends inside the array that begins here";
-                return Err(array.error(message, "the file is cut: end it with ] or get the rest"));
+                return Err(array.error(
+                    message,
+                    "the file is truncated: end it with ] or get the rest",
+                ));
             }
             if !self.is_first && !self.cursor.skip_char(',') {
                 return Err(self
@@ -121,7 +124,7 @@ impl<'a> JsonReader<'a> {
                 Ok(Some((position, object)))
             }
             Some(Ok(other)) => {
-                let message = format!("this is no event: {}", quoted(&other));
+                let message = format!("this is not an event: {}", quoted(&other));
                 Err(position.error(message, FORMAT_HELP))
             }
             Some(Err(error)) => Err(syntax_error(position, &error)),
@@ -148,7 +151,7 @@ fn syntax_error(start: LineColumn, error: &serde_json::Error) -> HistoryParseErr
         .next()
         .unwrap_or("it cannot be read");
     let help = if error.is_eof() {
-        "the file is cut: get the rest"
+        "the file is truncated: get the rest"
     } else {
         FORMAT_HELP
     };

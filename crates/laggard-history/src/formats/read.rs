@@ -25,7 +25,7 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
     };
     if recording.operations.is_empty() {
         let message = format!(
-            "no client's operation is in this file, read as {}",
+            "this file contains no client operation when it is read as {}",
             format.name()
         );
         return Err(

@@ -16,7 +16,7 @@ pub(super) fn refuse_transaction(
     let is_keyed =
         matches!(value, HistoryValue::List(tuple) if tuple.len() == 2 && is_transaction(&tuple[1]));
     if function.and_then(HistoryValue::name) == Some("txn") || is_keyed || is_transaction(value) {
-        let message = "this is a transaction, and the models here know single operations";
+        let message = "this is a transaction, and the models here support only single operations";
         return Err(position.error(
             message,
             "a checker for transactions judges this history: try Elle",

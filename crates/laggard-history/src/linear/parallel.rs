@@ -237,7 +237,7 @@ impl OverallVerdict {
         match self {
             Self::Holds => format!("holds: {what}"),
             Self::Violated => format!("violated: not {what}"),
-            Self::Unknown => format!("unknown: it could not be told whether this is {what}"),
+            Self::Unknown => format!("unknown: the search could not decide whether this is {what}"),
         }
     }
 }
@@ -256,7 +256,9 @@ impl ObjectVerdict {
     pub fn reason(&self, budget: Budget) -> Option<String> {
         match self {
             Self::Holds | Self::Violated(Some(_)) => None,
-            Self::Violated(None) => Some("the first violated keys have the evidence".to_owned()),
+            Self::Violated(None) => {
+                Some("the evidence is shown for the first violated keys".to_owned())
+            }
             Self::Exhausted(ExhaustedResource::Steps) => Some(format!(
                 "the search took its {} steps; --steps allows more",
                 budget.steps

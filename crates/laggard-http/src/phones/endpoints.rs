@@ -222,7 +222,7 @@ fn check_value(text: &str) -> Result<&str, HttpError> {
         || text.chars().any(char::is_control)
     {
         let advice = format!("Write a word, or a few: at most {MAX_VALUE_LENGTH} characters.");
-        return Err(HttpError::bad_request("That is no value.", advice));
+        return Err(HttpError::bad_request("That is not a valid value.", advice));
     }
     Ok(text)
 }
@@ -238,7 +238,7 @@ fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, Http
     object
         .and_then(|object| serde_json::from_value(object.into()))
         .map_err(|error| {
-            let detail = format!("That cannot be understood{}.", json_error_text(&error));
+            let detail = format!("The request cannot be parsed{}.", json_error_text(&error));
             HttpError::bad_request(detail, format!("Send {example}."))
         })
 }

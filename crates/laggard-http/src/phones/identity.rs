@@ -18,7 +18,7 @@ pub(crate) fn find_participant(
     let state = class.state();
     let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| state.by_token(token));
     if participant.is_some_and(|participant| participant.status == ParticipantStatus::Removed) {
-        let detail = "You were taken out of the class.";
+        let detail = "You were removed from the class.";
         return Err(HttpError::new(
             StatusCode::FORBIDDEN,
             detail,
@@ -33,7 +33,11 @@ pub(super) fn require_participant(
     headers: &HeaderMap,
 ) -> HttpResult<Participant> {
     find_participant(class, headers)?.ok_or_else(|| {
-        let advice = "Join first, by a name: POST /join.";
-        HttpError::new(StatusCode::FORBIDDEN, "Nobody knows who you are.", advice)
+        let advice = "Join with a name first: POST /join.";
+        HttpError::new(
+            StatusCode::FORBIDDEN,
+            "You have not joined the class.",
+            advice,
+        )
     })
 }

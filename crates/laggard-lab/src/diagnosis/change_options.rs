@@ -204,7 +204,7 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
     let name = &client.name;
     let promise = guarantee_text(guarantee);
     let description =
-        format!("{promise} promised to {name}, who waits for a replica that has caught up");
+        format!("{promise} guaranteed for {name} (a session token makes operations wait)");
     let set = vec![
         format!("clients.{name}.guarantees=[{}]", guarantee.name()),
         format!("clients.{name}.when_unable=wait"),

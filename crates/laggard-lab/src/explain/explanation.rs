@@ -248,7 +248,7 @@ impl Narrator<'_> {
             }
             Some(RepairPlan::Nothing) => (
                 Vec::new(),
-                "; nothing that was tried helps but a new write".into(),
+                "; of all that was tried, only a new write helps".into(),
             ),
         };
         Some(StatusMessage::NeverConverges { helps, words })

@@ -176,7 +176,7 @@ impl ShivizLog {
                 let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
                     return;
                 };
-                let text = format!("is sent on from {} to {}", name(from), name(to));
+                let text = format!("is redirected from {} to {}", name(from), name(to));
                 self.add_request(*op, client, *to, &text);
             }
             EventKind::SessionMoved { client, to, .. } => {
@@ -219,7 +219,7 @@ impl ShivizLog {
             } => {
                 let after = self.sent.remove(message);
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
-                let text = format!("hears from {}: {}{cargo}", name(from), kind.name());
+                let text = format!("receives from {}: {}{cargo}", name(from), kind.name());
                 self.add_event(to.index(), &text, after);
             }
             EventKind::Dropped {
@@ -227,7 +227,7 @@ impl ShivizLog {
             } => {
                 let end = match reason {
                     DropReason::Lost => "lost by the link".to_owned(),
-                    DropReason::Partition(id) => format!("died at {}", partition_name(*id)),
+                    DropReason::Partition(id) => format!("dropped at {}", partition_name(*id)),
                     DropReason::Down => "its target was down".to_owned(),
                     DropReason::InboxFull => "its target was frozen and its queue full".to_owned(),
                     DropReason::Expired => "its target dropped it, too late".to_owned(),
@@ -299,7 +299,7 @@ impl ShivizLog {
         }
         // The text needs two words before a value that may be a set: ShiViz's default expression, which applies to a pasted
         // file, takes `word {…}` for a host with its clock.
-        self.add_event(client, &format!("is told: {text}"), after);
+        self.add_event(client, &format!("receives: {text}"), after);
         self.pending.remove(&op);
     }
 

@@ -98,8 +98,7 @@ impl Breach<'_> {
                 short_duration(returned.since(operation.invoked.at.at))
             ),
             OperationOutcome::PrimaryUnreachable => format!(
-                "{node} refused {client}'s {verb} at {time}, because it had heard nothing from \
-                 the primary for too long"
+                "{node} refused {client}'s {verb} at {time}, because it had received nothing from the primary for too long"
             ),
             _ => format!("{client}'s {verb} at {node} ended with an error at {time}"),
         })

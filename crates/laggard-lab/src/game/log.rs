@@ -204,7 +204,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
         } => {
             let why = match reason {
                 DropReason::Lost => "it was dropped",
-                DropReason::Partition(_) => "the line is cut",
+                DropReason::Partition(_) => "the link is cut",
                 DropReason::Down => "that replica is down",
                 DropReason::InboxFull | DropReason::Expired => "that replica was frozen",
             };
@@ -227,7 +227,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
                 format!("{node} threw away {key}={value}")
             }
         }
-        EventKind::PartitionHealed { .. } => "a cut line works again".into(),
+        EventKind::PartitionHealed { .. } => "a cut link works again".into(),
         EventKind::Redirected { from, to, .. } => {
             format!(
                 "{} passed the request on to {}",

@@ -109,7 +109,7 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
     let simulation = run.timeline.simulation();
     let names = simulation.names();
     match subject {
-        TurnSubject::Timer => "a timer rings".into(),
+        TurnSubject::Timer => "a timer fires".into(),
         TurnSubject::Arrival {
             from,
             to,
@@ -231,9 +231,9 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
         MoveKind::Release => "Deliver the message that you have held longest".into(),
         MoveKind::Reorder => format!("Let the next message to {receiver} overtake this one"),
         MoveKind::Partition => format!("Cut {replica} off from all others (a partition)"),
-        MoveKind::Cut => format!("Cut the line between {replica} and {other_end}"),
+        MoveKind::Cut => format!("Cut the link between {replica} and {other_end}"),
         MoveKind::Heal => "Heal every partition".into(),
-        MoveKind::Slow => format!("Slow {replica}'s lines to {span} for new messages"),
+        MoveKind::Slow => format!("Slow {replica}'s links to {span} for new messages"),
         MoveKind::Crash => format!("Crash {replica}"),
         MoveKind::Destroy => format!("Destroy {replica} and its disk"),
         MoveKind::Restart => format!("Restart {replica}"),

@@ -130,7 +130,9 @@ impl JournalFolder {
 fn open_unlocked(path: &Path) -> io::Result<File> {
     let file = File::options().read(true).write(true).open(path)?;
     match file.try_lock() {
-        Err(TryLockError::WouldBlock) => Err(io::Error::other("another laggard has resumed it")),
+        Err(TryLockError::WouldBlock) => {
+            Err(io::Error::other("another laggard process has resumed it"))
+        }
         Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
     }
 }

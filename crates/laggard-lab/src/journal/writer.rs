@@ -270,7 +270,7 @@ impl JournalWriter {
         // still work.
         let gives_up = journal.file.is_none() && !is_full;
         let consequence = if gives_up {
-            "a kill would lose this session"
+            "killing the program would lose this session"
         } else {
             consequence
         };

@@ -209,7 +209,7 @@ impl ActiveDiagnoses {
         if self.subject.is_none() {
             explanation
                 .lines
-                .push("Press Space to pause. Then I try what would help.".into());
+                .push("Press Space to pause. Then experiments show what would help.".into());
         }
         explanation
     }

@@ -221,7 +221,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             "tell-on",
             format!("begin the lesson, which takes {minutes} minutes"),
         ),
-        ContinueScript => ("tell-on", "go on with the story".into()),
+        ContinueScript => ("tell-on", "continue the script".into()),
         WriteInPast => ("write", "write in the past, which begins a branch".into()),
         ExplainStaleRead => ("explain", "see why that read was stale".into()),
         Recover {
@@ -241,10 +241,13 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             };
             (name, format!("{name} {replica}{then}"))
         }
-        ReadRouted(client) => ("read", format!("read where the route of {client} leads")),
+        ReadRouted(client) => (
+            "read",
+            format!("read at the next replica on the route of {client}"),
+        ),
         InspectFalseBelief { by, about } => (
             "inspect",
-            format!("see that {by} wrongly believes {about} down"),
+            format!("see that {by} wrongly believes {about} is down"),
         ),
         HealOrWrite => ("heal", "heal, or write and see who gets it".into()),
         HealAndCompare => ("heal", "heal, and see which write survives".into()),
@@ -254,7 +257,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         WriteAs(client) => ("write", format!("write as {client} on the other side")),
         ChangeClient(client) => (
             "client",
-            format!("be another client; {client} alone loses no write"),
+            format!("switch clients; {client} alone loses no write"),
         ),
         IsolateForTwoClients => (
             "isolate",
@@ -301,7 +304,10 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             } else {
                 "the monitors may promote"
             };
-            (RUN_UNTIL_AGREED, format!("run on; {how} a new {role}"))
+            (
+                RUN_UNTIL_AGREED,
+                format!("keep running; {how} a new {role}"),
+            )
         }
         WriteWithMajority { primary, far } => {
             ("write", format!("write at {primary}; {far} will miss it"))

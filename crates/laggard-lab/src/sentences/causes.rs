@@ -219,7 +219,7 @@ impl CauseStep {
     pub fn copy(now: SimTime, write: &WriteWords, replica: &str, state: CopyState) -> Self {
         match state {
             CopyState::InFlight(left) => {
-                let sentence = format!("The copy is in flight, and will reach {replica}.");
+                let sentence = format!("The write is in flight, and will reach {replica}.");
                 Self::plain(Some(now + left), StepKind::Future, sentence)
             }
             CopyState::CaughtUp(at) => {
@@ -328,7 +328,7 @@ impl Question<'_> {
             ),
             Self::Conflict => "Why do the replicas disagree?".into(),
             Self::Behind(replica) => format!("Why is {replica} behind?"),
-            Self::Replica(replica) => format!("How does {replica} stand?"),
+            Self::Replica(replica) => format!("What is the state of {replica}?"),
             Self::Anomaly(AnomalyKind::StaleRead) => "Why was the read stale?".into(),
             Self::Anomaly(AnomalyKind::LostWrite) => "Why is the write lost?".into(),
             Self::Anomaly(AnomalyKind::SplitBrain) => "Why is this split brain?".into(),

@@ -120,7 +120,7 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
         TimeToConsistency { quantile, at_most } => {
             format!("{quantile} of writes spread within {at_most}")
         }
-        Elapsed(span) => format!("{span} have passed"),
+        Elapsed(span) => format!("{span} has passed"),
         All(parts) => all(parts, " and "),
         Any(parts) => all(parts, " or "),
         Not(inner) => match &**inner {

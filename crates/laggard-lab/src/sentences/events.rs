@@ -88,13 +88,13 @@ impl OverwriteReason {
                 equal_stamps: false,
             } => "concurrent, last write wins".into(),
             Self::Concurrent { equal_stamps: true } => {
-                "concurrent; on equal stamps the value decides".into()
+                "concurrent; equal timestamps, so the value decides".into()
             }
             Self::Later {
                 equal_stamps: false,
-            } => "it came later, but its stamp is older".into(),
+            } => "it came later, but its timestamp is older".into(),
             Self::Later { equal_stamps: true } => {
-                "it came later; on equal stamps the value decides".into()
+                "it came later; equal timestamps, so the value decides".into()
             }
             Self::Same => "the same".into(),
         }
@@ -162,7 +162,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     format!("{node} passed the request for {key} on to {}", name(to))
                 }
                 DigestsDiffered => {
-                    format!("{node} got different digests of {key}, asked for the contents")
+                    format!("{node} got different digests of {key}, and asked for the data")
                 }
                 Speculated { to } => format!(
                     "{node} waited too long for {key} and asked {} too",
@@ -325,7 +325,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             } else {
                 "down"
             };
-            format!("{} believes {} {belief}", name(by), name(about))
+            format!("{} believes {} is {belief}", name(by), name(about))
         }
         Purged { node, key, write } => {
             let node = name(node);
@@ -355,7 +355,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 DropReason::Partition(id) => format!("{} stopped it", partition_name(*id)),
                 DropReason::Down => format!("{to} is down"),
                 DropReason::InboxFull => format!("{to} is frozen and its queue is full"),
-                DropReason::Expired => format!("{to} dropped it, it had waited too long"),
+                DropReason::Expired => format!("{to} dropped it after too long a wait"),
             };
             format!("{}→{to} {cargo}: {why}", name(from))
         }
@@ -540,8 +540,8 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 name(from)
             )
         }
-        Suspected { node: other } => format!("monitor at {node} believes {} down", name(other)),
-        Trusted { node: other } => format!("monitor at {node} hears {} again", name(other)),
+        Suspected { node: other } => format!("monitor at {node} believes {} is down", name(other)),
+        Trusted { node: other } => format!("monitor at {node} reaches {} again", name(other)),
         AgreedDown {
             node: other,
             agreeing,
@@ -577,7 +577,7 @@ fn node_fault_text(fault: NodeFault, count: u32) -> String {
         (NodeFault::Crash, 0) => "crashed".into(),
         (NodeFault::Crash, 1) => "crashed, and a hint in its memory is gone".into(),
         (NodeFault::Crash, _) => format!("crashed, and {count} hints in its memory are gone"),
-        (NodeFault::Stop, _) => "shut down, with all it had saved".into(),
+        (NodeFault::Stop, _) => "shut down, and saved all its data".into(),
         (NodeFault::Restart, _) => "is up again".into(),
         (NodeFault::Destroy, 0) => "lost its disk".into(),
         (NodeFault::Destroy, 1) => "lost its disk, and a hint with it".into(),

@@ -76,12 +76,12 @@ impl ReplicaFinding<'_> {
             }
             Self::Stale { versions, time } => {
                 format!(
-                    "{node} is STALE: {} behind, for {time}.",
+                    "{node} is STALE: it has been behind for {time}, and lacks {}.",
                     pluralize(*versions, "version")
                 )
             }
             Self::Fresh => {
-                format!("{node} is fresh: it misses no acknowledged write that can still come.")
+                format!("{node} is fresh: it has every acknowledged write that is not lost.")
             }
             Self::Leader { role, later: None } => format!("{node} is the {role}."),
             Self::Leader {
@@ -111,10 +111,10 @@ pub fn missing_write_text(
             match obstacle {
                 None if trace.is_overridden => {
                     format!(
-                        "the copy comes in {span}, and loses to what {node} holds (last write wins)"
+                        "the write arrives in {span}, and loses to what {node} holds (last write wins)"
                     )
                 }
-                None => format!("the copy is on its way, {span} to go"),
+                None => format!("the write is in flight, and arrives in {span}"),
                 Some(DeliveryObstacle::Retried(id)) => {
                     format!(
                         "{} stopped the copy; the next try is in {span}",
@@ -136,8 +136,10 @@ pub fn missing_write_text(
                 format!("{} stopped the copy at {at}", partition_name(*id))
             }
             DropReason::Lost => format!("the link lost the copy at {at}"),
-            DropReason::Down => format!("the copy found {node} down at {at}"),
-            DropReason::InboxFull => format!("the copy found the queue of {node} full at {at}"),
+            DropReason::Down => format!("{node} was down when the copy arrived at {at}"),
+            DropReason::InboxFull => {
+                format!("the queue of {node} was full when the copy arrived at {at}")
+            }
             DropReason::Expired => {
                 format!("{node} dropped the copy at {at}: it had waited too long")
             }
@@ -145,7 +147,7 @@ pub fn missing_write_text(
         (None, None) => match &trace.waits_for {
             Some(earlier) => format!("the copy is here, and waits for {earlier}"),
             None if trace.is_overridden => {
-                format!("it came and lost to what {node} holds (last write wins)")
+                format!("it arrived and lost to what {node} holds (last write wins)")
             }
             None => format!("no message to {node} carries it now"),
         },
@@ -155,7 +157,7 @@ pub fn missing_write_text(
         .coordinator
         .map_or_else(|| "the initial value".to_owned(), acknowledged);
     format!(
-        "It misses {} ({}), {origin}: {copy}.",
+        "It lacks {} ({}), {origin}: {copy}.",
         trace.value,
         names.version(trace.name)
     )
@@ -183,8 +185,8 @@ pub enum RepairPlan {
 /// Returns a repair plan as a sentence.
 pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
     let fix = match repair {
-        RepairPlan::Nothing => "only a new write; nothing else that was tried does".into(),
-        RepairPlan::ByItself(after) => format!("time alone, in {after}"),
+        RepairPlan::Nothing => "only a new write; nothing else that was tried helps".into(),
+        RepairPlan::ByItself(after) => format!("waiting for {after}"),
         RepairPlan::Commands(all, SimDuration::ZERO) => commands_text(all, names),
         RepairPlan::Commands(all, after) => {
             format!("{}; then it takes {after}", commands_text(all, names))
@@ -205,7 +207,7 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
             fault: MessageFault::Deliver,
             ..
         } => "deliver the message that you hold".into(),
-        Command::SetLink { .. } => "let no link lose anything".into(),
+        Command::SetLink { .. } => "stop the links from losing messages".into(),
         Command::Admin(node, order) => order_text(names.node(*node), *order, names).0,
         other => other.name().to_owned(),
     };
@@ -348,7 +350,7 @@ pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNa
         }
         DeliveryEffect::Loses(values) => format!("{} is lost", values.join(" and ")),
         DeliveryEffect::AllAgree => "all agree".into(),
-        DeliveryEffect::Answers(client) => format!("{client} has an answer"),
+        DeliveryEffect::Answers(client) => format!("answers {client}"),
         DeliveryEffect::KeptFor(node) => format!("kept as a hint for {}", names.node(*node)),
         DeliveryEffect::FindsDown(node) => format!("finds {} down", names.node(*node)),
         DeliveryEffect::Waits => "waits there".into(),
@@ -378,5 +380,5 @@ pub fn endless_wait_text(
     let setting = setting.map_or_else(String::new, |setting| {
         format!(" Or let the replicas compare by themselves: `{setting}`.")
     });
-    format!("this would wait for ever.{missing}{steps}{setting} Given up")
+    format!("this would wait for ever.{missing}{steps}{setting} The run gave up")
 }

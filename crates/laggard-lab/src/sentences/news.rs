@@ -404,7 +404,7 @@ impl News {
                 guarantee,
             } if guarantee.is_read_guarantee() => {
                 format!(
-                    "{} read at {replica} missed a version that {} knew.",
+                    "{} read at {replica} missed a version that {} had seen.",
                     possessive(client),
                     mid_sentence(client)
                 )

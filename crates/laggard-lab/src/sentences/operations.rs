@@ -103,7 +103,9 @@ pub fn standing_text(
             };
             let versions = pluralize(staleness.versions, "version");
             let since = staleness.since;
-            format!("STALE by {versions}{missing}; the first of it was acknowledged at {since}.")
+            format!(
+                "STALE by {versions}{missing}; the first missing write was acknowledged at {since}."
+            )
         }
         Standing::Fresh => "Fresh: it misses nothing that was acknowledged before it began.".into(),
         Standing::Refused => "It failed, and nothing was done.".into(),

@@ -72,7 +72,7 @@ pub fn outcome_text(
         ),
         Unavailable { required, alive } => text(
             "UNAVAILABLE",
-            format!("{required} must answer, and {replica} believes {alive} up"),
+            format!("{required} must answer, and {replica} counts {alive} as up"),
             "Ask for a lower level (?level=one), or heal the cluster.",
         ),
         NoReplicas { good, required } => text(
@@ -87,13 +87,16 @@ pub fn outcome_text(
             let (label, reason) = match (operation, primary) {
                 (Read, _) => (
                     "not primary",
-                    "may not answer this read, and no primary got it".into(),
+                    "may not answer this read, and reached no primary".into(),
                 ),
                 (Write, Some(primary)) => (
                     "READONLY",
                     format!("takes no writes; it believes that {primary} is the primary"),
                 ),
-                (Write, None) => ("READONLY", "takes no writes, and knows no primary".into()),
+                (Write, None) => (
+                    "READONLY",
+                    "takes no writes, and knows of no primary".into(),
+                ),
             };
             text(label, format!("{replica} {reason}"), advice)
         }
@@ -167,7 +170,7 @@ pub fn outcome_text(
                 "{} cannot tell which of its writes a majority has",
                 names.node(*member)
             ),
-            "Ask again later, or for all that it has (?level=one).",
+            "Ask again later, or read its newest value (?level=one).",
         ),
         ClientLeft => text(
             "client left",
@@ -182,7 +185,7 @@ fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> Outcom
     let (label, reason, advice) = match error {
         SqlError::ReadOnly => (
             "read-only",
-            format!("{server} is no primary and takes no writes"),
+            format!("{server} is not a primary and takes no writes"),
             "Ask the primary.",
         ),
         SqlError::StartingUp => (
@@ -250,10 +253,8 @@ fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
 /// Returns the advice for a client that does not know whether its operation took effect.
 pub fn unknown_outcome_advice(operation: OperationKind) -> &'static str {
     match operation {
-        Read => "Ask again, or another replica (?at=NAME), or for a lower level.",
-        Write => {
-            "A write may have been done, may still be, or never: read it before you write again."
-        }
+        Read => "Ask again, ask another replica (?at=NAME), or use a lower level.",
+        Write => "A write may or may not take effect. Read the key before you write again.",
     }
 }
 
@@ -302,7 +303,7 @@ pub fn write_outcome_text(outcome: WriteOutcome) -> &'static str {
         WriteOutcome::Overwritten => {
             "Overwritten: replicas silently dropped it for a concurrent write."
         }
-        WriteOutcome::RolledBack => "Rolled back: a member gave it up to follow its primary.",
+        WriteOutcome::RolledBack => "Rolled back: a member discarded it to follow its primary.",
         WriteOutcome::Lost => "Lost: no replica shows it, and none will.",
     }
 }

@@ -33,7 +33,7 @@ pub fn partition_text(
         PartitionShape::Isolate(node) => format!("{} | all others", names.node(*node)),
         PartitionShape::Link(a, b) => format!("the link {}–{}", names.node(*a), names.node(*b)),
         PartitionShape::OneWay { from, to } => {
-            format!("the way {}→{}", names.node(*from), names.node(*to))
+            format!("the direction {}→{}", names.node(*from), names.node(*to))
         }
     };
     format!("{}{name}: {sides}", partition_name(id))

@@ -32,20 +32,20 @@ pub fn clock_setting(clocks: ClockKind) -> Setting {
     Setting::Rule(match clocks {
         ClockKind::Physical => (
             "physical",
-            "a write is stamped by its coordinator's own clock, right or wrong".into(),
+            "a write gets its timestamp from its coordinator's clock, right or wrong".into(),
         ),
         ClockKind::Hlc => (
             "hybrid",
-            "stamps follow the clock, and never fall behind a stamp received".into(),
+            "timestamps follow the clock, but never fall behind one received".into(),
         ),
         ClockKind::Lamport => (
             "Lamport",
-            "stamps count what happened before; they tell no time".into(),
+            "timestamps count earlier events, and are not times of day".into(),
         ),
         ClockKind::BoundedHlc { max_drift } => (
             "hybrid",
             format!(
-                "stamps follow the clock and the stamps received; a replica refuses those {max_drift} ahead of its own clock"
+                "timestamps follow the clock and those received; a replica refuses those {max_drift} ahead of its own clock"
             ),
         ),
     })
@@ -77,10 +77,10 @@ pub fn option_meaning(option: ProtocolOption) -> &'static str {
             "a read leaves the replicas that are behind as they are"
         }
         ProtocolOption::ReadRepair(ReadRepair::Async) => {
-            "a read answers, then sends what they lack to those that answered with less"
+            "a read answers first, and then repairs the stale replicas that it asked"
         }
         ProtocolOption::ReadRepair(ReadRepair::Blocking) => {
-            "a read answers once as many replicas as its level says hold what it returns"
+            "a read answers only when enough replicas for its level hold its result"
         }
         ProtocolOption::CoordinatorRule(CoordinatorRule::Any) => {
             "every replica coordinates requests to it"
@@ -89,7 +89,7 @@ pub fn option_meaning(option: ProtocolOption) -> &'static str {
             "a replica without a copy hands the request on to one that has it"
         }
         ProtocolOption::ReadPreference(ReadPreference::Primary) => {
-            "only who takes itself for the primary answers reads"
+            "only a replica that acts as the primary answers reads"
         }
         ProtocolOption::ReadPreference(ReadPreference::Any) => {
             "every member answers reads: a replica may be behind its primary"
@@ -196,6 +196,6 @@ fn sql_failover(policy: &SqlPolicy) -> (&'static str, String) {
 fn manual_failover(follower: &str) -> (&'static str, String) {
     (
         "by hand",
-        format!("nobody promotes a {follower} but you (:promote)"),
+        format!("only you can promote a {follower} (:promote)"),
     )
 }

@@ -4,7 +4,7 @@ use laggard_run::check::AnomalyKind;
 use laggard_sim::{RunPosition, SimTime};
 
 /// The hint that offers the recurrence curve.
-pub const RECURRENCE_OFFER: &str = ":luck-curve tries other seeds: when was it decided?";
+pub const RECURRENCE_OFFER: &str = ":seed-curve tries other seeds to show when it became likely.";
 
 /// What the replays of a run with other seeds have shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub enum RecurrenceFinding {
 /// Returns the title of the recurrence curve of an anomaly.
 pub fn recurrence_heading(kind: AnomalyKind, at: SimTime) -> String {
     format!(
-        "{} at {at}: how often it returns with other luck",
+        "{} at {at}: how often it recurs with other seeds",
         kind.name()
     )
 }
@@ -66,7 +66,9 @@ pub fn recurrence_text(finding: RecurrenceFinding) -> String {
             runs,
             since: Some(since),
         } => {
-            format!("In {runs} of {runs} runs from each moment. I tried no moment before {since}.")
+            format!(
+                "In {runs} of {runs} runs from each moment. No moment before {since} was tried."
+            )
         }
         RecurrenceFinding::TurningPoint {
             at,
@@ -86,12 +88,12 @@ pub fn recurrence_text(finding: RecurrenceFinding) -> String {
         }
         RecurrenceFinding::NoSingleStep { runs, since } => {
             format!(
-                "Luck matters, but I found no turning point{} in {runs} runs a moment.",
+                "The seed matters, but {runs} runs per moment show no turning point{}.",
                 after(since)
             )
         }
         RecurrenceFinding::Unrepeatable => {
-            "I cannot tell: my replay of these commands differs from this run.".into()
+            "No result: a replay of these commands differs from this run.".into()
         }
     }
 }

@@ -9,7 +9,7 @@ use thiserror::Error;
 pub enum Refusal {
     #[error("this needs two replicas, and the cluster has one")]
     SingleReplica,
-    #[error("there are {count} replicas, no {number}")]
+    #[error("there is no replica {number}; the last one is {count}")]
     NoSuchReplica { count: usize, number: usize },
     #[error("{0} is isolated already; P heals")]
     AlreadyIsolated(String),
@@ -27,15 +27,15 @@ pub enum Refusal {
     NoRepair(&'static str),
     #[error("this cluster has no primary: any replica takes writes")]
     NoPrimary,
-    #[error("each region elects its leader by majority itself")]
+    #[error("each region elects its own leader by majority")]
     RegionsElect,
-    #[error("{0} takes itself for the primary already")]
+    #[error("{0} already acts as the primary")]
     AlreadyPrimary(String),
     #[error("latency ×{0} is the limit")]
     LatencyLimit(String),
     #[error("every write waits for a majority of its region; :read-level sets what reads promise")]
     MajorityWrites,
-    #[error("levels mean nothing here: one {0} takes the writes; K shows what counts")]
+    #[error("levels do not apply: one {0} takes the writes; K shows the settings")]
     NoLevels(&'static str),
     #[error("there is no other {0} level here")]
     SingleLevel(&'static str),
@@ -43,15 +43,15 @@ pub enum Refusal {
     GrowOnlyCounter,
     #[error("the set is empty here")]
     EmptySet,
-    #[error("no message is on its way that would change a replica")]
+    #[error("no message in flight would change a replica")]
     NoMessage,
-    #[error("that message is not on its way any more")]
+    #[error("that message is no longer in flight")]
     MessageGone,
     #[error("there is one key only; W writes others: W green key=other")]
     SingleKey,
     #[error("the client is beside the selected replica already")]
     AlreadyBeside,
-    #[error("no replica of this cluster stands in a zone")]
+    #[error("this cluster has no zones")]
     NoZones,
     #[error("the fog hides {hidden}: {observer} cannot know it; {next}")]
     HiddenByFog {
@@ -59,7 +59,7 @@ pub enum Refusal {
         observer: String,
         next: String,
     },
-    #[error("no question is up")]
+    #[error("no question is open")]
     NoQuestion,
     #[error("there are {0} answers")]
     NoSuchAnswer(usize),
@@ -67,7 +67,7 @@ pub enum Refusal {
     NoAnswerMarked,
     #[error("nobody has voted yet; a second vote comes after the first")]
     NoVotes,
-    #[error("the vote is over; {0} rests until n has gone on")]
+    #[error("the vote is over; {0} works again after you press n")]
     VoteOver(&'static str),
     #[error("this was the last lesson; Ctrl-O opens any")]
     LastLesson,
@@ -81,9 +81,9 @@ pub enum Refusal {
     NoBranches,
     #[error("there are nine marks; :mark at one of them takes it away (:branches lists them)")]
     TooManyMarks,
-    #[error("this line ends at {end}, before mark {number}")]
+    #[error("this branch ends at {end}, before mark {number}")]
     MarkBeyondEnd { number: u8, end: String },
-    #[error("there is no curve yet: :luck-curve draws it, after an anomaly")]
+    #[error("there is no curve yet: :seed-curve draws it, after an anomaly")]
     NoRecurrenceCurve,
     #[error("the curve is not complete yet")]
     IncompleteCurve,
@@ -98,7 +98,7 @@ pub enum Refusal {
     NeedsNativeProgram(&'static str),
     #[error("nothing is being typed; W takes a value of your own")]
     NothingTyped,
-    #[error("there is one line only: left and right move in it")]
+    #[error("there is only one line; left and right move in it")]
     SingleLine,
     #[error("nothing matches; Ctrl-U erases the search, Esc closes")]
     NoMatch,

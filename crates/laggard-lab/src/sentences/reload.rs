@@ -23,7 +23,7 @@ pub enum ReloadProblem {
     },
     #[error("line {line}: the step fails: {why}")]
     StepFails { line: usize, why: String },
-    #[error("your own commands are part of this run; `laggard check` judges the story alone")]
+    #[error("your own commands are part of this run; `laggard check` checks the script alone")]
     HasOwnCommands,
     /// A command of the user was skipped. `at` is its time in the old run.
     #[error("not repeated: your {command} at {at}: {why}")]
@@ -49,7 +49,7 @@ pub enum SkipReason {
     #[error("this run does not have that partition")]
     NoSuchPartition,
     /// The command names a message or a version by its number, which may now mean another one.
-    #[error("this run went another way before it")]
+    #[error("this run differs before that moment")]
     OtherRun,
     /// The lesson's goal limits the number of actions.
     #[error("the goal allows no more actions")]

@@ -21,21 +21,21 @@ pub enum CallError {
     #[error("The cluster is paused. Nothing was done.")]
     ClockPaused,
     /// The session is being replayed, for example after an undo.
-    #[error("The screen plays its session again. Nothing was done.")]
+    #[error("The screen is replaying its session. Nothing was done.")]
     Replaying,
     /// A script has restarted the run since the request was sent.
-    #[error("A story has just begun on the screen. Nothing was done.")]
+    #[error("A script has just started on the screen. Nothing was done.")]
     StoryBegan,
     /// The copy of the run that served the request stopped without an answer.
     #[error("The cluster gave no answer.")]
     NoAnswer,
     /// The clock stopped while the operation was in progress.
     #[error(
-        "The cluster was paused before the answer came. The operation goes on when the clock does."
+        "The cluster was paused before the answer came. The operation continues when the clock runs again."
     )]
     PausedDuringCall,
     /// The request was removed by a step back, an undo or a change of preset.
-    #[error("A user took the run back to before this request.")]
+    #[error("A user rewound the run to before this request.")]
     Reverted,
     /// The operation has dropped out of the run's history.
     #[error("The cluster no longer remembers this operation: too many came after it.")]
@@ -65,7 +65,7 @@ fn refusal_text(refused: &CommandError) -> String {
         NoSuchKey => "No client has written that yet.".into(),
         TooManyKeys(_) => format!("There is no room for a new key: {reason}. Nothing was done."),
         TooManyClients | TooManyJoined => {
-            format!("There is no place for one more client: {reason}. Nothing was done.")
+            format!("There is no room for another client: {reason}. Nothing was done.")
         }
         _ => format!("The cluster refused: {reason}."),
     }
@@ -93,7 +93,7 @@ impl CallError {
                 NoSuchKey => "Write it with PUT.",
                 TooManyKeys(_) => "Write to a key that exists; GET /state names them.",
                 TooManyClients | TooManyJoined => {
-                    "Ask as a client that is there (?client=NAME), or let one leave: POST /leave."
+                    "Ask as an existing client (?client=NAME), or let one leave: POST /leave."
                 }
                 NoConditionalWrites => {
                     "Leave out If-Match and If-None-Match, or serve a preset with a leader: dynamodb-global."

@@ -175,17 +175,17 @@ pub fn setting_meaning(setting: Setting) -> String {
             format!("{overlap}; predicted {share} stale right after a write")
         }
         Freshness(ReadConsistency::Strong) => {
-            "a read meets every write acknowledged before it".into()
+            "a read sees every write acknowledged before it".into()
         }
         Freshness(ReadConsistency::Bounded) => "a read may be behind, within a set bound".into(),
         Freshness(ReadConsistency::Session) => {
-            "a client never goes back behind what it wrote or read".into()
+            "a client never sees data older than what it wrote or read".into()
         }
         Freshness(ReadConsistency::Prefix) => {
             "a read may be behind, but shows writes in their order".into()
         }
         Freshness(ReadConsistency::Eventual) => {
-            "a read may be behind, and behind an earlier one".into()
+            "a read may be stale, and even older than an earlier read".into()
         }
         Copies(copies, of) => {
             format!("{copies} of {of} replicas hold each key; a new one starts empty")
@@ -205,7 +205,7 @@ pub fn setting_meaning(setting: Setting) -> String {
         }
         ReadsAsk(_, Some(SpeculationDelay::Percentile(share))) => {
             format!(
-                "a read asks as many as its level needs, one more where {share} of 100 were quicker"
+                "a read asks as many as its level needs, one more if slower than {share} in 100"
             )
         }
         SloppyQuorum(true) => "if a replica is away, the next healthy node stands in for it".into(),
@@ -228,9 +228,11 @@ pub fn setting_meaning(setting: Setting) -> String {
         Tombstones(Some(span)) => {
             format!("replicas forget a delete after {span}; then the value may return")
         }
-        Detector(None) => "all know at once of a crash, and none of a partition or a freeze".into(),
+        Detector(None) => {
+            "replicas detect a crash at once, but never a partition or a freeze".into()
+        }
         Detector(Some(span)) => {
-            format!("a replica believes another down after {span} without news")
+            format!("a replica believes another is down after {span} of silence")
         }
         AntiEntropy(None) => "no background repair: a replica may miss a write for ever".into(),
         AntiEntropy(Some((every, count))) => {
@@ -240,16 +242,16 @@ pub fn setting_meaning(setting: Setting) -> String {
             )
         }
         Gossip(AntiEntropyMode::Push) => {
-            "push: a replica tells what it holds; quick while few know".into()
+            "push: a replica sends what it holds; quick while few have it".into()
         }
         Gossip(AntiEntropyMode::Pull) => {
-            "pull: a replica asks for what it lacks; quick if many know".into()
+            "pull: a replica asks for what it lacks; quick if many have it".into()
         }
         Gossip(AntiEntropyMode::PushPull) => {
-            "push-pull: both tell each other; the fewest rounds".into()
+            "push-pull: both replicas send; this takes the fewest rounds".into()
         }
         FanOut(count) => format!(
-            "in each round a replica turns to {}, chosen by chance",
+            "in each round a replica contacts {}, chosen at random",
             others(count)
         ),
         Digest(DigestKind::Full) => "replicas send each other everything they hold".into(),
@@ -263,7 +265,7 @@ pub fn setting_meaning(setting: Setting) -> String {
         MinReplicas(count) => {
             format!("below {count} good replicas the primary refuses writes (NOREPLICAS)")
         }
-        MaxLag(span) => format!("a replica is good if the primary heard from it within {span}"),
+        MaxLag(span) => format!("a replica is good if it has answered the primary within {span}"),
         OtherWrites(NonPrimaryWrites::Refuse) => "a replica refuses writes (READONLY)".into(),
         OtherWrites(NonPrimaryWrites::Redirect) => {
             "a replica passes writes to the primary it knows".into()
@@ -273,9 +275,7 @@ pub fn setting_meaning(setting: Setting) -> String {
         Apply(Some(span)) => {
             format!("readers see a write {span} after their replica has received it")
         }
-        Apply(None) => {
-            "the time from receipt to readable varies: turning this sets one for all".into()
-        }
+        Apply(None) => "the apply delay varies; changing this sets one delay for all".into(),
         StandbyNames(None) => {
             "synchronous_standby_names is empty: no commit waits for a standby".into()
         }
@@ -292,15 +292,15 @@ pub fn setting_meaning(setting: Setting) -> String {
             ratio(percent)
         ),
         Loss(None) | Duplication(None) | Order(None) => {
-            "links differ: turning this sets all of them".into()
+            "links differ; changing this sets all of them".into()
         }
         Loss(Some(Probability::NEVER)) => {
             "links lose nothing; partitions and crashes still do".into()
         }
         Loss(Some(Probability::ALWAYS)) => {
-            "links lose every message: no replica hears from another".into()
+            "links lose every message: no replica reaches another".into()
         }
-        Loss(Some(share)) => format!("links lose {share} of the messages, by chance"),
+        Loss(Some(share)) => format!("links lose {share} of the messages, at random"),
         Duplication(Some(Probability::NEVER)) => "no message arrives twice".into(),
         Duplication(Some(share)) => {
             format!("{share} of messages arrive twice; the second must do no harm")

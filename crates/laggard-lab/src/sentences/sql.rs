@@ -45,7 +45,7 @@ pub(super) fn sql_event_text(
         }
         SqlEvent::TimedOut { primary } => {
             format!(
-                "{node} heard nothing from {} for too long, and tries to connect anew",
+                "{node} received nothing from {} for too long, and tries to reconnect",
                 name(primary)
             )
         }
@@ -169,7 +169,7 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
             "cannot follow: its primary has removed the log that it needs"
         }
         ReplicationFault::DuplicateKey => {
-            "stopped applying: the primary inserts a row that it has already"
+            "stopped applying: the primary inserts a row that it already has"
         }
         ReplicationFault::MissingRow => "stopped applying: the primary changes a row that it lacks",
         ReplicationFault::OutOfOrder => "stopped applying: it has used the next GTID number itself",
@@ -275,12 +275,12 @@ pub fn standby_lines(
     let obstacle = match (view.fault, view.apply, view.receiver) {
         (Some(fault), ..) => Some(format!("{own} {}.", fault_text(fault, names))),
         (_, ApplyState::Paused, _) => {
-            Some(format!("The user has told {own} to stop applying its log."))
+            Some(format!("The user has paused applying the log on {own}."))
         }
         (_, ApplyState::BlockedByQuery, _) => {
             Some(format!("A long query keeps {own} from applying its log."))
         }
-        (.., ReceiverState::Paused) => Some(format!("The user has told {own} to stop receiving.")),
+        (.., ReceiverState::Paused) => Some(format!("The user has paused the receiver on {own}.")),
         _ => None,
     };
 

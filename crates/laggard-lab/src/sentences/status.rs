@@ -16,7 +16,7 @@ pub enum StatusMessage {
     /// The user gave a command after rewinding the run.
     #[error("a new branch starts here; the old future is kept (:branches)")]
     NewBranch,
-    #[error("the story begins anew; your own run is kept (:branches)")]
+    #[error("the script starts again; your own run is kept (:branches)")]
     StoryRestarted,
     #[error("this saved session plays again by itself; End goes to its end")]
     SavedSession,
@@ -29,7 +29,7 @@ pub enum StatusMessage {
     Undone(String),
     #[error("undone, and the old future kept as a branch (:branches): {0}")]
     UndoneInThePast(String),
-    #[error("done again: {0}")]
+    #[error("redone: {0}")]
     DoneAgain(String),
     #[error("stopped: everything is as it was before")]
     ReplayCancelled,
@@ -46,7 +46,7 @@ pub enum StatusMessage {
     AlreadyHappened(AwaitedEvent),
     #[error("reached: {0}")]
     Reached(String),
-    #[error("the clock waits this once: read before the write arrives")]
+    #[error("the clock is paused for you: read before the write arrives")]
     WaitsForRead,
     #[error("a stale read stopped the clock")]
     StaleRead,
@@ -70,7 +70,7 @@ pub enum StatusMessage {
     NeverConverges { helps: Vec<Command>, words: String },
     #[error("not reached in time: {0}")]
     NotReached(String),
-    #[error("given up at {at}, after {steps} steps")]
+    #[error("gave up at {at}, after {steps} steps")]
     GivenUp { at: SimTime, steps: usize },
     #[error("this replica keeps no copy of the key")]
     NoCopy,

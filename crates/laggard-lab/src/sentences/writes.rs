@@ -133,10 +133,7 @@ impl WriteFinding {
                     Some((outcome, at)) => {
                         let error =
                             outcome_text(outcome, names.node(*node), OperationKind::Write, names);
-                        format!(
-                            "{client} got no OK, but an error at {at}: {}.",
-                            error.with_code()
-                        )
+                        format!("{client} got an error at {at}: {}.", error.with_code())
                     }
                 }
             }
@@ -186,7 +183,7 @@ impl WriteFinding {
                 )
             }
             Self::Hidden(hiding) => format!(
-                "Now it is a hidden loser of a conflict at {}.",
+                "It lost a conflict, and is now kept hidden at {}.",
                 nodes(hiding)
             ),
             Self::Merged(merged) => format!("Now it is merged into {key} at {}.", nodes(merged)),
@@ -220,7 +217,7 @@ impl WriteEnding {
                 format!("{places} lost it in a crash: it was only in memory.")
             }
             Self::Purged => format!("{places} forgot the deletion: the grace period was over."),
-            Self::DiskLost => format!("{places} lost it with the disk."),
+            Self::DiskLost => format!("{places} lost it when the disk failed."),
         }
     }
 }

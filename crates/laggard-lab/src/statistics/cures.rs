@@ -194,7 +194,7 @@ pub fn right_clocks<'a>(
         .iter()
         .any(|replica| replica.skew != 0 || replica.drift != 0)
         || commands.any(|command| matches!(command, Command::Skew { .. }));
-    is_wrong.then(|| PresetChange::new("clocks=right", "clocks that are right"))
+    is_wrong.then(|| PresetChange::new("clocks=right", "correct clocks"))
 }
 
 /// True if the requests of the client go to changing replicas.

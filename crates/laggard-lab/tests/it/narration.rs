@@ -231,7 +231,7 @@ fn equal_stamps_are_called_equal() {
     let lines = narrate(three_replicas(), commands, &[EventCategory::Dropped]);
     assert_eq!(
         lines[0],
-        "nyc took jam (v2), dropped fig (v3): concurrent; on equal stamps the value decides"
+        "nyc took jam (v2), dropped fig (v3): concurrent; equal timestamps, so the value decides"
     );
 }
 
@@ -243,7 +243,7 @@ fn a_write_that_loses_to_what_it_was_written_after_says_so() {
     };
     let commands = [(0, write(C, "tea")), (200, behind), (0, write(A, "jam"))];
     let lines = narrate(three_replicas(), commands, &[EventCategory::Dropped]);
-    let why = "it came later, but its stamp is older";
+    let why = "it came later, but its timestamp is older";
     let expected =
         ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (v2), dropped jam (v3): {why}"));
     assert_eq!(lines, expected);

@@ -105,7 +105,7 @@ impl DocumentBuilder {
                 documents += 1;
             }
             if documents > 1 {
-                let help = "one document is wanted: remove this line, or put the rest into a file of its own";
+                let help = "a file holds one document: remove this line, or put the rest into a file of its own";
                 return Err(self.error_with_help(
                     self.range(span),
                     "a second document begins here",
@@ -328,10 +328,10 @@ impl DocumentBuilder {
         }
 
         if self.errors.len() >= MAX_PROBLEMS {
-            return Err(self.error_at(range, "too many keys are set twice to read on"));
+            return Err(self.error_at(range, "too many keys are set twice, so reading stopped"));
         }
         if too_many {
-            let message = format!("this file unfolds into more than {MAX_VALUES} values");
+            let message = format!("this file expands to more than {MAX_VALUES} values");
             return Err(self.error_with_help(
                 range,
                 &message,
@@ -493,7 +493,7 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
     };
 
     let problem = DocumentError::general(message)
-        .help("YAML text in UTF-8 is wanted; is this a binary file?")
+        .help("expected YAML text in UTF-8; is this a binary file?")
         .at(ByteRange::at(at).locate(&source(text)));
     // Only the text before the fault is shown, because the rest may be binary data.
     Err(DocumentErrors::one(source(&text[..at]), problem))

@@ -171,13 +171,13 @@ fn misplaced_tab(text: &str, at: usize, why: &str) -> Option<SyntaxMistake> {
     };
 
     let help = if is_indentation(tab) {
-        "indent with blanks, two for each level"
+        "indent with spaces, two for each level"
     } else {
-        "write a blank instead"
+        "write a space instead"
     };
     Some(SyntaxMistake::new(
         ByteRange::at(tab),
-        "a tab stands where YAML takes only blanks",
+        "YAML allows only spaces here, not a tab",
         help,
     ))
 }
@@ -244,7 +244,7 @@ fn unquoted_colon(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     if !ends_a_name || !is_in_value || value.starts_with(['[', '{']) {
         return None;
     }
-    let message = "text that has a `:` before a blank needs quotes";
+    let message = "text that has a `:` before a space needs quotes";
     Some(SyntaxMistake::new(
         ByteRange::at(at),
         message,
@@ -262,7 +262,7 @@ fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMista
     } else if why.contains("unknown escape") {
         let help = "write `\\\\` for a backslash, or put the text in single quotes";
         (
-            "a `\\` in this text begins no special character that is known, such as `\\n`",
+            "a `\\` in this text does not begin a known escape, such as `\\n`",
             help.to_owned(),
         )
     } else if why.contains("quoted scalar") {
@@ -280,7 +280,7 @@ fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMista
 /// Recognises a missing blank, as in `seed:1` or `-say: hello`.
 fn missing_blank(text: &str, line: SourceLine<'_>, why: &str) -> Option<SyntaxMistake> {
     let missing = |at: usize, sign: char, written: String| {
-        let message = format!("a blank is missing after this `{sign}`");
+        let message = format!("a space is missing after this `{sign}`");
         Some(SyntaxMistake::new(
             ByteRange::at(at),
             message,
@@ -316,8 +316,8 @@ fn bad_structure(text: &str, line: SourceLine<'_>, at: usize, why: &str) -> Opti
     let here =
         |message: &str, help: &str| Some(SyntaxMistake::new(ByteRange::at(at), message, help));
     if why.contains("mapping values") && line.above(text).is_some() {
-        let message = "this stands deeper than the setting above, which has its value already";
-        let help = "begin it in the column of the setting above; if it is more of a text, put all of that in quotes";
+        let message = "this is indented under a setting that already has a value";
+        let help = "begin it in the column of the setting above; if it continues a text, put the whole text in quotes";
         Some(SyntaxMistake::new(
             ByteRange {
                 start: begins,

@@ -152,7 +152,7 @@ fn unsupported_yaml_is_refused_with_its_position() {
     assert_eq!(refused(": x\n"), "1:1 a key is missing before this `:`");
     assert_eq!(
         refused("a: b: c\n"),
-        "1:5 text that has a `:` before a blank needs quotes"
+        "1:5 text that has a `:` before a space needs quotes"
     );
     assert_eq!(
         refused("a: \0\n"),
@@ -205,12 +205,12 @@ fn billion_laughs() -> String {
 fn an_alias_bomb_is_refused_before_it_unfolds() {
     assert_eq!(
         refused(billion_laughs()),
-        "7:15 this file unfolds into more than 100000 values"
+        "7:15 this file expands to more than 100000 values"
     );
     let many = format!("[{}]", "1,".repeat(MAX_VALUES));
     assert_eq!(
         refused(many),
-        "1:200000 this file unfolds into more than 100000 values"
+        "1:200000 this file expands to more than 100000 values"
     );
 }
 
@@ -226,10 +226,7 @@ fn a_text_beyond_the_limit_is_refused_unread() {
 #[test]
 fn a_mistake_in_a_large_text_is_reported_quickly() {
     let far = format!("a: b\n{}  c: d\n", "\n".repeat(MAX_BYTES - 20));
-    assert!(
-        refused(far)
-            .ends_with("this stands deeper than the setting above, which has its value already")
-    );
+    assert!(refused(far).ends_with("this is indented under a setting that already has a value"));
     let mut unused_anchors = "[".to_owned();
     for anchor in 1..MAX_VALUES {
         write!(unused_anchors, "&{anchor} x,").unwrap();

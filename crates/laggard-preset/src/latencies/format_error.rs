@@ -16,10 +16,10 @@ pub enum FormatError {
     #[error("line {0} lacks a number of 0 or more")]
     InvalidNumber(usize),
     /// The count of a bucket is negative or not finite.
-    #[error("a count is negative or no number")]
+    #[error("a count is negative or not a number")]
     InvalidCount,
     /// The edges of a bucket do not form a range of latencies.
-    #[error("a latency is negative, out of order or no number")]
+    #[error("a latency is negative, out of order or not a number")]
     InvalidLatency,
     /// A table of quantiles lacks the minimum or the maximum.
     #[error("its quantiles do not reach from the minimum to the maximum")]
@@ -36,19 +36,19 @@ pub enum FormatError {
     #[error("the histogram in line {0} is damaged")]
     DamagedHistogram(usize),
     /// An `HdrHistogram` log exceeds the limits on decompressed data at this line.
-    #[error("it unpacks to too much; take the lines before line {0}")]
+    #[error("it is too large when unpacked; use the lines before line {0}")]
     LogTooLarge(usize),
     /// An OpenTelemetry file is not a single JSON document. Holds the message of the JSON parser.
-    #[error("one export is wanted: {0}")]
+    #[error("expected one export: {0}")]
     InvalidExport(String),
     /// The response to a Prometheus query is not JSON. Holds the message of the JSON parser.
     #[error("{0}")]
     InvalidJson(String),
     /// The response to a Prometheus query is not an instant vector.
-    #[error("its result is no vector; ask /api/v1/query for one instant")]
+    #[error("its result is not a vector; ask /api/v1/query for one instant")]
     NotAVector,
     /// This line of Prometheus text cannot be parsed as a bucket.
-    #[error("line {0} is no bucket")]
+    #[error("line {0} is not a bucket")]
     InvalidBucket(usize),
     /// A bucket of the native histogram with this name lacks an edge or its count.
     #[error("a bucket of {} lacks a number", quoted(.0))]

@@ -227,7 +227,7 @@ impl MeasuredFile {
         // Only regular files are opened, because a pipe or a device might never end.
         let file_path = Path::new(".").join(folder).join(&name);
         let opened = if file_path.exists() && !file_path.is_file() {
-            Err(LatencyError::Unreadable("it is no regular file".into()))
+            Err(LatencyError::Unreadable("it is not a regular file".into()))
         } else {
             Measurement::open(&file_path, unit, option("series").as_deref())
         };

@@ -92,7 +92,7 @@ impl ProtocolConfig for LeaderlessConfig {
             .and_then(|config| resolver.anti_entropy(config, &at.key("anti_entropy")));
         resolver.settings.propagation = self.replicate;
         if self.replicate == WritePropagation::Gossip && anti_entropy.is_none() {
-            let message = "nothing would carry a write on: gossip needs anti-entropy";
+            let message = "writes would never spread, because gossip needs anti-entropy";
             resolver.add_error(
                 &at.key("replicate"),
                 message,
@@ -147,7 +147,7 @@ pub(super) fn mitigations(
         changes.push(in_section("read_repair=blocking", "read repair"));
     }
     if policy.hints.is_none() {
-        let description = "hinted handoff (looked after every second)";
+        let description = "hinted handoff (retried every second)";
         changes.push(in_section("hints={replay_every: 1s}", description));
     }
     if settings.anti_entropy.is_none() {
@@ -158,7 +158,7 @@ pub(super) fn mitigations(
         changes.push(in_section("sloppy=false", "strict quorums"));
     }
     if policy.tombstones.is_some() {
-        let description = "a grace for tombstones of ten days";
+        let description = "keeping tombstones for ten days";
         changes.push(in_section("tombstones.gc_grace=10d", description));
     }
     if usize::from(settings.copies) < replicas && settings.per_zone.is_empty() {
@@ -167,7 +167,7 @@ pub(super) fn mitigations(
     }
     if let Some(every) = needed_repair_interval(settings, policy) {
         let setting = format!("anti_entropy={{every: {}ms}}", every.0 / 1_000_000);
-        let description = format!("a repair within the grace of tombstones, every {every}");
+        let description = format!("a repair before tombstones expire, every {every}");
         changes.push(in_section(&setting, &description));
     }
     changes
@@ -210,7 +210,7 @@ impl LeaderlessConfig {
             let help = "write `asks: exactly` beside it, or leave it out";
             resolver.add_error(
                 &at.key("speculative"),
-                "a read that asks all has nobody more to ask",
+                "a read that asks all replicas has no other one to ask",
                 help,
             );
         }

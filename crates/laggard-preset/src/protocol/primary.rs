@@ -317,7 +317,7 @@ impl MonitorConfig {
             let help = format!("write a number from 1 to {}", nodes.len());
             resolver.add_error(
                 &at.key("quorum"),
-                "a quorum of 0 finds everybody down",
+                "with a quorum of 0, every replica counts as down",
                 help,
             );
         }
@@ -337,18 +337,14 @@ impl MonitorConfig {
 fn monitor_nodes(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<NodeId> {
     let mut nodes: Vec<NodeId> = Vec::new();
     if names.is_empty() {
-        resolver.add_error(
-            at,
-            "nobody watches",
-            "name the replicas beside which a monitor stands",
-        );
+        resolver.add_error(at, "nobody watches", "name the replicas that run a monitor");
     }
     for (index, name) in names.iter().enumerate() {
         let at = at.index(index);
         let node = resolver.node(name, &at);
         if nodes.contains(&node) {
-            let message = format!("a monitor stands at {} already", quoted(name));
-            resolver.add_error(&at, message, "name each place once");
+            let message = format!("{} already has a monitor", quoted(name));
+            resolver.add_error(&at, message, "name each replica once");
         } else {
             nodes.push(node);
         }

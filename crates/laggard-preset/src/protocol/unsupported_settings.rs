@@ -57,7 +57,7 @@ impl PresetResolver<'_> {
         }
         if self.settings.regions().is_some() {
             let help = "remove the step: crash the leader, and its region elects another";
-            self.add_error(at, "each region elects its leader by majority itself", help);
+            self.add_error(at, "each region elects its own leader by majority", help);
         }
         Command::Promote(self.node(name, at), how)
     }
@@ -70,7 +70,7 @@ impl PresetResolver<'_> {
         at: PathRef,
     ) -> CausalContext {
         if !self.settings.protocol.has_conditional_writes() {
-            let message = "a conditional write needs a primary that judges it";
+            let message = "a conditional write needs a primary to check it";
             let help = "replicate by `primary` or `multi_region`: lightweight transactions are not modelled";
             self.add_error(at, message, help);
         }
@@ -121,7 +121,7 @@ impl PresetResolver<'_> {
             }
             SettingChange::AntiEntropy(_) if has_primary => {
                 let help = "replicas follow their primary: remove it";
-                self.add_error(at, "under a primary nothing is left to compare", help);
+                self.add_error(at, "under a primary there is no anti-entropy", help);
             }
             SettingChange::Apply { .. }
             | SettingChange::StandbyNames(_)
@@ -132,7 +132,7 @@ impl PresetResolver<'_> {
             SettingChange::Protocol(_) if setting.needs_a_primary() => self.require_primary(at),
             SettingChange::Protocol(_) if has_primary => {
                 let help = "remove it: one primary orders the writes, and its replicas follow";
-                self.add_error(at, "only replicas that are equals have this setting", help);
+                self.add_error(at, "only leaderless clusters have this setting", help);
             }
             _ => {}
         }

@@ -375,7 +375,7 @@ error: the control character U+0000 is not allowed
 1 | title: T
   |         ^
   |
-  = help: YAML text in UTF-8 is wanted; is this a binary file?
+  = help: expected YAML text in UTF-8; is this a binary file?
 
 error: the control character U+0000 is not allowed
  --> test.yaml:1:1
@@ -383,7 +383,7 @@ error: the control character U+0000 is not allowed
 1 |
   | ^
   |
-  = help: YAML text in UTF-8 is wanted; is this a binary file?
+  = help: expected YAML text in UTF-8; is this a binary file?
 
 error: a `,` or a closing bracket is missing before this
  --> test.yaml:2:1
@@ -399,7 +399,7 @@ error: a second document begins here
 2 | ---
   | ^^^
   |
-  = help: one document is wanted: remove this line, or put the rest into a file of its own
+  = help: a file holds one document: remove this line, or put the rest into a file of its own
 "
     );
 }
@@ -427,7 +427,7 @@ fn a_bomb_is_refused_at_once() {
     let large = " ".repeat(100_000_000);
     assert_eq!(
         [yaml, deep, large].map(|yaml| check(&yaml)).join("\n"),
-        r"error: this file unfolds into more than 100000 values
+        r"error: this file expands to more than 100000 values
  --> test.yaml:8:15
   |
 8 | a6: &a6 [*a5, *a5, *a5, *a5, *a5, *a5, *a5, *a5, *a5]
@@ -475,7 +475,7 @@ error: there is no file `DIR/nothing-like-it`
 
 error: `DIR/.` is a directory
  |
- = help: a file is wanted, such as `split-brain.yaml`
+ = help: expected a file, such as `split-brain.yaml`
 
 error: `DIR/huge.yaml` is too large
  |

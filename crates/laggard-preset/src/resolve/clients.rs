@@ -119,7 +119,7 @@ impl PresetResolver<'_> {
             (Some(SessionMechanism::Quorum), _) => {
                 for (index, guarantee) in client.guarantees.iter().enumerate() {
                     if !guarantee.is_read_guarantee() {
-                        let message = "a quorum puts nothing in order between keys";
+                        let message = "a quorum does not order writes to different keys";
                         self.add_error(
                             &at.key("guarantees").index(index),
                             message,
@@ -128,7 +128,7 @@ impl PresetResolver<'_> {
                     }
                 }
                 if level.is_some() {
-                    let message = "the client has a level of its own, which is no quorum by itself";
+                    let message = "the client has a level of its own, which is not a quorum";
                     self.add_error(
                         &at.key("by"),
                         message,
@@ -176,9 +176,9 @@ impl PresetResolver<'_> {
         }
         let gap = SimDuration(rate.per / rate.events);
         if gap < MIN_INTERVAL {
-            self.add_error(at, "this rate is too high", "100000/s is the most");
+            self.add_error(at, "this rate is too high", "the maximum is 100000/s");
         } else if gap > MAX_SPAN {
-            self.add_error(at, "this rate is too low", "1/3650d is the least");
+            self.add_error(at, "this rate is too low", "the minimum is 1/3650d");
         } else {
             return gap;
         }

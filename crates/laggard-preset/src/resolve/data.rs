@@ -122,7 +122,7 @@ impl PresetResolver<'_> {
         {
             return amount;
         }
-        self.add_error(at, "that is too much to count", "1000000000 is the most");
+        self.add_error(at, "this amount is too large", "the maximum is 1000000000");
         1
     }
 
@@ -173,10 +173,10 @@ impl PresetResolver<'_> {
                     "make it a `counter`".to_owned(),
                 ),
                 (_, CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)) => {
-                    ("is no counter", make_it("counter: 0"))
+                    ("is not a counter", make_it("counter: 0"))
                 }
                 (_, CrdtUpdate::Add(_) | CrdtUpdate::Remove(_)) => {
-                    ("is no set", make_it("set: []"))
+                    ("is not a set", make_it("set: []"))
                 }
             };
             self.add_error(

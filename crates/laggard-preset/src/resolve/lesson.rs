@@ -33,7 +33,7 @@ impl PresetResolver<'_> {
         );
         for (index, name) in lesson.terms.iter().enumerate() {
             if !TERMS.iter().any(|term| term.name == name) {
-                let message = format!("help has no word {}", quoted(name));
+                let message = format!("the glossary has no term {}", quoted(name));
                 let error = self
                     .report
                     .add_at_value(&at.key("terms").index(index), message);
@@ -78,7 +78,7 @@ impl PresetResolver<'_> {
             let letters = text.trim().chars().count();
             if letters > MAX_LETTERS {
                 let message = format!(
-                    "this sentence has {letters} letters, and the back row reads two lines"
+                    "this sentence has {letters} characters, which do not fit the two lines of a caption"
                 );
                 let help = format!("say it in {MAX_LETTERS}, or in two sentences");
                 self.add_error(&step_at.key("say"), message, help);
@@ -95,7 +95,7 @@ impl PresetResolver<'_> {
                 "{} of {said} sentences claim nothing that the run could judge",
                 asides.len()
             );
-            let help = "say beside it what must be true then, such as `claim: {read: last, stale: true}`; one in five may \
+            let help = "add a claim about what must be true then, such as `claim: {read: last, stale: true}`; one in five may \
                         go without";
             self.add_error(&script.index(*index).key("say"), message, help);
         }

@@ -36,7 +36,7 @@ impl PresetResolver<'_> {
         let known = command_actions();
         for (index, name) in actions.iter().enumerate() {
             if !known.contains(&name.as_str()) {
-                let message = format!("{} is no action", quoted(name));
+                let message = format!("{} is not an action", quoted(name));
                 let error = self
                     .report
                     .add_at_value(&at.key("actions").index(index), message);
@@ -85,7 +85,7 @@ impl PresetResolver<'_> {
         self.check_max(play.cures.len(), MAX_CURES, "cures", &at.key("cures"));
         if preset.script.is_empty() {
             let help = "write under `script` what clients do if the player does nothing";
-            self.add_error(&at, "this level has no story", help);
+            self.add_error(&at, "this level has no script", help);
         }
         if preset.workload.is_some() {
             let help = "write each operation as a step of the `script`";

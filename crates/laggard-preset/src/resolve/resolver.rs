@@ -150,7 +150,7 @@ impl PresetResolver<'_> {
             self.add_error(
                 at,
                 format!("{} has left by then", quoted(name)),
-                "let it `join` again before",
+                "let it `join` again first",
             );
         }
         client
@@ -261,7 +261,7 @@ impl PresetResolver<'_> {
     pub(super) fn check_max(&mut self, count: usize, max: usize, what: &str, at: PathRef) {
         if count > max {
             let message = format!("{} {what} are too many", group_digits(count));
-            self.add_error(at, message, format!("{} are the most", group_digits(max)));
+            self.add_error(at, message, format!("the maximum is {}", group_digits(max)));
         }
     }
 
@@ -358,7 +358,7 @@ impl PresetResolver<'_> {
             self.add_error(
                 at,
                 format!("`{written}` is too far"),
-                "3650d either way is the furthest",
+                "the limit is 3650d in either direction",
             );
             return 0;
         }

@@ -306,7 +306,11 @@ impl PresetResolver<'_> {
         if offset.unsigned_abs() > MAX_SPAN.0 {
             *offset = 0;
             let message = "the clock ends up too far off";
-            self.add_error(&at.key("by"), message, "3650d either way is the furthest");
+            self.add_error(
+                &at.key("by"),
+                message,
+                "the limit is 3650d in either direction",
+            );
         }
         Command::Skew {
             node,

@@ -50,7 +50,7 @@ impl PresetResolver<'_> {
                 self.add_error(
                     &at.key("latency_percent"),
                     "that is too slow to watch",
-                    "10000 is the most",
+                    "the maximum is 10000",
                 );
             }
             let percent = u32::try_from(percent.min(MAX_LATENCY_PERCENT)).unwrap_or(100);
@@ -72,7 +72,7 @@ impl PresetResolver<'_> {
                     "levels depend on it: keep the form that the cluster's `replication` has";
                 self.add_error(
                     &at,
-                    "N is either one number or one for each zone, for good",
+                    "N cannot change between one number and a number for each zone",
                     help,
                 );
             }
@@ -228,13 +228,17 @@ impl PresetResolver<'_> {
         let replicas_in_zones: usize = zones.values().map(Vec::len).sum();
         if replicas_in_zones < self.replicas.list().len() {
             let help = "give each replica its zone: `{name: ams, zone: eu}`";
-            self.add_error(at, "N for each zone, and some replica stands in none", help);
+            self.add_error(
+                at,
+                "N is given for each zone, but some replica has no zone",
+                help,
+            );
         }
         for name in written
             .keys()
             .filter(|name| !zones.contains_key(name.as_str()))
         {
-            let message = format!("no replica stands in zone {}", quoted(name));
+            let message = format!("no replica is in zone {}", quoted(name));
             let valid = zones.keys().map(|zone| &**zone);
             self.report.add_at_value(&at.key(name), message).help = suggestion(name, valid);
         }
@@ -304,7 +308,7 @@ impl PresetResolver<'_> {
             let help = "write `one`, or give `any` to single writes";
             (message.to_owned(), help.to_owned())
         } else if level.needs_zones() && self.settings.per_zone.is_empty() {
-            let message = format!("{level} speaks of zones, and N = {copies} does not");
+            let message = format!("{level} refers to zones, and N = {copies} does not");
             let help = "give N for each zone: `n: {eu: 3, us: 3}`";
             (message, help.to_owned())
         } else if required > copies {

@@ -183,8 +183,8 @@ impl SettingLocation {
             };
         }
         match &self.path[..] {
-            [] => format!("it stands at the top of the file, not indented: `{example}`"),
-            [PathSegment::Index(_), ..] => format!("it belongs into a list: `{example}`"),
+            [] => format!("it belongs at the top level of the file, not indented: `{example}`"),
+            [PathSegment::Index(_), ..] => format!("it belongs in a list: `{example}`"),
             [PathSegment::Key(key), ..] => format!("it belongs under `{key}`: `{example}`"),
         }
     }

@@ -190,7 +190,7 @@ impl AnomalyNote {
                 };
                 let text = if *may_have_happened {
                     sentence!(
-                        "{node} could not tell {client} that it had written {key}, which may have happened: {why}"
+                        "{node} could not confirm the write of {key} to {client}, but it may have happened: {why}"
                     )
                 } else {
                     sentence!("{node} did not {verb} {key} for {client}: {why}")
@@ -259,7 +259,7 @@ impl WriteOrigin {
             },
             None => Evidence {
                 at: RunPosition::default(),
-                text: sentence!("{write} was there from the beginning{ending}"),
+                text: sentence!("{write} was the initial value{ending}"),
             },
         }
     }
@@ -307,7 +307,7 @@ pub(super) fn broken_read_text(
         values.join(", ")
     };
     if guarantee == SessionGuarantee::ReadYourWrites {
-        sentence!("{client} read {key} = {found}, which misses {client}'s own write")
+        sentence!("{client} read {key} = {found}, which misses a write that {client} had made")
     } else {
         sentence!("{client} read {key} = {found}, older than what {client} read before")
     }
@@ -362,23 +362,23 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::NotPrimary { primary: None } => "it knows of no primary".into(),
         Outcome::ReadOnly { .. } => "the primary is read-only".into(),
         Outcome::Unavailable { required, alive } => {
-            sentence!("{required} replicas must answer, {alive} are believed up").into()
+            sentence!("{required} replicas must answer, and it counts {alive} as up").into()
         }
         Outcome::NoReplicas { good, required } => {
-            sentence!("{good} of {required} replicas that it needs are good").into()
+            sentence!("it has only {good} of the {required} good replicas that it needs").into()
         }
         Outcome::Throttled { .. } => "another region is as far behind as the bound allows".into(),
         Outcome::CoordinatorDown => "it is down".into(),
         Outcome::NotFresh(guarantee) => sentence!(
-            "it may not, by the client's {}",
+            "that would break the client's {}",
             guarantee.name().replace('_', " ")
         )
         .into(),
         Outcome::TimedOut { received, required } => {
-            sentence!("in time {received} of {required} answered").into()
+            sentence!("only {received} of {required} replicas answered in time").into()
         }
-        Outcome::CoordinatorCrashed => "it went down on the way".into(),
-        Outcome::Disconnected => "it takes the writes no more".into(),
+        Outcome::CoordinatorCrashed => "it crashed before it answered".into(),
+        Outcome::Disconnected => "it no longer accepts writes".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),
         Outcome::PrimaryUnreachable => "it has lost its primary".into(),
         Outcome::Sql(SqlError::StartingUp) => "it is starting up".into(),

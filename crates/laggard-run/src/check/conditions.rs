@@ -82,7 +82,7 @@ impl<'a> ConditionJudge<'a> {
         match condition {
             Condition::Settled => claim(
                 self.simulation.settled(),
-                format_args!("something is still on its way that changes data"),
+                format_args!("a message that changes data is still in flight"),
             ),
             Condition::Converged { within } => self.judge_converged(*within),
             Condition::Diverged => claim(
@@ -172,7 +172,7 @@ impl<'a> ConditionJudge<'a> {
         let is_other = self.simulation.primaries().all(|primary| primary != node);
         let other = || {
             format!(
-                "{} does not take itself for the primary",
+                "{} does not act as the primary",
                 self.simulation.names().node(node)
             )
         };
@@ -254,8 +254,11 @@ impl<'a> ConditionJudge<'a> {
                     .as_ref()
                     .map_or(0, |staleness| staleness.versions);
                 let at = self.simulation.position();
-                let other =
-                    || format!("the last read was {behind} versions behind, expected {wanted}");
+                let other = || {
+                    format!(
+                        "versions by which the last read was behind: {behind}, expected {wanted}"
+                    )
+                };
                 self.verdict((!wanted.contains(behind)).then_some(&other), at)
             }
         }

@@ -169,7 +169,7 @@ impl Ledger {
             .sum();
         let verdict = self.guarantee(guarantee, None);
         let says = match &verdict {
-            Verdict::Holds => sentence!("held, put to the test {}", times(tests)),
+            Verdict::Holds => sentence!("held, tested {}", times(tests)),
             Verdict::Unknown(why) => why.replace('_', " "),
             Verdict::Violated(_) => {
                 let broken = clients().filter_map(|client| {
@@ -220,8 +220,7 @@ impl Ledger {
             let at = seen.at.at;
             let writes = pluralize(seen.k - 1, "write");
             let says = sentence!(
-                "k ≥ {k}: a read at {at} missed {writes} that had begun after what it returned was acknowledged, and \
-                 were over before it began{skipped}"
+                "k ≥ {k}: a read at {at} missed {writes} that began after the returned write was acknowledged, and ended before the read began{skipped}"
             );
             let first_anomaly = self.anomalies().first_in_step(seen.at.step, key);
             PropertyVerdict {
@@ -288,11 +287,11 @@ impl Ledger {
         let says = match self.anomalies().of(AnomalyKind::SplitBrain) {
             Some(anomalies) => {
                 sentence!(
-                    "two members took writes as primary at once, {}",
+                    "two members accepted writes as primary at once, {}",
                     times(anomalies.count)
                 )
             }
-            None => "no two members took writes as primary at once".into(),
+            None => "no two members accepted writes as primary at once".into(),
         };
         let nothing = (self.tally.writes == 0).then_some(NO_WRITE);
         judged(VerdictSubject::SplitBrain, nothing, first, says)
@@ -316,10 +315,10 @@ impl Ledger {
         if let Some(end) = convergence_blocker(simulation) {
             PropertyVerdict::unknown(subject, sentence!("{says}: open until {end}"))
         } else if simulation.settled() {
-            let says = sentence!("{says}, and nothing is on its way");
+            let says = sentence!("{says}, and nothing is in flight");
             PropertyVerdict::violated(subject, says, simulation.position())
         } else {
-            PropertyVerdict::unknown(subject, sentence!("{says} as yet"))
+            PropertyVerdict::unknown(subject, sentence!("{says} so far"))
         }
     }
 
@@ -344,7 +343,7 @@ pub fn convergence_blocker(simulation: &Simulation) -> Option<String> {
     Some(match simulation.convergence_blocker()? {
         ConvergenceBlocker::Partition => "every partition is healed".into(),
         ConvergenceBlocker::AbsentReplica(absent) => sentence!("{} is back", node(absent)),
-        ConvergenceBlocker::Clients => "clients have done".into(),
+        ConvergenceBlocker::Clients => "the clients have finished".into(),
     })
 }
 

@@ -64,7 +64,7 @@ impl Evidence {
     pub(super) fn of_initial(value: &str) -> Self {
         Self {
             at: RunPosition::default(),
-            text: sentence!("{value} was there from the beginning"),
+            text: sentence!("{value} was the initial value"),
         }
     }
 }
@@ -135,10 +135,12 @@ impl LossReason {
     pub(super) fn description(self) -> &'static str {
         match self {
             Self::Concurrent => "concurrent, last write wins",
-            Self::ClockSkew => "later, but with an earlier stamp",
-            Self::EqualStamps => "equal stamps: the value with the larger bytes wins",
-            Self::DeleteWins => "equal stamps: a delete beats a value",
-            Self::Rewritten => "its client wrote again, which the replicas could not tell",
+            Self::ClockSkew => "later, but with an earlier timestamp",
+            Self::EqualStamps => "equal timestamps, so the larger value wins",
+            Self::DeleteWins => "equal timestamps, so the delete wins",
+            Self::Rewritten => {
+                "its client wrote again, and the replicas saw no order between the two"
+            }
             Self::RolledBack => "rolled back to follow the primary",
             Self::TombstonePurged => "its tombstone was forgotten",
             Self::StorageLost => "the replicas that kept it lost their disk or their memory",

@@ -147,11 +147,11 @@ pub enum LevelUsage {
 pub enum LevelError {
     #[error("{asked} replicas cannot answer where each key has {copies}")]
     TooHigh { asked: u16, copies: u16 },
-    #[error("{0} speaks of zones: N must be given for each zone")]
+    #[error("{0} refers to zones, so N must be given for each zone")]
     NeedsZones(ConsistencyLevel),
     #[error("ANY is for writes only: a hint cannot be read")]
     AnyRead,
-    #[error("{0} is no level of this protocol")]
+    #[error("{0} is not a level of this protocol")]
     NoSuchLevel(ReadConsistency),
     #[error("a read here may ask for a level no stronger than {0}")]
     StrongerThanAccount(ReadConsistency),

@@ -186,7 +186,7 @@ impl Simulation {
     /// An error if the simulation cannot track knowledge, with the reason.
     pub fn check_knowledge_tracking(&self) -> Result<(), &'static str> {
         if !self.settings.protocol.has_no_leader() {
-            Err("replicas that follow a log learn positions in it, not what others hold")
+            Err("replicas that follow a log know only positions in it, not what the others hold")
         } else if self.nodes.len() > MAX_TRACKED_REPLICAS {
             Err("there are too many replicas to track what each knows of the others")
         } else {

@@ -23,7 +23,7 @@ impl UnitError {
 
     /// More than the simulation can hold, or more than all.
     pub(super) fn too_large(text: &str, most: &str) -> Self {
-        Self::new(text, format!("is too large: {most} is the most"), None)
+        Self::new(text, format!("is too large: the maximum is {most}"), None)
     }
 
     /// The next thing to try.

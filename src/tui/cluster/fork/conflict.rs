@@ -234,7 +234,7 @@ impl<'a> Conflict<'a> {
         let loser = &self.loser.version;
         if winner.stamp == loser.stamp {
             let rule = if winner.value == loser.value {
-                "; the stamps are equal"
+                "; equal timestamps"
             } else if winner.value.is_tombstone() {
                 "; at equal stamps a delete wins"
             } else {
@@ -251,7 +251,7 @@ impl<'a> Conflict<'a> {
         if self.is_sequence() {
             reasons.push(", but stamped earlier".to_owned());
         } else {
-            reasons.push("; the later stamp wins".to_owned());
+            reasons.push("; later timestamp wins".to_owned());
         }
         reasons
     }

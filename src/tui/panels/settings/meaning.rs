@@ -37,7 +37,7 @@ pub(super) fn sentences(
     let story = if snapshot.scenario.script.is_empty() {
         ""
     } else {
-        " and without the story"
+        " and without the script"
     };
     let action = format!("Enter restarts the run with {}{story}.", pending.describe());
     let consequence = match pending {

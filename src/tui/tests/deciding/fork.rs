@@ -42,7 +42,7 @@ fn the_later_stamp_wins() {
         &[
             "            ╭─►  green v2    stamped 2.0 s   [oslo 0, lima 1, tokyo 0]   LOST",
             "            │",
-            " blue v1  ──┤    neither saw the other; the later stamp wins",
+            " blue v1  ──┤    neither saw the other; later timestamp wins",
             "            │",
             "            ╰─►  red v3      stamped 2.5 s   [oslo 0, lima 0, tokyo 1]   kept",
         ],

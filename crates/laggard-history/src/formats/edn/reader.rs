@@ -76,7 +76,7 @@ impl<'a> EdnReader<'a> {
         self.depth += 1;
         if self.depth > MAX_NESTING {
             let message = format!("brackets nest more than {MAX_NESTING} deep here");
-            let help = "no value of a history is that deep: is the file what it should be?";
+            let help = "no value of a history is that deep; is this the right file?";
             return Err(self.cursor.position.error(message, help));
         }
         self.skip()?;
@@ -89,7 +89,7 @@ impl<'a> EdnReader<'a> {
         match self.cursor.peek() {
             None => Err(position.error(
                 "the file ends inside a form",
-                "the file is cut: get the rest",
+                "the file is truncated: get the rest",
             )),
             Some('"') => self.string(position).map(HistoryValue::Text),
             Some('[') => self.members(']', position).map(HistoryValue::List),
@@ -121,7 +121,7 @@ impl<'a> EdnReader<'a> {
             }
             if self.cursor.is_at_end() {
                 let message = format!("the file ends before the `{close}` of what begins here");
-                return Err(position.error(message, "the file is cut: get the rest"));
+                return Err(position.error(message, "the file is truncated: get the rest"));
             }
             members.push(self.form()?);
         }
@@ -153,7 +153,7 @@ impl<'a> EdnReader<'a> {
                 let tag = self.token_text().to_owned();
                 Ok(HistoryValue::Tagged(tag, Box::new(self.form()?)))
             }
-            _ => Err(position.error("nothing that EDN knows follows this `#`", "a set is #{1 2}")),
+            _ => Err(position.error("this `#` is not followed by valid EDN", "a set is #{1 2}")),
         }
     }
 
@@ -179,7 +179,7 @@ impl<'a> EdnReader<'a> {
             "false" => Ok(HistoryValue::Bool(false)),
             "" => {
                 let c = self.cursor.peek().map(String::from).unwrap_or_default();
-                let message = format!("{} begins nothing that EDN knows", quoted(&c));
+                let message = format!("{} does not begin a valid EDN value", quoted(&c));
                 Err(position.error(message, "is the file text?"))
             }
             _ if unsigned.starts_with(|c: char| c.is_ascii_digit()) => {
@@ -197,7 +197,9 @@ impl<'a> EdnReader<'a> {
             match self.bump() {
                 None => {
                     let message = "the file ends inside the text that begins here";
-                    return Err(position.error(message, "the file is cut, or a quote is missing"));
+                    return Err(
+                        position.error(message, "the file is truncated, or a quote is missing")
+                    );
                 }
                 Some('"') => return Ok(text),
                 Some('\\') => text.push(self.escaped(escape)?),
@@ -225,7 +227,7 @@ impl<'a> EdnReader<'a> {
             _ => {}
         }
         let help = r#"a text has \n, \t, \r, \", \\ and \u0041"#;
-        Err(position.error("this escape is none that EDN knows", help))
+        Err(position.error("this is not a valid escape in EDN", help))
     }
 }
 
@@ -241,7 +243,7 @@ fn number(token: &str, unsigned: &str, position: LineColumn) -> ParseResult<Hist
             "this number has more than {MAX_DIGITS} digits: {}",
             quoted(token)
         );
-        return Err(position.error(message, "a longer one can stand as a text, in quotes"));
+        return Err(position.error(message, "put a longer one in quotes, as text"));
     }
     let digits = unsigned.strip_suffix('N').unwrap_or(unsigned);
     if digits.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -263,9 +265,9 @@ fn number(token: &str, unsigned: &str, position: LineColumn) -> ParseResult<Hist
             token.trim_start_matches('+').to_owned(),
         ));
     }
-    let message = format!("{} is no number", quoted(token));
+    let message = format!("{} is not a number", quoted(token));
     Err(position.error(
         message,
-        "a name does not begin with a digit; a text stands in quotes",
+        "a name cannot begin with a digit, and text needs quotes",
     ))
 }

@@ -248,8 +248,7 @@ impl CombinedHistory {
             _ => [
                 contradiction_text(&object.operations[culprit]),
                 format!(
-                    "These {} operations have no order in which each process does its own one after the other, even \
-                     if all others happened at any time or never.",
+                    "These {} operations have no order that keeps each process's own order, even if all others happened at any time or never.",
                     operations.len()
                 ),
             ],

@@ -37,7 +37,7 @@ fn the_client_that_is_called_you_has_no_apostrophe() {
 #[test]
 fn a_list_of_changes_counts_those_that_do_not_fit() {
     let repair = PresetChange::new("a=b", "read repair");
-    let hints = PresetChange::new("c=d", "hinted handoff (looked after every second)");
+    let hints = PresetChange::new("c=d", "hinted handoff (retried every second)");
     let list = |width| change_list("No help", &[&repair, &hints], width);
     assert_eq!(list(78), "No help: read repair, hinted handoff");
     assert_eq!(list(32), "No help: read repair and 1 more");

@@ -271,7 +271,7 @@ fn listed_regions(
             let node = resolver.node(replica, &at);
             if is_in_any(&listed, node) || nodes.contains(&node) {
                 let message = format!("{} is in a region already", quoted(replica));
-                resolver.add_error(&at, message, "a replica stands in one region only");
+                resolver.add_error(&at, message, "a replica can be in only one region");
             } else {
                 nodes.push(node);
             }

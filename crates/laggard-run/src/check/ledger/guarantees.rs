@@ -332,7 +332,7 @@ impl Ledger {
 
         let names = simulation.names();
         let text = format!(
-            "{} was shown {} at {}, which {} had written before {}",
+            "{} saw {} at {}, which {} had written before {}",
             names.client(request.client),
             names.write(&earlier.version),
             names.node(node),
@@ -477,7 +477,7 @@ impl Ledger {
         let node = names.node(node);
         let shown = names.write(shown);
         let lacked = names.write(&lacked.version);
-        let text = format!("{reader} was shown {shown} at {node}, which does not show {lacked}");
+        let text = format!("{reader} saw {shown} at {node}, which does not show {lacked}");
         self.clients[writer.index()].checks[kind.write_guarantee() as usize]
             .evidence
             .push(Evidence { at, text });

@@ -62,7 +62,7 @@ impl Ledger {
                 SessionGuarantee::MonotonicWrites | SessionGuarantee::WritesFollowReads => "write",
             };
             Verdict::Unknown(sentence!(
-                "no {what} was made that {} bears on",
+                "there was no {what} that tests {}",
                 guarantee.name()
             ))
         } else {

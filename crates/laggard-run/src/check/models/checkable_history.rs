@@ -244,8 +244,9 @@ impl<'a> CheckableHistory<'a> {
         let says = format!("held, for {}", pluralize(reads as u64, "read"));
         let mut judged = self.not_violated(VerdictSubject::Model(model), &says, given_up, reads);
         if windows > 1 && matches!(judged.verdict, Verdict::Holds) {
-            judged.says =
-                format!("not broken within any {WINDOW} operations; more are not judged together");
+            judged.says = format!(
+                "not broken within any {WINDOW} operations, which is the most that are checked together"
+            );
             judged.verdict = Verdict::Unknown(judged.says.clone());
         }
         judged
@@ -310,9 +311,11 @@ impl<'a> CheckableHistory<'a> {
             }
         }
         let order = match model {
-            ConsistencyModel::Pram => "no order of the writes, each client's as it made them,",
-            ConsistencyModel::Causal => "no order of the writes, each after what its writer knew,",
-            ConsistencyModel::Sequential => "no one order of these, each client's as it did them,",
+            ConsistencyModel::Pram => "no order of the writes that keeps each client's own order",
+            ConsistencyModel::Causal => "no order of the writes that keeps causes before effects",
+            ConsistencyModel::Sequential => {
+                "no single order of these operations that keeps each client's own order"
+            }
         };
         format!("{order} explains what {} read", readers.join(" and "))
     }
@@ -330,12 +333,14 @@ impl<'a> CheckableHistory<'a> {
         let why = if has_no_read && self.unjudged == 0 {
             NOTHING_READ.to_owned()
         } else if has_no_read {
-            format!("{NOTHING_READ} that tells: counters, sets, siblings and nothing at all do not")
+            format!(
+                "{NOTHING_READ} that can be checked: counters, sets, siblings and empty reads cannot"
+            )
         } else if given_up > 0 {
-            "the search was given up: too many operations at a time".to_owned()
+            "the search gave up, because too many operations overlap".to_owned()
         } else if self.forgotten > 0 {
             format!(
-                "nothing speaks against it; {} older operations are forgotten",
+                "no violation was found, but {} older operations are forgotten",
                 self.forgotten
             )
         } else {

@@ -107,7 +107,7 @@ impl ConsistencyChecker {
         if unseen {
             for judged in all.iter_mut().filter(|judged| is_broken(judged)) {
                 judged.says = format!(
-                    "{}: at the replicas; no client could tell by values",
+                    "{}: broken at the replicas, although no client could see it in the values",
                     judged.says
                 );
             }
@@ -149,7 +149,7 @@ impl ConsistencyChecker {
             for weaker in judged.iter_mut().filter(|judged| is_model(judged)) {
                 if matches!(weaker.verdict, Verdict::Unknown(_)) {
                     weaker.verdict = Verdict::Holds;
-                    weaker.says = "held, for every key is linearizable".into();
+                    weaker.says = "held, because every key is linearizable".into();
                 }
             }
         }
@@ -318,8 +318,7 @@ impl ConsistencyChecker {
         }
         if let Some((_, _, calls)) = keys.iter().find(|(_, k, _)| ruled_out(*k) > 0) {
             let evidence = CheckableHistory::minimal_evidence(calls, 1);
-            let says =
-                "no order of these, each between its question and its answer, explains the reads";
+            let says = "no order of these operations, each between its request and its answer, explains the reads";
             let judged = checkable.violated(VerdictSubject::Linearizable, &evidence, says.into());
             self.violations.push(judged.clone());
             return judged;

@@ -49,11 +49,11 @@ impl SqlServer {
                 .is_empty()
                 .then_some("no commit waits there"),
             Task::Vacuum | Task::VacuumTruncate | Task::PurgeLogs => {
-                (!is_primary).then_some("it is no primary")
+                (!is_primary).then_some("it is not a primary")
             }
             Task::MoveAddress => (self.role == SqlRole::Standby).then_some("promote it first"),
             Task::StopDatabase => None,
-            _ if self.role != SqlRole::Standby => Some("it is no standby"),
+            _ if self.role != SqlRole::Standby => Some("it is not a standby"),
             Task::PauseApply
                 if matches!(self.replay.state, ApplyState::Failed(_) | ApplyState::Ahead) =>
             {

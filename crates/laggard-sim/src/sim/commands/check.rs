@@ -350,7 +350,7 @@ impl Simulation {
         let policy = self
             .settings
             .sql()
-            .ok_or(CommandError::OrderRefused("it is no SQL server"))?;
+            .ok_or(CommandError::OrderRefused("it is not a SQL server"))?;
         order
             .primary
             .into_iter()

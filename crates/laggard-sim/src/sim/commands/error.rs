@@ -58,7 +58,7 @@ pub enum CommandError {
     SameReplica,
     #[error(transparent)]
     Level(#[from] LevelError),
-    #[error("replicas follow one order of writes here: this is for replicas that are equals")]
+    #[error("this is only for leaderless clusters; here the replicas follow one order of writes")]
     LeaderlessOnly,
     #[error("N is from 1 to the number of replicas")]
     InvalidReplicationFactor,
@@ -70,10 +70,10 @@ pub enum CommandError {
     ZeroPeriod,
     #[error("no replica is primary under this protocol")]
     NoPrimary,
-    #[error("each region elects its leader by majority itself")]
+    #[error("each region elects its own leader by majority")]
     LeaderElected,
     #[error(
-        "conditional writes need a leader that judges them: lightweight transactions are not modelled"
+        "conditional writes need a leader to check them; lightweight transactions are not modelled"
     )]
     NoConditionalWrites,
     #[error("that client has neither read nor written the key yet")]
@@ -88,7 +88,7 @@ pub enum CommandError {
     NoSuchSetting,
     #[error("the preset defines no workload")]
     NoWorkload,
-    #[error("that message is not on its way any more")]
+    #[error("that message is no longer in flight")]
     NoSuchMessage,
     #[error(
         "the replication connection keeps its messages in order: partition its link or slow it down"
