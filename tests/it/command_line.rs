@@ -524,7 +524,7 @@ fn a_mistake_in_a_preset_is_reported_with_its_line_and_a_hint() {
 #[test]
 fn a_common_yaml_mistake_is_reported_with_its_correction() {
     for (name, script, column, words) in [
-        ("tab", "\t- say: hi", 1, "indent with blanks"),
+        ("tab", "\t- say: hi", 1, "indent with spaces"),
         (
             "colon",
             "  - say: Alice: hello",

@@ -251,6 +251,6 @@ fn an_unknown_lesson_or_a_wrong_option_is_refused() {
     assert!(refused(&["export", "quorum", "--format", "html", "--at", "2s"]).contains("--at"));
     assert!(
         refused(&["export", "quorum", "--format", "html", "--key", "x"])
-            .contains("a page has every event")
+            .contains("a page contains every event")
     );
 }

@@ -444,7 +444,7 @@ fn the_help_states_the_budgets_and_the_exit_status() {
         "--steps",
         "256 MiB",
         "2,000,000",
-        "3 it could not be told",
+        "3 the answer is unknown",
     ] {
         assert!(help.contains(part), "the help lacks {part}");
     }

@@ -106,7 +106,7 @@ const UNASKED: [&str; 7] = [
     "reached: ",
     "not reached in time: ",
     "stopped the clock",
-    "the clock waits this once",
+    "the clock is paused for you",
     "never by itself",
     "! nothing went wrong within",
 ];

@@ -142,7 +142,7 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
         "Why did Ann read blue?",
         "oslo acknowledged  green v2  and waited for no other replica.",
         "Ann asked only lima, which still had  blue v1",
-        "2 s  ○  The copy is in flight, and will reach lima.",
+        "2 s  ○  The write is in flight, and will reach lima.",
         "Reads and writes at QUORUM",
         "each waits up to 4 s",
         "Read your writes for Ann",
@@ -152,7 +152,7 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
     let narrow = stage.text(40, 28);
     for text in [
         "Why did Ann read blue?",
-        "The copy is in flight",
+        "The write is in flight",
         "Enter compare",
         "Its price: each waits",
         "No help",

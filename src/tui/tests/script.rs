@@ -53,13 +53,13 @@ fn what_a_step_speaks_of_is_what_the_screen_shows() {
     assert_eq!(shown(&stage), "seat12a, bob at nyc");
     play_until(&mut stage, "Who sits in 12A?");
     assert_eq!(shown(&stage), "seat12a, alice at ams", "who will read");
-    play_until(&mut stage, "The second act");
+    play_until(&mut stage, "Now the same with");
     assert_eq!(
         shown(&stage),
         "seat12a, alice at ams",
         "a sentence tells of what was last"
     );
-    play_until(&mut stage, "Bob's side finds two of three");
+    play_until(&mut stage, "Bob's side has only two of the three");
     assert_eq!(shown(&stage), "seat12b, bob at nyc");
     play_until(&mut stage, "Who sits in 12B?");
     assert_eq!(shown(&stage), "seat12b, alice at ams");
@@ -159,7 +159,7 @@ fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
 #[test]
 fn both_sides_that_wrote_are_in_conflict_on_the_cards_and_in_the_events() {
     let mut stage = Stage::built_in("cart");
-    play_until(&mut stage, "Bob's cannot know");
+    play_until(&mut stage, "Bob's side has not");
     for name in ["ams", "lon", "nyc"] {
         assert_card(&mut stage, name, &["conflict"]);
     }

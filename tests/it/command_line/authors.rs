@@ -133,12 +133,12 @@ fn a_course_uses_no_word_before_the_lesson_that_introduces_it() {
     };
     let (code, text) = printed([&first, &second]);
     assert!(
-        code == Some(1) && text.contains("first: it speaks of \"quorum\" before second"),
+        code == Some(1) && text.contains("first: it uses \"quorum\" before second"),
         "{text}"
     );
     let (code, text) = printed([&second, &first]);
     assert!(
-        code == Some(1) && text.contains("second: it speaks of \"replica\" before first"),
+        code == Some(1) && text.contains("second: it uses \"replica\" before first"),
         "{text}"
     );
 }

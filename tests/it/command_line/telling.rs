@@ -70,7 +70,7 @@ fn list_finds_presets_by_what_they_do_and_by_every_word() {
             &["partiton"][..],
             "did you mean `partition`? `laggard list` shows every preset",
         ),
-        (&["xyzzy", "cart"], "no preset has to do with `xyzzy`"),
+        (&["xyzzy", "cart"], "no preset matches `xyzzy`"),
         (
             &["cassandra", "redis"],
             "no preset has all of `cassandra`, `redis`\ntry fewer words",

@@ -152,7 +152,7 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     screen.send(":join\r");
     screen.wait_text("1 has joined");
     screen.send(":delete\r");
-    phone.wait_text("You were taken out of the class");
+    phone.wait_text("You were removed from the class");
     joins(&mut phone);
     screen.wait_text("@Ada");
     leaves(&mut phone);

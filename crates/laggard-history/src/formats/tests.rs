@@ -360,7 +360,7 @@ fn shuffled_and_cut_histories_say_where() {
         "may not carry",
     );
     says("", (1, 1), "empty");
-    says("[]", (1, 1), "no client's operation");
+    says("[]", (1, 1), "no client operation");
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn a_receive_comes_after_its_send() {
     let mut seen = 0;
     for (place, (text, host, clock)) in events.iter().enumerate() {
         let Some((from, what)) = text
-            .strip_prefix("hears from ")
+            .strip_prefix("receives from ")
             .and_then(|rest| rest.split_once(": "))
         else {
             continue;

@@ -83,7 +83,7 @@ fn first_message(preset: &str) -> Result<String> {
             && let Some(first) = evidence.first()
         {
             // These endings introduce a time, which the table does not show.
-            let message = first.text.trim_end_matches(" Given up");
+            let message = first.text.trim_end_matches(" The run gave up");
             return Ok(message.trim_end_matches("; still true").to_owned());
         }
     }

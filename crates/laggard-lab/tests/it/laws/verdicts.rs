@@ -59,7 +59,7 @@ fn is_observed_violation_of_pram(judged: &PropertyVerdict) -> bool {
     };
     guarantee != SessionGuarantee::WritesFollowReads
         && matches!(judged.verdict, Verdict::Violated(_))
-        && !judged.says.contains("no client could tell")
+        && !judged.says.contains("no client could see it")
 }
 
 /// The consistency models, from the weakest to the strongest.
