@@ -4,9 +4,6 @@
 # the last one answers. So every replica has each acknowledged write, and a read can be slow but never stale. The cost
 # is time: a write takes as long as the whole chain, and a crashed replica blocks all writes until a master notices.
 # In the paper the master is a separate service. Here it sees every replica, and is never cut off.
-#
-# The price is paid in time: a write takes as long as the whole chain, and a dead link of it holds all writes up until a
-# master has noticed. The master is a service of its own in the paper; here it sees every replica, and is never isolated.
 
 title: A chain of four
 about: A write enters at the head and is answered by the tail. A middle replica crashes, and nothing is lost.

@@ -3,8 +3,6 @@
 # Alice posts, and Bob replies. Carol sees the reply before the post, because the link from Alice's data centre to
 # hers is slow. Nothing is lost, but the order is wrong. The guarantee "writes follow reads" prevents this: whoever
 # sees Bob's reply also sees what Bob had read before he wrote it.
-#
-# Writes follow reads: whoever sees Bob's reply sees what Bob had read before he wrote it.
 
 title: "Comments: the answer before the question"
 about: A reply overtakes its post on the way to a third replica. The guarantee "writes follow reads" prevents that.

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# The same fast clock as in `clock-skew`, but writes are stamped by hybrid logical clocks: the own clock,
-# pushed ahead by every later stamp that is heard of (Kulkarni et al. 2014). Delete the line `clocks: hlc`
+# The same fast clock as in `clock-skew`, but with hybrid logical clocks: a replica moves its clock past
+# every timestamp that it receives (Kulkarni et al. 2014). Delete the line `clocks: hlc`,
 # and Bob's correction is lost again.
 #
-# Act two shows what no clock can do: of two writes that know nothing of each other, one loses, and it may be
+# The second part shows what no clock can prevent: one of two concurrent writes loses, and it may be
 # the later one.
 
 title: Hybrid logical clocks (HLC)

@@ -3,8 +3,6 @@
 # One message in five is lost, one in ten arrives twice, and messages overtake each other. Clients read and write all
 # the time, and gossip later delivers what the lost messages carried. Each seed gives a different run, and in all of
 # them the replicas agree in the end.
-#
-# Every seed tells another story (try some), and all of them end well: the replicas agree.
 
 title: A lossy network
 about: Loss, duplication and reordering under load. Single messages fail, but gossip repeats until all agree.

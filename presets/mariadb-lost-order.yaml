@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Semi-synchronous replication: a commit waits until one replica has received it, for 10 s at most. With MariaDB's
-# default wait point, AFTER_COMMIT, other clients see the row during that wait. If the primary dies then, the promoted
+# default wait point, AFTER_COMMIT, other clients see the row during that wait. If the primary crashes then, the promoted
 # replica lacks a row that they have seen. With `semi_sync: after_sync` nobody sees it. MySQL was not measured.
 
 title: MariaDB loses an order that everybody saw
-about: MariaDB (or MySQL), semi-synchronous with AFTER_COMMIT. Others read a commit that no replica has; then the primary dies.
+about: MariaDB (or MySQL), semi-synchronous with AFTER_COMMIT. Others read a commit that no replica has; then the primary crashes.
 seed: 1
 system: mariadb
 
@@ -43,7 +43,7 @@ script:
   - until: {primary: db2}
   - admin: {at: db3, do: follow, primary: db2}
   - pause: 1s
-  - say: db1 dies, and Alice never gets her OK. The administrator promotes db2, and tells db3 to follow it.
+  - say: db1 crashes, and Alice never gets her OK. The administrator promotes db2, and tells db3 to follow it.
     claim: {all: [{primary: db2}, {not: {primary: db1}}, {write: last, outcome: error}]}
   - read: {by: packer, at: db2, key: order}
   - say: The order that two clients saw is gone, but it was never acknowledged. With AFTER_SYNC nobody would have seen it.

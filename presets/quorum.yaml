@@ -3,8 +3,6 @@
 # There are three copies, and every read and write needs two of them. Any two sets of two share a copy. The cluster
 # answers while one replica is down, and refuses when two are. At level ONE it answers, but may be stale. R + W > N is
 # not the same as linearizable; see what the split-brain preset does with a timeout.
-#
-# R + W > N is not the same as linearizable; see what the split-brain preset does with a timeout.
 
 title: "Quorum: two out of three"
 about: Quorums overlap, so a read sees the latest write. The cost is that operations fail when replicas are missing.

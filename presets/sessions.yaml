@@ -3,9 +3,6 @@
 # A web shop behind a load balancer. Ann changes her address, reloads, and sees the old one. The same two clicks are
 # then repeated with a sticky session, with a sticky session whose server crashes, and with a session token that any
 # server can check.
-#
-# Four ways to route and promise the same two clicks: taking turns, a sticky session, a sticky session whose
-# server dies, and a session token that any server can check.
 
 title: "Sessions: my change has vanished"
 about: Read-your-writes behind a load balancer, with round robin, a sticky session and a session token.
@@ -40,7 +37,7 @@ script:
     claim: {read: last, returns: Paris}
   - say: A sticky session sends Ann to the same server each time. It has her own writes, whatever the others have.
   - until: converged
-  # The sticky server dies.
+  # The sticky server crashes.
   - write: {by: ann, key: address, value: Bern}
   - crash: web1
   - predict: Ann's server has crashed, a moment after it confirmed Bern. She presses reload. What does she see?

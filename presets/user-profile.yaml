@@ -3,8 +3,6 @@
 # A user changes a profile with curl and gets OK, but the next request still returns blue. This preset is made for
 # `laggard serve user-profile` and `laggard --serve user-profile`, and docs/http.md explains it line by line. A load
 # balancer in front of the three replicas sends each request to the next one.
-#
-# A load balancer in front of the three replicas sends each request to the next one.
 
 title: A user's profile, by curl
 about: A profile is written over HTTP and acknowledged. The next request goes to a replica that has not received it.

@@ -33,9 +33,9 @@ x-shared:
     '403': &403
       description: >-
         the request comes from a page of another site, or names an unknown host; or it has the code of the class, and only the
-        teacher may do this; or it writes a key of a story, or of another participant
+        teacher may do this; or it writes a key of a running script, or of another participant
       content: *problem
-    '404': &404 {description: 'nobody has written it, or the replica has not heard of it yet', content: *problem}
+    '404': &404 {description: 'nobody has written it, or the replica has not received it yet', content: *problem}
     '405': {description: 'the address takes another method: `Allow` names them'}
     '408': &408 {description: the body did not arrive in time, content: *problem}
     '409': &409
@@ -54,7 +54,7 @@ x-shared:
       content: *problem
     '500': &500 {description: 'the disk failed while the journal took the write, which may have happened; or the program has a bug', content: *problem}
     '501': &501
-      description: 'the write has a condition, and no leader judges it: only presets with a primary or with regions have one'
+      description: 'the write has a condition, and no leader can check it: only presets with a primary or with regions have one'
       content: *problem
     '503': &503
       description: >-
@@ -62,7 +62,7 @@ x-shared:
         `Prefer: wait=60` waits for the clock
       content: *problem
     '504': &504 {description: 'no answer in time: the write may have happened, may still happen, or never', content: *problem}
-    '507': &507 {description: 'the run has as many keys or clients as it may have, or the address as many places; or the disk is full, and the journal cannot keep the write', content: *problem}
+    '507': &507 {description: 'the run has as many keys or clients as it may have, or the address as many sessions; or the disk is full, and the journal cannot keep the write', content: *problem}
   any: &any {'400': *400, '401': *401, '403': *403, '408': *408, '429': *429}
   read: &read {'300': *300, '304': *304, '404': *404, '409': *409, '503': *503, '504': *504, '507': *507}
   write: &write {'404': *404, '409': *409, '412': *412, '413': *413, '501': *501, '503': *503, '504': *504, '507': *507}
@@ -130,7 +130,7 @@ x-shared:
   # `STEP` becomes the schema of the preset's step with the name of the address.
   step: &step
     post:
-      summary: 'Runs the step of that name: the body is what a preset has behind the colon.'
+      summary: 'Runs the step of that name: the body is what a preset has after the colon.'
       requestBody: {required: true, content: {application/json: {schema: {$ref: STEP}}}}
       responses: {<<: *any, '200': *done, '413': *413, '503': *503}
 

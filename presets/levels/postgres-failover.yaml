@@ -1,7 +1,7 @@
 title: Committed, and gone after the failover
 about: >-
   PostgreSQL: the primary db1 sends its log to two standbys, db2 and db3. Ann pays an order, and db1 commits that.
-  Soon db1 dies with its disk. The operator makes db2 the primary (a failover), as the emergency plan says. Then Ann looks at her order.
+  Soon db1 crashes and loses its disk. The operator makes db2 the primary (a failover), as the emergency plan says. Then Ann looks at her order.
 system: postgres
 play:
   goal: Ann's payment is committed. Make the new primary tell her that the order is unpaid.

@@ -71,7 +71,9 @@ impl FogPicture<'_> {
             return vec![format!("{name} does not run, so it knows nothing.")];
         }
         let others = snapshot.view.replicas.len() - 1;
-        let mut sentences = vec![format!("{name} has heard from {heard} of {others} others.")];
+        let mut sentences = vec![format!(
+            "{name} has received messages from {heard} of {others} others."
+        )];
         let down = &snapshot.replica(node).believes_down;
         if !down.is_empty() {
             let names = list_text(

@@ -42,10 +42,10 @@ impl OutageLabel {
 /// Describes what happened to the messages for a replica that is not up.
 pub(super) fn describe_messages(replica: &ReplicaView) -> String {
     if replica.status.queues_messages() {
-        format!("{} messages wait", replica.inbox)
+        format!("messages waiting: {}", replica.inbox)
     } else if replica.status == NodeStatus::Up {
         "its host is up".to_owned()
     } else {
-        format!("{} messages dropped here", replica.dropped)
+        format!("messages dropped: {}", replica.dropped)
     }
 }

@@ -112,7 +112,10 @@ fn quit_and_the_end_of_the_input_end_it_well() {
 #[test]
 fn conflicting_arguments_are_refused() {
     for (arguments, words) in [
-        (&["--linear", "-"][..], "standard input is needed for the commands"),
+        (
+            &["--linear", "-"][..],
+            "standard input is needed for the commands",
+        ),
         (&["--linear", "no-such-preset"], "no-such-preset"),
         (&["--linear", "--theme", "dark"], "cannot be used with"),
         (&["--linear", "--big"], "cannot be used with"),

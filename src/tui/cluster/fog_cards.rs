@@ -82,7 +82,7 @@ impl Fog<'_> {
             Some(at) if is_client => return self.dated("answered", at),
             Some(at) => return self.dated("heard", at),
             None if is_client => "no answer from it",
-            None if self.is_complete => "never heard from",
+            None if self.is_complete => "no message yet",
             None => "silent lately",
         };
         vec![never.to_owned(), "silent".to_owned()]

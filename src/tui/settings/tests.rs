@@ -213,7 +213,11 @@ fn a_setting_refuses_what_makes_no_sense_and_says_why() {
 #[test]
 fn an_end_of_the_scale_says_so() {
     let mut stage = Stage::after(3, "K▼▼◄");
-    assert!(stage.status().contains("this is its limit"), "{}", stage.status());
+    assert!(
+        stage.status().contains("this is its limit"),
+        "{}",
+        stage.status()
+    );
     stage.keys("K");
     assert!(
         !stage.text(80, 24).contains("Settings"),

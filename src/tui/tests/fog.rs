@@ -46,10 +46,13 @@ fn the_others_are_what_they_last_said_and_nothing_else_shows() {
 fn another_replica_knows_other_things() {
     let text = fog("w|||:fog⏎2");
     assert!(
-        text.contains("only what lon can know") && text.contains("never heard from"),
+        text.contains("only what lon can know") && text.contains("no message yet"),
         "{text}"
     );
-    assert!(text.contains("heard from 1 of 2 others"), "{text}");
+    assert!(
+        text.contains("received messages from 1 of 2 others"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -145,7 +145,7 @@ fn the_picture_tells_who_asked_and_what_came_back() {
 #[test]
 fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
     let mut stage = Stage::built_in("split-brain");
-    play_until(&mut stage, "gives up");
+    play_until(&mut stage, "times out");
     stage.assert_shows(&["bob  TIMEOUT", "alice  OK"]);
     stage.keys("⏎");
     stage.assert_shows(&["Details of nyc", "unconfirmed"]);

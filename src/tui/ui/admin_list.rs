@@ -87,17 +87,17 @@ const TASKS: [(Task, &str, &str); 21] = [
     (
         Task::StopDatabase,
         "stop",
-        "the database stops cleanly; the host goes on",
+        "the database stops cleanly; the host keeps running",
     ),
     (
         Task::KillDatabase,
         "kill",
-        "the database dies; the host goes on",
+        "the database is killed; the host keeps running",
     ),
     (
         Task::KillPatroni,
         "kill Patroni",
-        "Patroni dies; the database goes on",
+        "Patroni is killed; the database keeps running",
     ),
     (Task::CutEtcd, "cut etcd", "it no longer reaches etcd"),
 ];

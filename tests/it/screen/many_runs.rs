@@ -10,7 +10,9 @@ fn a_table_of_cures_keeps_every_line_of_figures_whole_at_80_columns() {
         let pty = Pty::start(with(&["cures", preset, "--seeds", "1..16"]), 80, 200);
         assert_eq!(pty.wait_exit(), 0);
         let printed = String::from_utf8_lossy(pty.look().raw()).into_owned();
-        let (table, _) = printed.split_once("The options for each fix").expect("a table");
+        let (table, _) = printed
+            .split_once("The options for each fix")
+            .expect("a table");
         // The line of progress is erased before the table begins.
         let table = table.rsplit("\x1b[K").next().unwrap_or_default();
         assert!(

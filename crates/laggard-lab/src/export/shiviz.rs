@@ -283,7 +283,7 @@ impl ShivizLog {
             OperationOutcome::Waited {
                 write, replicas, ..
             } => {
-                format!("{write} is written, {replicas} replicas have it")
+                format!("{write} is written; replicas that have it: {replicas}")
             }
             other => outcome_name(other).replace('_', " "),
         };

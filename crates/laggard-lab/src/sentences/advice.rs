@@ -219,7 +219,10 @@ fn parts(tip: &Tip) -> (&'static str, String) {
     match tip {
         BeginLesson { minutes } => (
             "tell-on",
-            format!("begin the lesson, which takes {minutes} minutes"),
+            format!(
+                "begin the lesson, which takes {}",
+                pluralize(u64::from(*minutes), "minute")
+            ),
         ),
         ContinueScript => ("tell-on", "continue the script".into()),
         WriteInPast => ("write", "write in the past, which begins a branch".into()),
@@ -376,7 +379,10 @@ fn parts(tip: &Tip) -> (&'static str, String) {
                     "lacks a write; a strong read must not miss it".into()
                 }
                 (Some((versions, time)), ReadConsistency::Bounded) => {
-                    format!("may be behind by {versions} versions or {time} at most")
+                    format!(
+                        "may be behind by {} or {time} at most",
+                        pluralize(*versions, "version")
+                    )
                 }
                 (_, ReadConsistency::Session) => {
                     "lacks a write; its own writer still sees it".into()

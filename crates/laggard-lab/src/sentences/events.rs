@@ -442,7 +442,9 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 ""
             };
             let write = ctx.write(*write);
-            format!("{client} waited for {write}: {replicas} of {wanted} replicas have it{enough}")
+            format!(
+                "{client} waited for {write}; replicas that have it: {replicas} of {wanted}{enough}"
+            )
         }
         _ => {
             let act = ctx
@@ -552,7 +554,10 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             )
         }
         Authorised { term, votes } => {
-            format!("monitor at {node} may fail over: {votes} votes, term {term}")
+            format!(
+                "monitor at {node} may fail over: {}, term {term}",
+                pluralize(u64::from(votes), "vote")
+            )
         }
         NoCandidate { term } => {
             format!("monitor at {node} finds no replica to promote in term {term}")

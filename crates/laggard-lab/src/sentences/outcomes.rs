@@ -1,7 +1,7 @@
 //! How an operation ended, and what became of an acknowledged write. The event list, the table of operations, HTTP errors and
 //! exports take their words from here.
 
-use laggard_run::check::WriteOutcome;
+use laggard_run::check::{WriteOutcome, pluralize};
 use laggard_sim::{
     DisplayNames, OperationOutcome,
     OperationOutcome::{
@@ -64,7 +64,11 @@ pub fn outcome_text(
         Written(_) => text("ok", format!("{replica} acknowledged the write"), ""),
         Waited {
             replicas, wanted, ..
-        } => text("ok", format!("{replicas} of {wanted} replicas have it"), ""),
+        } => text(
+            "ok",
+            format!("replicas that have it: {replicas} of {wanted}"),
+            "",
+        ),
         Found(held) => text(
             "ok",
             format!("{replica} returned {}", versions_text(held, names)),
@@ -77,7 +81,10 @@ pub fn outcome_text(
         ),
         NoReplicas { good, required } => text(
             "NOREPLICAS",
-            format!("{replica} needs {required} good replicas and has {good}"),
+            format!(
+                "{replica} needs {} and has {good}",
+                pluralize(u64::from(*required), "good replica")
+            ),
             "Heal the cluster, or let the primary write with fewer replicas.",
         ),
         NotPrimary { primary } => {

@@ -262,6 +262,7 @@ pub fn setting_meaning(setting: Setting) -> String {
             "replicas compare a tree of hashes, then send what differs".into()
         }
         MinReplicas(0) => "the primary takes writes even if no replica gets them".into(),
+        MinReplicas(1) => "without a good replica the primary refuses writes (NOREPLICAS)".into(),
         MinReplicas(count) => {
             format!("below {count} good replicas the primary refuses writes (NOREPLICAS)")
         }

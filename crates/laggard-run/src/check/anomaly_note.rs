@@ -362,10 +362,10 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::NotPrimary { primary: None } => "it knows of no primary".into(),
         Outcome::ReadOnly { .. } => "the primary is read-only".into(),
         Outcome::Unavailable { required, alive } => {
-            sentence!("{required} replicas must answer, and it counts {alive} as up").into()
+            sentence!("{required} must answer, and it counts {alive} as up").into()
         }
         Outcome::NoReplicas { good, required } => {
-            sentence!("it has only {good} of the {required} good replicas that it needs").into()
+            sentence!("too few good replicas: it has {good} and needs {required}").into()
         }
         Outcome::Throttled { .. } => "another region is as far behind as the bound allows".into(),
         Outcome::CoordinatorDown => "it is down".into(),

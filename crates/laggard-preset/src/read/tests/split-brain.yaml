@@ -18,7 +18,7 @@ script:
   - write: {by: alice, key: cart, value: jam}
   - write: {by: bob, key: cart, value: fig}
   - until: settled
-  - say: Alice's side has agreed on jam. Bob's side has not.
+  - say: Alice's side has agreed on jam. Bob's cannot know.
     claim: {all: [{replica: lon, key: cart, holds: jam}, {replica: nyc, key: cart, holds: fig}]}
   - predict: What will Bob read?
     choices: {a: tea, b: jam, c: fig, d: ~}
