@@ -4,7 +4,7 @@
 # them for an acknowledgement. The account is set to bounded staleness, so a read may ask for that or for less. What
 # strong would cost is in the notes: there every write waits for every region.
 
-title: The consistency levels of Cosmos DB
+title: "Cosmos DB: the levels of a far reader"
 about: One log and two regions. It shows what each level returns in the far region, and what it costs the writers.
 seed: 8
 system: cosmos

@@ -71,7 +71,7 @@ impl JudgeReport<'_> {
             let which = if is_etcd {
                 "that show no present value"
             } else {
-                "that belong to no client"
+                "without a client"
             };
             let _ = write!(text, "; {} {which} skipped", self.skipped);
         }

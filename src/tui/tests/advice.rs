@@ -221,7 +221,7 @@ fn the_inspector_tells_a_session_and_its_token() {
     let mut stage = Stage::new(super::pictures::crowded());
     stage.keys("w:session⏎⏎⎋⏎");
     let text = stage.text(120, 36);
-    assert!(text.contains("alice is promised read your"), "{text}");
+    assert!(text.contains("alice: guaranteed read your"), "{text}");
     assert!(text.contains("token     v2"), "{text}");
 }
 
@@ -260,6 +260,6 @@ fn the_inspector_compares_the_failure_detector_with_the_truth() {
     stage.keys("⎋P");
     walk(
         &mut stage,
-        &[("", "Press Enter to see that ams wrongly believes nyc down")],
+        &[("", "Press Enter to see that ams wrongly believes nyc is down")],
     );
 }

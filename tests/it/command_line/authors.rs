@@ -57,7 +57,7 @@ fn new_writes_a_lesson_that_is_true_and_never_over_another_file() {
     let output = new(&["photo"]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        errors(&output).contains("there is a file `photo.yaml` already"),
+        errors(&output).contains("the file `photo.yaml` already exists"),
         "{}",
         errors(&output)
     );

@@ -334,7 +334,7 @@ fn failures_say_what_is_certain_and_what_is_not() {
     assert_eq!(
         fails(three_replicas(), at_once(down)),
         [
-            "write by alice at ams failed: UNAVAILABLE, 3 must answer, and ams believes 2 up; nothing was done",
+            "write by alice at ams failed: UNAVAILABLE, 3 must answer, and ams counts 2 as up; nothing was done",
             "write by alice at nyc failed: nyc is down; nothing was done",
         ]
     );
@@ -418,7 +418,7 @@ fn partitions_say_what_they_separate() {
     check(
         None,
         PartitionShape::OneWay { from: A, to: C },
-        "partition 1: the way ams→nyc",
+        "partition 1: the direction ams→nyc",
     );
 }
 

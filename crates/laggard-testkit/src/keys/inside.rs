@@ -74,7 +74,7 @@ pub(super) const SCENES: &[Scene] = &[
             lead(":isolate", &["► isolate"]),
             shows(Choice, "accept", "Enter", &["1 oslo", "┃", "2 lima"]),
             lead(":open quorum", &["► open"]),
-            shows(Choice, "accept", "Enter", &["Two out of three", "running"]),
+            shows(Choice, "accept", "Enter", &["two out of three", "running"]),
         ],
     },
     Scene {
