@@ -336,7 +336,7 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
             quoted("You changed this run.", text)
         }
         (LessonPrompt::Text(text), Some(claim)) if !claim.holds => {
-            quoted("This run went another way.", text)
+            quoted("This run differs from the script.", text)
         }
         (said, _) => split_first_sentence(said.text()),
     })

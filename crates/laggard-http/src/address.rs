@@ -16,8 +16,7 @@ const DEFAULT_PORT: u16 = 8080;
 /// The error for a text that is neither an IP address nor a port.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "that is no address to listen at\nhelp: a port, or an address and a port: 8080, \
-     127.0.0.1:8080; lan lets other machines in"
+    "that is not an address to listen on\nhelp: give a port (8080), an address and a port (127.0.0.1:8080), or lan for other machines"
 )]
 pub struct InvalidAddress;
 

@@ -161,7 +161,7 @@ pub(crate) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
         .ok()
         .filter(|span| *span <= MAX_WAIT);
     let advice = format!("Send a number with its unit, at most {MAX_WAIT}: 500ms, 5s, 2min.");
-    let span = span.ok_or_else(|| HttpError::bad_request("That is no span of time.", advice))?;
+    let span = span.ok_or_else(|| HttpError::bad_request("That is not a duration.", advice))?;
 
     if service.clock_mode == ClockMode::WallClock {
         let advice = "Wait, or serve the cluster with --when-asked.";

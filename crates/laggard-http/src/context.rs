@@ -36,9 +36,9 @@ pub(crate) fn parse_context(
     key: &str,
     snapshot: &Snapshot,
 ) -> HttpResult<CausalContext> {
-    let advice = "Send the header of an answer as it stands, or none.";
+    let advice = "Send the header exactly as you received it, or leave it out.";
     let entries = serde_json::from_slice::<BTreeMap<String, u32>>(text.as_bytes())
-        .map_err(|error| HttpError::bad_request(format!("That is no context: {error}."), advice))?;
+        .map_err(|error| HttpError::bad_request(format!("That is not a valid context: {error}."), advice))?;
 
     let mut known = VersionVector::EMPTY;
     let index = snapshot.view.keys.iter().position(|name| **name == *key);

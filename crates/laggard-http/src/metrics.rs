@@ -27,7 +27,7 @@ fn metrics_text(snapshot: &Snapshot) -> String {
     write_counters(&mut text, &snapshot.tally);
     text.single(
         "partitions",
-        "Partitions that stand.",
+        "Partitions that are in effect.",
         snapshot.view.partitions.len(),
     );
 

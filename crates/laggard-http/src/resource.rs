@@ -142,7 +142,7 @@ impl Resource {
         let operation = serde_json::from_slice::<PatchOperation>(patch).map_err(|error| {
             let reason = json_error_text(&error);
             HttpError::bad_request(
-                format!("That changes no counter and no set{reason}."),
+                format!("That is not an update of a counter or a set{reason}."),
                 advice,
             )
         })?;

@@ -152,7 +152,7 @@ fn method_not_allowed() -> HttpError {
                   (curl -d ...).";
     HttpError::new(
         StatusCode::METHOD_NOT_ALLOWED,
-        "That address takes another method.",
+        "This address does not accept that method.",
         advice,
     )
 }

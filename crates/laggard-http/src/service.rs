@@ -405,8 +405,8 @@ fn named_client(
         return Ok(new_client(ANYONE, NodeId(0)));
     };
     if student_address.is_some() {
-        let detail = "Only the teacher may speak for others.";
-        let advice = "Join by a name of your own: POST /join, and send the cookie that it gives.";
+        let detail = "Only the teacher may act as another client.";
+        let advice = "Join with your own name (POST /join), and send the cookie that you receive.";
         return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
     }
     Ok(new_client(name, next_replica(snapshot)))

@@ -307,7 +307,7 @@ impl CommandReplay {
         }
         if let (Command::Message { id, .. }, Some(meant)) = (&mut command, &timed.message) {
             let Some(own) = self.closest_message(meant) else {
-                return RepeatResult::Refused("that message is not on its way".into());
+                return RepeatResult::Refused("that message is not in flight".into());
             };
             *id = own;
         }

@@ -186,7 +186,7 @@ impl Narrator<'_> {
         let names = simulation.names();
         let owners: Vec<NodeId> = simulation.owners(report.key).collect();
         let conflicts = find_conflicts(self.timeline, report.key);
-        let text = |finding: ReplicaFinding| finding.text((node, report.key), &names);
+        let text = |finding: ReplicaFinding| finding.text(node, report.key, &names);
         if !owners.contains(&node) {
             return vec![text(ReplicaFinding::NoCopy { owners })];
         }

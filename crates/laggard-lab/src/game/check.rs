@@ -83,7 +83,7 @@ fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> 
 /// Describes what is wrong with the level's cures, or returns `None` if they stop every attack.
 fn cures_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
     if search.wins.is_empty() {
-        return Some("no attack wins, so there is nothing to cure; remove `cures`".into());
+        return Some("no attack wins, so there is nothing to fix; remove `cures`".into());
     }
     let mut cured = Vec::new();
     for cure in &start.level.cures {

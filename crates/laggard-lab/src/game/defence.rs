@@ -29,7 +29,7 @@ pub(super) enum CureError {
     InvalidChange(String),
     #[error("a cure may only add replicas at the end of the list")]
     ChangesReplicas,
-    #[error("the cure makes no level")]
+    #[error("the level is not valid with this cure")]
     NoLevel,
 }
 

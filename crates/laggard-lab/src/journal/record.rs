@@ -91,10 +91,10 @@ pub enum JournalReadError {
     #[error("{0}")]
     Io(#[from] io::Error),
     /// The first line is not a valid start record.
-    #[error("it is no journal of a session, or its first line is damaged")]
+    #[error("it is not the journal of a session, or its first line is damaged")]
     NoJournal,
     /// The journal was written by this other version.
-    #[error("laggard {0} has written it, and only that version repeats its run")]
+    #[error("laggard {0} wrote it, and only that version can replay it")]
     OtherVersion(String),
     /// The preset in the journal is invalid. The field has the parser's message.
     #[error("its preset is not valid: {0}")]

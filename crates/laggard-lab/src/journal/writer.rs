@@ -117,7 +117,7 @@ impl JournalWriter {
             .as_ref()
             .is_some_and(|journal| !journal.unwritten.is_empty());
         if has_unwritten {
-            let written = self.write("a kill would lose the last commands", |file, unwritten| {
+            let written = self.write("killing the program would lose the last commands", |file, unwritten| {
                 file.append(unwritten)?;
                 unwritten.clear();
                 Ok(())

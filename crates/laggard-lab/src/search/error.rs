@@ -60,13 +60,13 @@ pub enum GoalProblem {
         suggestion: Option<String>,
     },
     /// The text has a line break or another control character.
-    #[error("it must stay on one line")]
+    #[error("it must fit on one line")]
     SeveralLines,
     /// A preset with this condition would be invalid.
     #[error("{0}")]
     InvalidCondition(Box<SearchError>),
     /// The text is valid YAML, but holds no condition.
-    #[error("it is no condition")]
+    #[error("it is not a condition")]
     NotACondition,
 }
 

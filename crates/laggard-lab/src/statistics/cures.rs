@@ -49,7 +49,7 @@ pub enum CureEffect {
     #[strum(serialize = "Less of one anomaly, more of another")]
     TradesAnomalies,
     /// Fewer operations fail, but the anomalies remain.
-    #[strum(serialize = "Fewer errors, but no cure for the anomalies")]
+    #[strum(serialize = "Fewer errors, but the anomalies remain")]
     FewerErrors,
     /// More steps fail or more runs are cut off, so the gain may only mean that the script played
     /// differently.

@@ -104,7 +104,7 @@ impl FigureTable {
 
         let mut notes = Vec::new();
         notes.extend(list("0 in every run", &zero));
-        notes.extend(list("The same in every line", &equal));
+        notes.extend(list("The same in every row", &equal));
         if level == Abridgement::Medians {
             notes.push("With more width: medians and intervals.".into());
         } else if is_cut {

@@ -26,7 +26,7 @@ pub enum MergeError {
     #[error("{} cannot be read: {}", .0.display(), .1)]
     Unreadable(PathBuf, io::Error),
     /// The name of a file is not that of a shard.
-    #[error("{} is no shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
+    #[error("{} is not a shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
     NoShard(PathBuf),
     /// No complete shard was found.
     #[error(

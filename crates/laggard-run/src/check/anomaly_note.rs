@@ -224,7 +224,7 @@ impl AnomalyNote {
                 writes.join(" and ")
             }
         };
-        sentence!("{client}, who asked {node} at {asked}, read {found}")
+        sentence!("{client} asked {node} at {asked} and read {found}")
     }
 }
 
@@ -239,7 +239,7 @@ impl LossDetail {
     fn text(&self, names: &DisplayNames) -> String {
         let winner = match &self.winner {
             Some((winner, first)) => {
-                sentence!(": it gave way to {}, first at {first}", names.write(winner))
+                sentence!("; it was replaced by {}, first at {first}", names.write(winner))
             }
             None => String::new(),
         };
@@ -332,14 +332,14 @@ pub(super) fn split_brain_evidence(
         Evidence {
             at: first.at,
             text: format!(
-                "{rival} took {} as the primary",
+                "{rival} accepted {} as the primary",
                 names.write(&first.version)
             ),
         },
         Evidence {
             at: second.at,
             text: format!(
-                "{node} took {} as the primary, and {rival} is primary, too",
+                "{node} accepted {} as the primary, and {rival} is primary, too",
                 names.write(&second.version)
             ),
         },

@@ -34,16 +34,16 @@ pub enum ForecastError {
     #[error("replicas follow a leader here, and the model is of quorums")]
     HasLeader,
     /// Writes spread by gossip only.
-    #[error("only anti-entropy carries writes on here, and the model sends them to all replicas")]
+    #[error("writes spread only by anti-entropy here, and the model sends them to all replicas")]
     OnlyGossip,
     /// The key holds a CRDT.
-    #[error("what this key holds merges: a read of it is not simply old or new")]
+    #[error("this key's values merge, so a read is not simply old or new")]
     MergingValue,
     /// The key has more than 128 replicas, or none.
     #[error("too many copies to predict")]
     TooManyCopies,
     /// A hint counts towards the write level.
-    #[error("a hint is enough for a write here: nobody knows where it is read")]
+    #[error("a hint is enough for a write here, and reads do not see hints")]
     HintSuffices,
     /// The read or write level cannot be met.
     #[error("the levels ask for more replicas than hold the key")]

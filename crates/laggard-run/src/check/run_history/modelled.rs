@@ -60,7 +60,7 @@ pub struct Event {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unmodelled {
     /// This key is a counter.
-    #[error("`{0}` is a counter, and no model of a register or a set knows one")]
+    #[error("`{0}` is a counter, which the models of registers and sets cannot express")]
     Counter(Arc<str>),
     /// The run uses both a register and a set.
     #[error("`{register}` is a register and `{set}` a set, and a history has one model")]
@@ -81,7 +81,7 @@ pub enum Unmodelled {
         count: usize,
     },
     /// The run has no operations.
-    #[error("nobody asked anything")]
+    #[error("the run has no operations")]
     Nothing,
 }
 
