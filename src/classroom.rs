@@ -1,4 +1,4 @@
-//! What teaches a class: lessons in their order, notes for the speaker, phones that take part, and handouts.
+//! Support for teaching a class: the order of the lessons, the speaker's notes, and handouts.
 //!
 //! ```text
 //! speaker_screen   `laggard notes`: these notes in a second terminal

@@ -1,10 +1,12 @@
-//! Floor 7: the command line. Starts commands, prints errors and decides the exit status. Standard output
-//! carries results only; a closed pipe ends the program quietly.
+//! The command line. It starts the commands, prints their errors and decides the exit status.
+//!
+//! Standard output carries only results, and a closed pipe ends the program quietly.
 
 mod admin_code;
 mod appearance_args;
 mod args;
 mod config;
+mod error;
 mod export;
 #[cfg_attr(
     not(feature = "native"),
@@ -22,7 +24,9 @@ mod judge;
 mod judge_args;
 mod linear;
 mod link;
+mod list;
 mod long_run;
+mod manual;
 mod new;
 mod output;
 mod play;
@@ -78,79 +82,85 @@ use clap::{
     CommandFactory as _, FromArgMatches as _,
     error::{ContextKind, ErrorKind},
 };
+use error::{CliError, CliResult, EXIT_REFUSED};
 use given::{apply_changes, hint, is_name, load};
-use laggard_preset::{
-    problem::{nearest, quoted},
-    schema::schema,
-};
+use laggard_preset::{problem::quoted, schema::schema};
 use laggard_sim::Seed;
 #[cfg(feature = "native")]
 use native as edition;
-use output::{CliResult, EXIT_REFUSED, OutputGuard, print, print_error, write_output};
+use output::{OutputGuard, print, write_output};
 pub use settings::settings_table;
 #[cfg(not(feature = "native"))]
 use web as edition;
 
-use crate::{
-    link::RunLink,
-    tui::find::{PRESETS, SearchablePreset, ranked_matches},
-};
+use crate::link::RunLink;
+
+/// The mistakes of a command line that has no command, but more arguments than one preset.
+#[derive(Debug, thiserror::Error)]
+enum UsageError {
+    #[error(
+        "options before a command are for the screen, which takes a preset and no command\n\
+         a command's own come behind it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
+    )]
+    OptionBeforeCommand,
+    #[error("no command is called {}\n{}", quoted(.0), hint(.0))]
+    UnknownCommand(String),
+    #[error("the screen shows one preset at a time\n`laggard check PRESET...` judges several")]
+    SeveralPresets,
+}
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
     let _output = OutputGuard;
-    run_command_line()
-        .inspect_err(|why| print_error(why))
-        .unwrap_or(EXIT_REFUSED)
+    run_command_line().unwrap_or_else(|error| {
+        error.print();
+        EXIT_REFUSED
+    })
 }
 
 fn run_command_line() -> CliResult {
     let mut words: Vec<OsString> = std::env::args_os().collect();
-    let link = words
-        .get(1)
-        .and_then(|word| word.to_str())
-        .filter(|word| RunLink::is_link(word));
-    let is_link = link.is_some();
-    let mut link_version = None;
-    if let Some(link) = link {
-        let (expanded, version) = link::expand(link).map_err(|error| format!("error: {error}"))?;
-        words.splice(1..2, expanded);
-        link_version = version;
+    let link = match words.get(1).and_then(|word| word.to_str()) {
+        Some(word) if RunLink::is_link(word) => Some(link::expand(word)?),
+        _ => None,
+    };
+    if let Some(link) = &link {
+        words.splice(1..2, link.words.iter().map(OsString::from));
     }
+
     let parsed = help::parser()
         .try_get_matches_from(&words)
         .and_then(|matches| Args::from_arg_matches(&matches));
     let mut args = match parsed {
         Ok(args) => args,
-        Err(error) => return Ok(report_usage(&error, words.get(1))),
+        Err(error) => return report_usage(&error, words.get(1)),
     };
-    if is_link {
+    if let Some(link) = link {
         edition::check_link(&mut args)?;
+        if let Some(presentation) = args.presentation() {
+            presentation.link_version = link.other_version;
+        }
     }
-    if let Some(presentation) = args.presentation() {
-        presentation.link_version = link_version;
-    }
+
     #[cfg(feature = "native")]
-    log_file::start().map_err(|error| format!("error: {error}"))?;
+    log_file::start()?;
     dispatch(&args)
 }
 
-/// Help and version are answers; every other error is a refusal.
-fn report_usage(error: &clap::Error, first: Option<&OsString>) -> u8 {
-    let beside_a_verb = error.get(ContextKind::InvalidSubcommand).is_some();
-    match (error.kind(), first) {
-        (ErrorKind::ArgumentConflict, Some(first)) if beside_a_verb => {
-            print_error(&misplaced_argument_error(&first.to_string_lossy()));
-        }
-        _ => drop(error.print()),
+/// Prints clap's message, unless we have a better one. Clap reports `--help` and `--version` as
+/// errors too, and those end with status 0.
+fn report_usage(error: &clap::Error, first: Option<&OsString>) -> CliResult {
+    if error.kind() == ErrorKind::ArgumentConflict
+        && error.get(ContextKind::InvalidSubcommand).is_some()
+        && let Some(first) = first
+    {
+        return Err(misplaced_argument_error(&first.to_string_lossy()));
     }
-    if matches!(
-        error.kind(),
-        ErrorKind::DisplayHelp | ErrorKind::DisplayVersion
-    ) {
-        0
-    } else {
-        EXIT_REFUSED
+
+    drop(error.print());
+    match error.kind() {
+        ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => Ok(0),
+        _ => Ok(EXIT_REFUSED),
     }
 }
 
@@ -178,7 +188,7 @@ fn dispatch(args: &Args) -> CliResult {
         Some(CliCommand::Link { preset, seed, page }) => link::print_link(preset, *seed, page),
         Some(CliCommand::Judge(args)) => judge::judge(args),
         Some(CliCommand::Staleness(args)) => edition::staleness(args),
-        Some(CliCommand::List { words }) => list(words),
+        Some(CliCommand::List { words }) => list::list(words),
         Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json),
         Some(CliCommand::Schema) => write_output(&format!("{:#}\n", schema()), None),
         Some(CliCommand::Completions { shell }) => {
@@ -187,7 +197,7 @@ fn dispatch(args: &Args) -> CliResult {
             print(&String::from_utf8_lossy(&text));
             Ok(0)
         }
-        Some(CliCommand::Man) => Ok(man()),
+        Some(CliCommand::Man) => write_output(&manual::page(), None),
     }
 }
 
@@ -202,89 +212,13 @@ fn run_preset(args: &RunArgs) -> CliResult {
     }
 }
 
-/// For a command line that has more words than a preset, and begins with no command.
-fn misplaced_argument_error(first: &str) -> String {
+/// Guesses the mistake from the first argument.
+fn misplaced_argument_error(first: &str) -> CliError {
     if first.starts_with('-') {
-        let why = "error: options before a command are for the screen, which takes a preset and no command";
-        format!(
-            "{why}\na command's own come behind it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
-        )
+        UsageError::OptionBeforeCommand.into()
     } else if is_name(first) {
-        format!(
-            "error: no command is called {}\n{}",
-            quoted(first),
-            hint(first)
-        )
+        UsageError::UnknownCommand(first.to_owned()).into()
     } else {
-        "error: the screen shows one preset at a time\n`laggard check PRESET...` judges several"
-            .to_owned()
+        UsageError::SeveralPresets.into()
     }
-}
-
-fn list(words: &[String]) -> CliResult {
-    let found = ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&words.join(" ")));
-    if found.is_empty() {
-        return Err(no_match_error(words));
-    }
-    let widest = found
-        .iter()
-        .map(|preset| preset.name.len())
-        .max()
-        .unwrap_or(0);
-    for SearchablePreset { name, title, .. } in found {
-        print(&format!("{name:<widest$}  {title}\n"));
-    }
-    Ok(0)
-}
-
-/// For words that no preset has all of: names one that none has, or says that they never come together.
-fn no_match_error(words: &[String]) -> String {
-    const ALL: &str = "`laggard list` shows every preset";
-    let words = || words.iter().flat_map(|words| words.split_whitespace());
-    let Some(unknown) = words().find(|word| {
-        PRESETS
-            .iter()
-            .all(|preset| preset.match_rank(word).is_none())
-    }) else {
-        let words: Vec<String> = words().map(quoted).collect();
-        return format!(
-            "error: no preset has all of {}\ntry fewer words; {ALL}",
-            words.join(", ")
-        );
-    };
-    let known = PRESETS
-        .iter()
-        .flat_map(|preset| preset.search_text.lines())
-        .filter(|word| word.len() > 4);
-    let near = nearest(unknown, known).map_or_else(String::new, |near| {
-        format!("did you mean {}? ", quoted(near))
-    });
-    format!(
-        "error: no preset has to do with {}\n{near}{ALL}",
-        quoted(unknown)
-    )
-}
-
-fn man() -> u8 {
-    let mut page = Vec::new();
-    let rendered = clap_mangen::Man::new(help::manual()).render(&mut page);
-    debug_assert!(rendered.is_ok(), "writing to memory cannot fail");
-    print(&String::from_utf8_lossy(&page));
-    print(".SH FILES\n.TP\n\\fI$XDG_CONFIG_HOME/laggard/config.yaml\\fR\n");
-    print(
-        "Else \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting a line.\n",
-    );
-    for setting in &settings::SETTINGS {
-        let words = (setting.choices)().join(", ").replace('-', "\\-");
-        let doc = setting.doc.replace('`', "").replace('-', "\\-");
-        print(&format!(".TP\n\\fB{}\\fR: {words}\n{doc}\n", setting.key));
-    }
-    print(".SH KEYS\n");
-    for entry in &*crate::tui::registry::TABLE {
-        let keys = crate::tui::registry::keys_of(entry.action)
-            .replace('\\', "\\\\")
-            .replace('-', "\\-");
-        print(&format!(".TP\n\\fB{keys}\\fR\n{}\n", entry.doc));
-    }
-    0
 }

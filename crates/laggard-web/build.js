@@ -1,5 +1,7 @@
-// `node build.js PROGRAM.wasm FOLDER` writes the page twice: index.html beside the program, for any static host, and
-// laggard.html with the program inside, for a double click. `cargo xtask package web` calls it.
+// Usage: `node build.js PROGRAM.wasm FOLDER`. `cargo xtask package web` calls it.
+//
+// Writes two pages. index.html loads the program from a file beside it, and suits any static host.
+// laggard.html contains the program, so it opens with a double click.
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -15,7 +17,7 @@ const digest = (data, encoding) => createHash("sha256").update(data).digest(enco
 const bundle = (file) => buildSync({ entryPoints: [here(file)], bundle: true, minify: true, write: false }).outputFiles[0].text;
 
 const wasm = readFileSync(wasmFile);
-// A browser's cache can never pair a page with the program of another version.
+// The hash in the name keeps a browser's cache from pairing the page with an older program.
 const wasmName = `laggard-${digest(wasm, "hex").slice(0, 12)}.wasm`;
 const script = bundle("page.js");
 const licences = Object.keys(JSON.parse(read("package.json")).dependencies).map((name) => {
@@ -23,7 +25,8 @@ const licences = Object.keys(JSON.parse(read("package.json")).dependencies).map(
   return `${name}\n${read("node_modules", name, file)}`;
 });
 
-// The policy lets the page load its own program and nothing else, so nothing typed can leave the machine.
+// Fills in index.html. Its security policy lets the page load its own program and nothing else, so
+// nothing that the user types can leave the machine.
 function page(program, connect) {
   const parts = {
     policy: `default-src 'none'; script-src 'sha256-${digest(script, "base64")}' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:; form-action 'none'; connect-src ${connect}`,

@@ -1,11 +1,12 @@
-// The page around laggard: a terminal or a log of lines, keys for touch screens, downloads and the clipboard.
-// What stands behind the `#` of its address is the program's argument; `src/lab/link.rs` reads it.
+// The page around laggard: a terminal or a log of lines, keys for touch screens, downloads and the
+// clipboard. The part of its address after `#` is the program's argument, which `src/link.rs`
+// parses.
 
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
 import { startProgram } from "./program.js";
 
-// Columns and rows that suit the program, the best first; it needs one of the last two.
+// The columns and rows that suit the program, best first. It needs at least one of the last two.
 const SIZES = [[110, 34], [80, 24], [44, 28], [60, 18], [40, 28]];
 const FONT_SIZES = { largest: 17, readable: 11, smallest: 6 };
 const TOUCH_KEYS = [
@@ -13,9 +14,9 @@ const TOUCH_KEYS = [
   ["view", "\t"], ["↑", "\x1b[A"], ["↓", "\x1b[B"], ["Enter", "\r"], ["Esc", "\x1b"], ["link", ":copy-command\r"], ["help", "?"], ["type", null],
 ];
 
-// The keys that `laggard play` has.
+// The touch keys for `laggard play`.
 const GAME_KEYS = [["↑", "\x1b[A"], ["↓", "\x1b[B"], ["←", "\x1b[D"], ["→", "\x1b[C"], ["Enter", "\r"], ["undo", "u"], ["hint", "h"], ["levels", "\x1b"]];
-// `src/tui/game/progress_file.rs` sends the solved levels in this escape sequence.
+// `src/tui/game/progress_in_page.rs` sends the solved levels in this escape sequence.
 const PROGRESS = { sequence: 7000, item: "laggard-progress" };
 
 const $ = (id) => document.getElementById(id);
@@ -25,7 +26,7 @@ const fromBase64 = (text) => Uint8Array.fromBase64?.(text) ?? Uint8Array.from(at
 const isGame = /^#play(%20|&|$)/.test(location.hash);
 const isTouch = matchMedia("(pointer: coarse)").matches;
 
-// The page in one file has the program inside, because a `file://` page can fetch nothing.
+// Returns the WebAssembly module. laggard.html contains it, because a `file://` page cannot fetch.
 async function loadProgram() {
   const { textContent, dataset } = $("program");
   if (!dataset.src) {
@@ -37,10 +38,12 @@ async function loadProgram() {
   return response.arrayBuffer();
 }
 
-// Each of the two displays returns its size, `show` for the program's output, and calls `send` with input.
+// Opens the text display for screen readers. Like `openTerminal`, it passes input to `send`, and
+// returns its size and a function `show` for the program's output.
 function openLines(send) {
   $("lines").hidden = false;
-  const [log, field] = [$("log"), $("lines").querySelector("input")];
+  const log = $("log");
+  const field = $("lines").querySelector("input");
   const append = (textContent, className = "") => {
     log.append(element("p", { textContent, className }));
     log.scrollTop = log.scrollHeight;
@@ -52,6 +55,7 @@ function openLines(send) {
     append(`> ${line}`, "typed");
     send(encode(`${line}\n`));
   });
+
   field.focus();
   const decoder = new TextDecoder();
   let unfinished = "";
@@ -64,13 +68,15 @@ function openLines(send) {
 }
 
 function openTerminal(send) {
-  $("screen").hidden = $("keys").hidden = false;
+  $("screen").hidden = false;
+  $("keys").hidden = false;
   const style = getComputedStyle(document.documentElement);
   const terminal = new Terminal({
     fontFamily: '"DejaVu Sans Mono", Menlo, Consolas, monospace',
     convertEol: true,
     theme: { background: style.getPropertyValue("--back"), foreground: style.getPropertyValue("--text") },
   });
+
   addTouchKeys(terminal);
   const fit = new FitAddon();
   terminal.loadAddon(fit);
@@ -78,12 +84,14 @@ function openTerminal(send) {
   // A tap on a card must not bring up the phone's keyboard; the key "type" does.
   if (isTouch) terminal.textarea.inputMode = "none";
   terminal.focus();
+
   const fitScreen = () => {
     fitFont(terminal, fit);
     keepUnchangedRows();
   };
   fitScreen();
   addEventListener("resize", fitScreen);
+
   terminal.onData((text) => send(encode(text)));
   terminal.onResize(({ cols, rows }) => send(encode(`\x1b[8;${rows};${cols}t`)));
   terminal.parser.registerOscHandler(52, (text) => {
@@ -97,8 +105,9 @@ function openTerminal(send) {
   return { cols: terminal.cols, rows: terminal.rows, show: (bytes) => terminal.write(bytes) };
 }
 
-// xterm.js 6.0 builds all rows anew from the first changed one to the last. With the clock at the top and the messages near the
-// bottom, the browser would lay out and paint the whole screen for each picture.
+// Skips rows that have not changed. xterm.js 6.0 rebuilds every row between the first and the last
+// changed one. The clock is at the top and the messages are near the bottom, so the browser would
+// otherwise lay out and paint the whole screen for each frame.
 function keepUnchangedRows() {
   for (const row of document.querySelectorAll(".xterm-rows > div")) {
     row.replaceChildren = (...spans) => {
@@ -108,7 +117,7 @@ function keepUnchangedRows() {
   }
 }
 
-// A browser may refuse its storage; then the game begins anew each time.
+// Calls `use` with the local storage. If the browser refuses that, the game forgets its progress.
 function withStorage(use) {
   try {
     return use(localStorage);
@@ -117,7 +126,7 @@ function withStorage(use) {
   }
 }
 
-// The best size at which the letters are still readable, with the largest letters that give it.
+// Chooses the first of `SIZES` that fits with a readable font, and the largest font for that size.
 function fitFont(terminal, fit) {
   const fits = (fontSize, sizes) => {
     terminal.options.fontSize = fontSize;
@@ -125,17 +134,20 @@ function fitFont(terminal, fit) {
     return sizes.some(([cols, rows]) => room?.cols >= cols && room?.rows >= rows);
   };
   const search = (smallest, sizes) => {
-    for (let size = FONT_SIZES.largest; size >= smallest; size -= 0.5) if (fits(size, sizes)) return true;
+    for (let size = FONT_SIZES.largest; size >= smallest; size -= 0.5) {
+      if (fits(size, sizes)) return true;
+    }
     return false;
   };
-  if (!SIZES.some((size) => search(FONT_SIZES.readable, [size]))) search(FONT_SIZES.smallest, SIZES);
+  const isReadable = SIZES.some((size) => search(FONT_SIZES.readable, [size]));
+  if (!isReadable) search(FONT_SIZES.smallest, SIZES);
   fit.fit();
 }
 
 function addTouchKeys(terminal) {
   for (const [textContent, key] of isGame ? GAME_KEYS : TOUCH_KEYS) {
     const button = element("button", { textContent });
-    // The terminal keeps the focus, and the keyboard stays as it is.
+    // This keeps the focus in the terminal, so the phone's keyboard neither opens nor closes.
     button.addEventListener("mousedown", (event) => event.preventDefault());
     button.addEventListener("click", () => {
       if (key) return terminal.input(key);
@@ -147,7 +159,7 @@ function addTouchKeys(terminal) {
   }
 }
 
-// Where the browser refuses the clipboard, the reader gets the text to copy by hand.
+// If the browser refuses the clipboard, the user gets the text to copy by hand.
 async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);
@@ -160,7 +172,7 @@ function download(name, bytes) {
   element("a", { download: name, href: URL.createObjectURL(new Blob([bytes])) }).click();
 }
 
-function tell(...parts) {
+function showNotice(...parts) {
   $("notice").replaceChildren(...parts);
   $("notice").hidden = false;
   dispatchEvent(new Event("resize"));
@@ -172,7 +184,7 @@ function onExit(status) {
     event.preventDefault();
     location.reload();
   });
-  tell(status === 0 ? "laggard has ended. " : `laggard has ended with an error (status ${status}). `, again);
+  showNotice(status === 0 ? "laggard has ended. " : `laggard has ended with an error (status ${status}). `, again);
 }
 
 // A preset or a saved session that is dropped on the page opens as a link.
@@ -184,23 +196,47 @@ async function onDrop(event) {
   location.hash = `preset=${btoa(letters.join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")}`;
 }
 
+// Returns the link that opens the same run as text, with `--linear`.
+function linearLink(link) {
+  if (isGame) return link.replace("play", "play%20--linear");
+
+  // `--linear` takes a preset, so the command `lesson` becomes the name of the lesson's preset.
+  const words = link
+    .slice(1)
+    .replace(/^lesson%20(?=[a-z])/, "lesson-")
+    .replace(/^lesson$/, "lesson-replicas")
+    .replace(/^(?=\w+=)/, "&");
+  return `--linear%20${words}`;
+}
+
 async function main() {
   addEventListener("hashchange", () => location.reload());
   addEventListener("dragover", (event) => event.preventDefault());
   addEventListener("drop", onDrop);
+
   // `laggard handout --playable` writes its link into the page.
   const link = location.hash || document.querySelector("meta[name=laggard-run]").content || "#";
   const isLinear = link.split("&")[0].includes("--linear");
   $("as-lines").hidden = isLinear;
-  $("as-lines").hash = isGame ? link.replace("play", "play%20--linear") : `--linear%20${link.slice(1).replace(/^lesson%20(?=[a-z])/, "lesson-").replace(/^lesson$/, "lesson-replicas").replace(/^(?=\w+=)/, "&")}`;
+  $("as-lines").hash = linearLink(link);
+
   const wasm = await loadProgram();
   $("notice").hidden = true;
   let send = () => {};
-  const { cols, rows, show } = (isLinear ? openLines : openTerminal)((bytes) => send(bytes));
-  const variables = { COLUMNS: cols, LINES: rows, TERM: "xterm-256color", COLORTERM: "truecolor", LANG: "C.UTF-8" };
-  variables.LAGGARD_PROGRESS = withStorage((storage) => storage.getItem(PROGRESS.item)) ?? "";
-  const env = Object.entries({ ...variables, LAGGARD_PAGE: location.href.split("#")[0] }).map((pair) => pair.join("="));
+  const openDisplay = isLinear ? openLines : openTerminal;
+  const { cols, rows, show } = openDisplay((bytes) => send(bytes));
+
+  const variables = {
+    COLUMNS: cols,
+    LINES: rows,
+    TERM: "xterm-256color",
+    COLORTERM: "truecolor",
+    LANG: "C.UTF-8",
+    LAGGARD_PROGRESS: withStorage((storage) => storage.getItem(PROGRESS.item)) ?? "",
+    LAGGARD_PAGE: location.href.split("#")[0],
+  };
+  const env = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
   send = await startProgram(wasm, { args: [link], env, onOutput: show, onFile: download, onExit });
 }
 
-main().catch((error) => tell(`laggard could not start: ${error.message}. It needs a browser from 2023 or later.`));
+main().catch((error) => showNotice(`laggard could not start: ${error.message}. It needs a browser from 2023 or later.`));

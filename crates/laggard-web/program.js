@@ -1,12 +1,17 @@
-// Runs laggard under WASI: gives it a terminal, a folder and a clock, and a turn whenever it may have work.
+// Runs laggard under WASI. The program gets a terminal, a folder and a clock. It cannot block, so
+// the page calls it for a short turn whenever it may have work.
 
 import { Fd, PreopenDirectory, WASI, WASIProcExit, wasi } from "@bjorn3/browser_wasi_shim";
 
-// The program's time stands while the page is hidden or the laptop sleeps: between two turns at most this much passes.
+// The program's clock stops while the page is hidden or the laptop sleeps. It advances by at most
+// this much between two turns.
 const MAX_GAP_MS = 250;
-// After input or output the program gets a turn with each frame for this long, and then one every IDLE_INTERVAL_MS.
+// After input or output, the program gets a turn with each animation frame for this long. Then it
+// gets one every IDLE_INTERVAL_MS.
 const BUSY_MS = 500;
 const IDLE_INTERVAL_MS = 200;
+// A turn that takes longer than this probably has work left.
+const LONG_TURN_MS = 5;
 const PANIC_STATUS = 101;
 
 // Standard input, output or error. Reading never waits.
@@ -15,18 +20,19 @@ class Stream extends Fd {
 
   constructor(filetype, onOutput) {
     super();
-    Object.assign(this, { filetype, onOutput });
+    this.filetype = filetype;
+    this.onOutput = onOutput;
   }
 
   fd_fdstat_get() {
     return { ret: 0, fdstat: new wasi.Fdstat(this.filetype, 0) };
   }
 
-  fd_read(most) {
+  fd_read(maxLength) {
     const next = this.typed.shift();
     if (!next) return { ret: wasi.ERRNO_AGAIN, data: new Uint8Array() };
-    if (next.length > most) this.typed.unshift(next.subarray(most));
-    return { ret: 0, data: next.subarray(0, most) };
+    if (next.length > maxLength) this.typed.unshift(next.subarray(maxLength));
+    return { ret: 0, data: next.subarray(0, maxLength) };
   }
 
   fd_write(data) {
@@ -38,12 +44,17 @@ class Stream extends Fd {
 // `wasm` are the module's bytes. `onFile` gets each file that the program has written, once it is closed.
 // Returns the function that sends bytes to standard input.
 export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }) {
-  let [passed, turnAt, busyAt] = [0, performance.now(), performance.now()];
+  // The program's clock showed `passed` milliseconds at the browser's time `turnAt`.
+  let passed = 0;
+  let turnAt = performance.now();
+  // The browser's time of the last input or output.
+  let busyAt = performance.now();
   let cancelTurn = () => {};
   const show = (bytes) => {
     busyAt = performance.now();
     onOutput(bytes);
   };
+
   const terminal = new Stream(wasi.FILETYPE_CHARACTER_DEVICE, show);
   // If standard error were a terminal, `run` and `check` would start a thread to report their progress.
   const errors = new Stream(wasi.FILETYPE_REGULAR_FILE, show);
@@ -75,6 +86,7 @@ export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }
       return PANIC_STATUS;
     }
   };
+
   let hasEnded = false;
   const end = (status) => {
     hasEnded = true;
@@ -83,13 +95,17 @@ export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }
   const turn = () => {
     cancelTurn();
     const now = performance.now();
-    [passed, turnAt] = [passed + Math.min(now - turnAt, MAX_GAP_MS), now];
+    passed += Math.min(now - turnAt, MAX_GAP_MS);
+    turnAt = now;
     const status = call(instance.exports.turn);
-    // A long turn is no gap, and the clock must not go back after it.
+
+    // The time of the turn itself counts in full, or the clock would go back after a long turn.
     const done = performance.now();
-    [passed, turnAt] = [passed + done - turnAt, done];
+    passed += done - turnAt;
+    turnAt = done;
     if (status >= 0) return end(status);
-    if (done - busyAt < BUSY_MS || done - now > 5) {
+
+    if (done - busyAt < BUSY_MS || done - now > LONG_TURN_MS) {
       const request = requestAnimationFrame(turn);
       cancelTurn = () => cancelAnimationFrame(request);
     } else {
@@ -97,9 +113,11 @@ export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }
       cancelTurn = () => clearTimeout(timer);
     }
   };
+
   turnAt = performance.now();
   const status = call(instance.exports.start);
-  [passed, turnAt] = [performance.now() - turnAt, performance.now()];
+  passed = performance.now() - turnAt;
+  turnAt = performance.now();
   if (status === 0) turn();
   else end(status);
 

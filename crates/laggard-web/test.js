@@ -1,6 +1,8 @@
-// The built page, tried as people use it. `.ci/web` builds it and runs `node --test crates/laggard-web/test.js`.
-// LAGGARD names the native program to compare with, CHROMIUM the browser, PICTURES a folder for screenshots.
-// Times are printed, never asserted.
+// Tests the built page in a browser. `.ci/web` builds it and runs `node --test
+// crates/laggard-web/test.js`.
+//
+// LAGGARD names the native program to compare with, CHROMIUM the browser, and PICTURES a folder for
+// screenshots. Timings are printed but never asserted.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -14,7 +16,7 @@ import { WASI } from "node:wasi";
 import { brotliCompressSync } from "node:zlib";
 import { chromium } from "playwright-core";
 
-const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_500_000;
+const MAX_BYTES_UNTIL_FIRST_FRAME = 2_500_000;
 // Only a test that fails waits this long.
 const PATIENCE_MS = 30_000;
 const FIRST_FRAME = /version 1/;
@@ -47,11 +49,14 @@ after(async () => {
   rmSync(scratch, { recursive: true });
 });
 
-// A page that fails its test if it reports an error. `requests` are all addresses that it has asked for.
+// Opens a page. The test fails if the page reports an error. `requests` lists all URLs that the
+// page has requested.
 async function open(t, address, device = LAPTOP, prepare = async () => {}) {
   const context = await browser.newContext({ ...device, permissions: ["clipboard-read", "clipboard-write"] });
   const page = await context.newPage();
-  const [errors, requests] = [[], []];
+  const errors = [];
+  const requests = [];
+
   page.setDefaultTimeout(PATIENCE_MS);
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
@@ -60,8 +65,10 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
     await context.close();
     assert.deepEqual(errors, []);
   });
+
   await prepare(await context.newCDPSession(page));
   await page.goto(address);
+
   const rows = page.locator(".xterm-rows > div");
   const text = async () => (await rows.allTextContents()).join("\n").replaceAll("\u00a0", " ");
   const shows = async (pattern) => {
@@ -70,7 +77,8 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
     await rows.filter({ hasText }).first().waitFor().catch(async () => assert.fail(`no ${pattern} in\n${await text()}`));
     return text();
   };
-  // The middle of a text on the screen.
+
+  // Returns the coordinates of the middle of a text on the screen.
   const placeOf = async (wanted) => {
     await shows(wanted);
     return rows.filter({ hasText: wanted }).first().evaluate((row, wanted) => {
@@ -84,6 +92,7 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
       return [x + width / 2, y + height / 2];
     }, wanted);
   };
+
   // Runs an action from the palette.
   const command = (name) => page.keyboard.type(`:${name}\n`);
   const picture = (name) => process.env.PICTURES && page.screenshot({ path: join(process.env.PICTURES, `${name}.png`) });
@@ -109,14 +118,14 @@ test("every preset gives the same bytes natively and under Node", async () => {
   for (const command of commands) assert.ok(native(...command).equals(await underNode(...command)), command.join(" "));
 });
 
-test("the first picture needs at most 2.5 MB", async (t) => {
+test("the first frame needs at most 2.5 MB", async (t) => {
   const megabits30 = { offline: false, latency: 20, downloadThroughput: 30e6 / 8, uploadThroughput: 10e6 / 8 };
   const { page, shows, requests } = await open(t, site, LAPTOP, (devtools) => devtools.send("Network.emulateNetworkConditions", megabits30));
   await shows(FIRST_FRAME);
   const seconds = (await page.evaluate(() => performance.now())) / 1000;
   const bytes = requests.reduce((sum, address) => sum + packed.get(basename(new URL(address).pathname) || "index.html").length, 0);
-  t.diagnostic(`${bytes} bytes (brotli); first picture after ${seconds.toFixed(2)} s at 30 Mbit/s`);
-  assert.ok(bytes <= MAX_BYTES_UNTIL_FIRST_PICTURE, `${bytes} bytes`);
+  t.diagnostic(`${bytes} bytes (brotli); first frame after ${seconds.toFixed(2)} s at 30 Mbit/s`);
+  assert.ok(bytes <= MAX_BYTES_UNTIL_FIRST_FRAME, `${bytes} bytes`);
 });
 
 for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
@@ -207,7 +216,8 @@ test("a link carries a preset of one's own, and says if it is from another versi
 });
 
 test("a playable handout opens its lesson, and a handout links to it", async (t) => {
-  const [playable, handout] = [join(scratch, "laggard.html"), join(scratch, "handout.html")];
+  const playable = join(scratch, "laggard.html");
+  const handout = join(scratch, "handout.html");
   native("handout", "cap", "--playable", join(folder, "laggard.html"), "-o", playable);
   await (await open(t, pathToFileURL(playable).href)).shows("CAP and PACELC");
   native("handout", "lag", "--format", "html", "-o", handout);
@@ -239,19 +249,19 @@ test("messages move smoothly, and an idle page rests", async (t) => {
   const { page, shows, press } = await open(t, site, LAPTOP, (session) => (devtools = session).send("Performance.enable", { timeDomain: "threadTicks" }));
   const busy = async () => (await devtools.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration").value;
   // Counts the frames of the display in which the screen has changed.
-  const pictures = (milliseconds) => page.evaluate((milliseconds) => new Promise((done) => {
+  const countFrames = (milliseconds) => page.evaluate((milliseconds) => new Promise((done) => {
     let count = 0;
     new MutationObserver(() => (count += 1)).observe(document.querySelector(".xterm-rows"), { childList: true, subtree: true });
     setTimeout(() => done(count), milliseconds);
   }), milliseconds);
   await shows(FIRST_FRAME);
-  await pictures(1_000);
+  await countFrames(1_000);
   const before = await busy();
-  assert.equal(await pictures(3_000), 0, "an idle page draws nothing");
+  assert.equal(await countFrames(3_000), 0, "an idle page draws nothing");
   const idle = ((await busy()) - before) / 3;
   await press("w");
   await press("g");
-  const moving = await pictures(1_000);
-  t.diagnostic(`${moving} pictures a second while messages move; idle: ${(idle * 100).toFixed(2)} % of a core`);
+  const moving = await countFrames(1_000);
+  t.diagnostic(`${moving} frames a second while messages move; idle: ${(idle * 100).toFixed(2)} % of a core`);
   assert.ok(moving > 0);
 });

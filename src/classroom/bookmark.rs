@@ -1,15 +1,15 @@
-//! The place where the speaker left the course, in a file. The course can go on there next week, and `laggard notes` follows
-//! the lesson in a second terminal.
+//! The file that records where the speaker left the course. It lets the course continue next week,
+//! and lets `laggard notes` follow the lesson from a second terminal.
 //!
 //! ```text
 //! $XDG_STATE_HOME/laggard/lesson.yaml      else ~/.local/state
 //! ```
 //!
-//! The screen writes the file at each step of the script and leaves it there at the end. A reader compares it with the lesson:
-//! the script may have changed since.
+//! The screen writes the file at each step of the script, and keeps it when it ends. Code that
+//! reads the file must compare it with the lesson, because the script may have changed since.
 
 use std::{
-    fs,
+    fs, io,
     path::{Path, PathBuf},
 };
 
@@ -24,38 +24,38 @@ use crate::{
     tui::ui::Ui,
 };
 
+/// A position in the course.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bookmark {
-    /// A name of the command line, or the absolute path of a file.
+    /// The name of a built-in preset, or the absolute path of a file.
     pub lesson: String,
-    /// Index of the next step in its script.
+    /// The index of the next step in the lesson's script.
     pub step: usize,
     /// The sentence or question on the screen.
     pub said: Option<String>,
     /// All lessons, in order.
     pub course: Vec<String>,
-    /// Process id of the screen.
+    /// The id of the process that shows the lesson.
     process: u32,
     /// URL of the notes for the speaker's phone, while the screen serves HTTP.
     pub page: Option<String>,
 }
 
-/// Why a lesson cannot go on at its bookmark.
+/// The reason why a lesson cannot continue at its bookmark.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BookmarkError {
     /// Its script says something else at this step, or is shorter.
     Changed,
-    /// Its file is gone or wrong.
+    /// Its file is missing or invalid.
     Unreadable,
 }
 
 impl Bookmark {
     fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
-        let scenario = snapshot
-            .scenario
-            .lesson
-            .as_ref()
-            .map(|_| &snapshot.scenario)?;
+        let scenario = &snapshot.scenario;
+        if scenario.lesson.is_none() {
+            return None;
+        }
         let step = snapshot.script.next;
         Some(Self {
             lesson: absolute_name(ui.preset.as_ref()?),
@@ -72,17 +72,17 @@ impl Bookmark {
         })
     }
 
-    /// The bookmark that was written last, if there is one.
+    /// Returns the bookmark that was written last, if there is one.
     pub fn read() -> Option<Self> {
         serde_yaml::from_str(&fs::read_to_string(bookmark_path()?).ok()?).ok()
     }
 
-    /// True while the screen with this lesson is open.
+    /// Returns true while the screen with this lesson is open.
     pub fn is_open(&self) -> bool {
         !has_exited(self.process)
     }
 
-    /// The lesson, if it still says the same at this step.
+    /// Loads the lesson, and checks that it still says the same at this step.
     pub fn scenario(&self) -> Result<Scenario, BookmarkError> {
         let scenario = find_preset(&self.lesson).map_err(|_| BookmarkError::Unreadable)?;
         let fits =
@@ -94,7 +94,8 @@ impl Bookmark {
         }
     }
 
-    /// Where the course goes on: here, or with the next lesson if this one is over. None after the last lesson.
+    /// Returns where the course continues: here, or at the next lesson if this one is over. Returns
+    /// `None` after the last lesson.
     pub fn resume_point(self) -> Option<Self> {
         let is_over = self
             .scenario()
@@ -111,14 +112,14 @@ impl Bookmark {
         })
     }
 
-    /// The lessons of the course after this one.
+    /// Returns the lessons of the course that come after this one.
     pub(super) fn later_lessons(&self) -> &[String] {
         let index = self.course.iter().position(|lesson| *lesson == self.lesson);
         index.map_or(&[], |index| &self.course[index + 1..])
     }
 }
 
-/// The last sentence or question before this step.
+/// Returns the last sentence or question before `step`.
 fn last_sentence(scenario: &Scenario, step: usize) -> Option<String> {
     scenario
         .script
@@ -129,32 +130,43 @@ fn last_sentence(scenario: &Scenario, step: usize) -> Option<String> {
         .map(str::to_owned)
 }
 
-/// The name of a preset, valid in any folder.
+/// Returns a name for the preset that is valid in any working directory.
 fn absolute_name(preset: &str) -> String {
     let path = Path::new(preset);
-    let absolute = path
-        .is_file()
-        .then(|| std::path::absolute(path).ok())
-        .flatten();
-    let absolute = absolute.filter(|_| builtin_text(preset).is_none());
-    absolute
-        .as_deref()
-        .unwrap_or(path)
-        .to_string_lossy()
-        .into_owned()
+    if path.is_file()
+        && builtin_text(preset).is_none()
+        && let Ok(absolute) = std::path::absolute(path)
+    {
+        return absolute.to_string_lossy().into_owned();
+    }
+    preset.to_owned()
 }
 
 fn bookmark_path() -> Option<PathBuf> {
     Some(state_folder()?.join("lesson.yaml"))
 }
 
-/// Keeps the file up to date with a screen.
+/// The bookmark file could not be written.
+#[derive(Debug, thiserror::Error)]
+#[error("this lesson will not go on where it stood: {} ({})", describe_io_error(.source), .path.display())]
+pub(crate) struct SaveError {
+    path: PathBuf,
+    source: io::Error,
+}
+
+/// Keeps the bookmark file up to date while a screen is open.
 #[derive(Debug)]
 pub(crate) struct BookmarkWriter {
-    /// None if the user has no folder for state, or after a failed write.
+    /// The file. It is `None` if the user has no state folder, or after a failed write.
     file: Option<PathBuf>,
-    /// The preset, and the next step of its script, at the last write.
-    last_position: Option<(Option<String>, usize)>,
+    /// The position at the last write.
+    last_position: Option<ScriptPosition>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+struct ScriptPosition {
+    preset: Option<String>,
+    next_step: usize,
 }
 
 impl BookmarkWriter {
@@ -165,29 +177,36 @@ impl BookmarkWriter {
         }
     }
 
-    /// Writes the bookmark if the lesson has come to another step and does not wait on the way to the next sentence.
+    /// Writes the bookmark if the lesson has reached another step and its script is not waiting.
     ///
     /// # Errors
     ///
-    /// A sentence for the screen if the file cannot be written. The writer does not try again.
-    pub(crate) fn save_if_changed(&mut self, ui: &Ui, snapshot: &Snapshot) -> Result<(), String> {
-        let position = Some((ui.preset.clone(), snapshot.script.next));
+    /// Fails if the file cannot be written. The writer does not try again after that.
+    pub(crate) fn save_if_changed(
+        &mut self,
+        ui: &Ui,
+        snapshot: &Snapshot,
+    ) -> Result<(), SaveError> {
+        let position = Some(ScriptPosition {
+            preset: ui.preset.clone(),
+            next_step: snapshot.script.next,
+        });
         if snapshot.script.waits_for.is_some() || self.last_position == position {
             return Ok(());
         }
         let Some(file) = self.file.clone() else {
             return Ok(());
         };
+
         self.last_position = position;
         let Some(bookmark) = Bookmark::of(ui, snapshot) else {
             return Ok(());
         };
+
         let text = serde_yaml::to_string(&bookmark).unwrap_or_default();
-        write_whole_file(&file, &text, WriteMode::Private).map_err(|error| {
-            let why = describe_io_error(&error);
-            let path = file.display().to_string();
+        write_whole_file(&file, &text, WriteMode::Private).map_err(|source| {
             self.file = None;
-            format!("this lesson will not go on where it stood: {why} ({path})")
+            SaveError { path: file, source }
         })
     }
 }

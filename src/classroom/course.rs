@@ -1,5 +1,5 @@
-//! A course as a whole: the names and rules of its lessons, and the check that no lesson uses a term of the glossary that a later
-//! lesson introduces.
+//! The names and rules of a course's lessons, and the check that no lesson uses a term of the
+//! glossary before another lesson has introduced it.
 
 use std::{path::Path, sync::Arc};
 
@@ -8,7 +8,8 @@ use laggard_sim::scenario::{Scenario, ScriptStep};
 
 use crate::presets::{LESSON_PREFIX, find_preset};
 
-/// The name of a lesson for people: `quorum` for the preset `lesson-quorum`, `seat` for the file `class/seat.yaml`.
+/// Returns the short name of a lesson: `quorum` for the preset `lesson-quorum`, and `seat` for the
+/// file `class/seat.yaml`.
 pub fn lesson_name(preset: &str) -> &str {
     let stem = Path::new(preset)
         .file_stem()
@@ -17,33 +18,38 @@ pub fn lesson_name(preset: &str) -> &str {
     stem.strip_prefix(LESSON_PREFIX).unwrap_or(stem)
 }
 
-/// The name and the rule of each lesson. A preset that is no lesson, or cannot be read any more, is left out.
+/// Returns the name and the rule of each lesson. Presets that are not lessons, or that can no
+/// longer be read, are left out.
 pub fn rules(course: &[String]) -> Vec<(String, String)> {
-    let rule = |preset: &String| {
-        Some((
-            lesson_name(preset).to_owned(),
-            find_preset(preset).ok()?.lesson?.rule.clone(),
-        ))
-    };
-    // Standard input cannot be read twice.
-    course
-        .iter()
-        .filter(|preset| *preset != "-")
-        .filter_map(rule)
-        .collect()
+    let mut rules = Vec::new();
+    for preset in course {
+        // Standard input cannot be read twice.
+        if preset != "-"
+            && let Ok(scenario) = find_preset(preset)
+            && let Some(lesson) = scenario.lesson
+        {
+            rules.push((lesson_name(preset).to_owned(), lesson.rule.clone()));
+        }
+    }
+    rules
 }
 
-/// All sentences and questions of a lesson, with its rule.
+/// Returns all sentences and questions of a lesson, and then its rule.
 pub fn sentences(lesson: &Scenario) -> Vec<&str> {
-    let script = lesson.script.iter().filter_map(ScriptStep::prompt);
-    let page = lesson
-        .lesson
+    let mut sentences: Vec<&str> = lesson
+        .script
         .iter()
-        .flat_map(|lesson| [Some(&*lesson.rule), lesson.beyond.as_deref()]);
-    script.chain(page.flatten()).collect()
+        .filter_map(ScriptStep::prompt)
+        .collect();
+    if let Some(summary) = &lesson.lesson {
+        sentences.push(&summary.rule);
+        sentences.extend(summary.beyond.as_deref());
+    }
+    sentences
 }
 
-/// A line for each lesson and each term that it uses too early, with the first such sentence.
+/// Returns a message for each term that a lesson uses too early. The message quotes the first
+/// sentence with that term.
 pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
     let mut found = Vec::new();
     for term in TERMS.iter() {

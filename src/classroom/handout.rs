@@ -1,5 +1,7 @@
-//! A lesson for after the class: on paper and as a web page. The script of a preset runs to its end; the handout then repeats
-//! what it said and asked, each with a picture of that moment. Pictures, events and answers come from the run.
+//! Turns a lesson into a handout, on paper or as a web page.
+//!
+//! The preset's script is played to its end. The handout then repeats each sentence and question,
+//! with a picture of that moment. All pictures, events and answers come from the run.
 //!
 //! ```text
 //! content    sentences, questions with their answers, and a replay of the run

@@ -1,5 +1,5 @@
-//! `laggard notes`: the speaker's notes in a terminal of their own. It follows the lesson by its [`Bookmark`] and has no
-//! connection to the screen that shows the lesson.
+//! `laggard notes`: the speaker's notes in a second terminal. This screen follows the lesson by
+//! reading its [`Bookmark`], and has no other connection to the screen that shows the lesson.
 
 use std::{io, ops::ControlFlow, time::Duration};
 
@@ -38,9 +38,10 @@ use crate::{
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// After this many polls the screen also checks whether the lesson is still open.
 const POLLS_PER_OPEN_CHECK: u32 = 20;
-/// The columns of a label.
+/// The width of the labels, in columns.
 const LABEL_WIDTH: u16 = 6;
 
+/// The notes for the current step of a lesson.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct NotesPage {
     pub title: String,
@@ -50,7 +51,7 @@ pub struct NotesPage {
 }
 
 impl NotesPage {
-    /// The notes for the lesson that was opened last. None if no lesson ever was.
+    /// Returns the notes for the lesson that was opened last, or `None` if none was ever opened.
     pub fn current() -> Option<Self> {
         Bookmark::read().map(|bookmark| Self::of(&bookmark))
     }
@@ -96,13 +97,16 @@ impl NotesPage {
         }
     }
 
+    /// Returns the notes as plain text.
     pub fn text(&self) -> String {
-        let rows = self
-            .rows
-            .iter()
-            .map(|(label, text)| format!("{label:<6} {text}\n"));
-        let url = self.url.iter().map(|url| format!("phone  {url}\n"));
-        format!("{}\n", self.title) + &rows.chain(url).collect::<String>()
+        let mut lines = vec![self.title.clone()];
+        for (label, text) in &self.rows {
+            lines.push(format!("{label:<6} {text}"));
+        }
+        if let Some(url) = &self.url {
+            lines.push(format!("phone  {url}"));
+        }
+        lines.join("\n") + "\n"
     }
 }
 
@@ -151,7 +155,7 @@ struct NotesApp {
     /// The number of polls since the notes were made.
     polls: u32,
     view: NotesView,
-    /// Stands in the place of the keys until the next key.
+    /// A warning that replaces the line of keys until the next key press.
     warning: Option<String>,
 }
 
@@ -205,7 +209,7 @@ impl Application for NotesApp {
         self.warning = Some(why);
     }
 
-    /// Only reading the bookmark tells whether it has changed.
+    /// Returns at once, because only polling shows whether the bookmark has changed.
     async fn changed(&mut self) {}
 
     async fn advance(&mut self) -> io::Result<bool> {
@@ -280,7 +284,7 @@ impl NotesWidget<'_> {
             if !rows.is_empty() && !continues_the_row_above {
                 rows.push(Row::default());
             }
-            // The speaker reads these from a step away.
+            // These rows are highlighted, because the speaker reads them from a distance.
             let role = if ["now", "note"].contains(label) {
                 ColourRole::Title
             } else {

@@ -1,14 +1,27 @@
-//! Tells the presenter how to reach the server. A terminal may stand on a projector, so it never shows the admin code.
+//! Tells the presenter how to reach the server. The terminal may be on a projector, so the admin
+//! code is never printed there.
 
-use std::io::{self, IsTerminal as _};
+use std::{
+    io::{self, IsTerminal as _},
+    path::PathBuf,
+};
 
 use laggard_lab::{ServerInfo, files::state_folder};
 use laggard_preset::io::describe_io_error;
 
 use crate::system::{WriteMode, write_whole_file};
 
-/// Every address, and the admin code for a program that reads standard output. A terminal gets the name of a private file
-/// with the code.
+/// The reason why the admin code was not written to a file.
+#[derive(Debug, thiserror::Error)]
+enum CodeFileError {
+    #[error("you have no home folder; set XDG_STATE_HOME")]
+    NoStateFolder,
+    #[error("{} ({})", describe_io_error(.source), .path.display())]
+    Io { path: PathBuf, source: io::Error },
+}
+
+/// Returns the server's addresses and its admin code. If standard output is a terminal, the code
+/// goes to a private file, and the text names that file instead.
 pub(super) fn startup_text(server: &ServerInfo) -> String {
     let links: Vec<String> = (0..server.addresses.len())
         .map(|index| server.join_url(index))
@@ -20,22 +33,24 @@ pub(super) fn startup_text(server: &ServerInfo) -> String {
     if !io::stdout().is_terminal() {
         return format!("{links}\nadmin code, for faults: {}", codes.admin);
     }
-    match write_code(
-        &codes.admin,
-        server.addresses[0].rsplit(':').next().unwrap_or_default(),
-    ) {
-        Ok(file) => format!("{links}\nthe admin code, for faults, is in {file}"),
-        Err(why) => format!("{links}\nno file has the admin code: {why}"),
+
+    let port = server.addresses[0].rsplit(':').next().unwrap_or_default();
+    match write_code(&codes.admin, port) {
+        Ok(path) => format!(
+            "{links}\nthe admin code, for faults, is in {}",
+            path.display()
+        ),
+        Err(error) => format!("{links}\nno file has the admin code: {error}"),
     }
 }
 
-/// Returns the name of the file. Each port has its own, because several servers may run.
-fn write_code(code: &str, port: &str) -> Result<String, String> {
-    let folder = state_folder().ok_or("you have no home folder; set XDG_STATE_HOME")?;
-    let file = folder.join(format!("admin-code-{port}"));
-    let name = file.display().to_string();
-    match write_whole_file(&file, &format!("{code}\n"), WriteMode::Private) {
-        Ok(()) => Ok(name),
-        Err(error) => Err(format!("{} ({name})", describe_io_error(&error))),
+/// Writes the code to a file and returns its path. Each port has its own file, because several
+/// servers may be running.
+fn write_code(code: &str, port: &str) -> Result<PathBuf, CodeFileError> {
+    let folder = state_folder().ok_or(CodeFileError::NoStateFolder)?;
+    let path = folder.join(format!("admin-code-{port}"));
+    match write_whole_file(&path, &format!("{code}\n"), WriteMode::Private) {
+        Ok(()) => Ok(path),
+        Err(source) => Err(CodeFileError::Io { path, source }),
     }
 }

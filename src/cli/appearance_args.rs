@@ -58,7 +58,7 @@ pub(super) enum ColorArg {
 }
 
 impl ThemeArg {
-    /// The theme; `None` if the terminal decides.
+    /// Returns the theme, or `None` if the terminal decides.
     pub(super) fn kind(self) -> Option<ThemeKind> {
         match self {
             Self::Auto => None,
@@ -71,7 +71,7 @@ impl ThemeArg {
 }
 
 impl ColorArg {
-    /// The depth; `None` if the terminal decides.
+    /// Returns the colour depth, or `None` if the terminal decides.
     pub(super) fn depth(self) -> Option<ColourDepth> {
         match self {
             Self::Auto => None,

@@ -1,7 +1,8 @@
-//! Reads the configuration file: `$XDG_CONFIG_HOME/laggard/config.yaml`, else
-//! `~/.config/laggard/config.yaml`, on Windows in `%APPDATA%`. It may be missing. A wrong one is refused
-//! before the screen opens, with the place of each error: a screen that looks otherwise than its owner wrote
-//! would be a riddle.
+//! Reads the screen's settings from the environment and the configuration file.
+//!
+//! The file is `$XDG_CONFIG_HOME/laggard/config.yaml` or `~/.config/laggard/config.yaml`, and is in
+//! `%APPDATA%` on Windows. It is optional. An invalid file is refused before the screen opens,
+//! because a setting that is silently ignored is hard to notice.
 
 use std::{
     ffi::OsString,
@@ -16,26 +17,43 @@ use laggard_preset::{
 };
 
 use super::{
-    output::{CliResult, document_error},
+    error::{CliError, CliResult},
     settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name},
 };
 
-/// The settings of the environment, then those of the file.
+/// An environment variable has a value that its setting does not accept.
+#[derive(Debug, thiserror::Error)]
+#[error("{variable}: {} is not a choice here\nhelp: {}", quoted(.value), choice_help(.value, .choices))]
+struct InvalidVariable {
+    variable: String,
+    value: String,
+    choices: Vec<String>,
+}
+
+fn choice_help(value: &str, choices: &[String]) -> String {
+    match nearest(value, choices.iter().map(String::as_str)) {
+        Some(near) => format!("did you mean {near}?"),
+        None => choices.join(", "),
+    }
+}
+
+/// Loads the settings. The environment, which `read` gives access to, overrides the file.
 pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<ScreenConfig> {
     let environment = read_environment(read)?;
     let file = match config_path(read) {
-        Some(path) => read_file(&path).map_err(|problems| {
-            let text = document_error(&problems);
-            let file = &problems.source().name;
-            let help = format!("correct {file} or move it away; every setting in it is optional");
-            format!("{}\nthe screen was not opened: {help}", text.trim_end())
-        })?,
+        Some(path) => read_file(&path).map_err(|errors| invalid_file_error(&errors))?,
         None => ScreenConfig::default(),
     };
     Ok(environment.or(apply_no_color(file, read)))
 }
 
-/// `NO_COLOR` is the environment's own word for `color: never`.
+fn invalid_file_error(errors: &DocumentErrors) -> CliError {
+    let file = &errors.source().name;
+    let help = format!("correct {file} or move it away; every setting in it is optional");
+    CliError::document_with_advice(errors, &format!("the screen was not opened: {help}"))
+}
+
+/// Drops the file's `color` if `NO_COLOR` is set, because the environment overrides the file.
 fn apply_no_color(file: ScreenConfig, read: impl Fn(&str) -> Option<OsString>) -> ScreenConfig {
     let unwanted = read("NO_COLOR").is_some_and(|value| !value.is_empty());
     if unwanted {
@@ -54,14 +72,12 @@ fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> CliResult<Screen
         };
         let word = word.to_string_lossy();
         if !settings.set(key, &word) {
-            let words = choices();
-            let near = nearest(&word, words.iter().map(String::as_str));
-            let help =
-                near.map_or_else(|| words.join(", "), |near| format!("did you mean {near}?"));
-            return Err(format!(
-                "error: {name}: {} is not a choice here\nhelp: {help}",
-                quoted(&word)
-            ));
+            let error = InvalidVariable {
+                variable: name,
+                value: word.into_owned(),
+                choices: choices(),
+            };
+            return Err(error.into());
         }
     }
     Ok(settings)
@@ -99,12 +115,13 @@ fn read_file(path: &FilePath) -> Result<ScreenConfig, DocumentErrors> {
     parse(&name, &read_bytes(path)?)
 }
 
-/// Reads the settings of a file; reports all errors at once.
+/// Parses the settings of a file, and reports all its errors at once.
 fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
     let mut settings = ScreenConfig::default();
     if is_blank(text) {
         return Ok(settings);
     }
+
     let locations = DocumentTree::new(name, text)?;
     let mut report = ErrorCollector::new(&locations);
     let root = DocumentPath::root();
@@ -113,6 +130,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
             .add_at_value(&root, "a map of settings is wanted here")
             .help = Some("one a line, such as `theme: light`".to_owned());
     }
+
     for key in locations.keys_in_order(&root) {
         if report.is_full() {
             break;
@@ -125,6 +143,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
                 .did_you_mean(key, SETTINGS.iter().map(|setting| setting.key));
             continue;
         };
+
         let words = (setting.choices)();
         let choices = words.iter().map(String::as_str);
         let (message, word) = match locations.scalar_text(&path) {
@@ -139,7 +158,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
     Ok(settings)
 }
 
-/// True if there are only comments.
+/// Returns true if the text has only comments and blank lines.
 fn is_blank(text: &[u8]) -> bool {
     let Ok(text) = str::from_utf8(text) else {
         return false;
@@ -156,6 +175,14 @@ mod tests {
     };
     use crate::{terminal::cast::AsciicastVersion, tui::ui::Toggle};
 
+    /// Returns a function that looks up variables in `pairs`.
+    fn environment(pairs: &'static [(&str, &str)]) -> impl Fn(&str) -> Option<OsString> + Copy {
+        move |name| {
+            let (_, value) = pairs.iter().find(|(key, _)| *key == name)?;
+            Some(value.into())
+        }
+    }
+
     fn understood(text: &str) -> Result<ScreenConfig, String> {
         parse("config.yaml", text.as_bytes()).map_err(|problems| problems.to_string())
     }
@@ -164,24 +191,12 @@ mod tests {
     fn every_setting_has_its_word() {
         let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nbig: true\nremote: on\ncast: v3\n";
         let config = understood(text).expect("right");
-        assert_eq!(
-            (config.get("theme"), config.get("color")),
-            (Some(ThemeArg::HighContrast), Some(ColorArg::Indexed))
-        );
-        assert_eq!(
-            (
-                config.get("mouse"),
-                config.get("big"),
-                config.get("remote"),
-                config.get("cast")
-            ),
-            (
-                Some(Toggle::Off),
-                Some(Toggle::On),
-                Some(Toggle::On),
-                Some(AsciicastVersion::Three)
-            )
-        );
+        assert_eq!(config.get("theme"), Some(ThemeArg::HighContrast));
+        assert_eq!(config.get("color"), Some(ColorArg::Indexed));
+        assert_eq!(config.get("mouse"), Some(Toggle::Off));
+        assert_eq!(config.get("big"), Some(Toggle::On));
+        assert_eq!(config.get("remote"), Some(Toggle::On));
+        assert_eq!(config.get("cast"), Some(AsciicastVersion::Three));
         assert_eq!(
             understood("color: '16'\n").expect("right").get("color"),
             Some(ColorArg::Sixteen)
@@ -210,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn no_text_at_all_panics_or_is_taken_for_settings() {
+    fn malformed_text_is_refused_without_a_panic() {
         for text in [
             &b"\xff\xfe\x00"[..],
             b"\x00",
@@ -231,14 +246,7 @@ mod tests {
 
     #[test]
     fn the_file_is_where_xdg_says() {
-        let with = |pairs: &'static [(&str, &str)]| {
-            config_path(move |name| {
-                pairs
-                    .iter()
-                    .find(|(key, _)| *key == name)
-                    .map(|(_, value)| value.into())
-            })
-        };
+        let with = |pairs| config_path(environment(pairs));
         let at = |text: &str| Some(PathBuf::from(text));
         assert_eq!(
             with(&[("XDG_CONFIG_HOME", "/c"), ("HOME", "/h")]),
@@ -252,22 +260,17 @@ mod tests {
     }
 
     #[test]
-    fn the_environment_goes_over_the_file() {
-        let with = |pairs: &'static [(&str, &str)]| {
-            load(move |name| {
-                pairs
-                    .iter()
-                    .find(|(key, _)| *key == name)
-                    .map(|(_, value)| value.into())
-            })
-        };
+    fn the_environment_overrides_the_file() {
+        let with = |pairs| load(environment(pairs));
         assert_eq!(
             with(&[("LAGGARD_THEME", "light")])
                 .expect("right")
                 .get("theme"),
             Some(ThemeArg::Light)
         );
-        let message = with(&[("LAGGARD_THEME", "lihgt")]).expect_err("wrong");
+        let message = with(&[("LAGGARD_THEME", "lihgt")])
+            .expect_err("wrong")
+            .to_string();
         assert!(
             message.contains("LAGGARD_THEME") && message.contains("did you mean light?"),
             "{message}"

@@ -2,46 +2,112 @@
 
 mod pictures;
 
-use laggard_lab::export::{ExportFormat, ExportedRun};
+use laggard_lab::export::{ExportError, ExportFormat, ExportedRun};
+use laggard_preset::problem::{nearest, quoted};
+use laggard_run::check::run_history::Unmodelled;
 
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
-    given::{export_error, load_with_seed},
+    error::{CliError, CliResult},
+    given::load_with_seed,
     handout::load_content,
     long_run::with_progress_message,
-    output::{CliResult, print_error, write_output},
+    output::{print_error, write_output},
 };
 use crate::{classroom::handout::page, terminal::cast::AsciicastVersion};
 
+/// The reason why a run is not exported.
+#[derive(Debug, thiserror::Error)]
+enum ExportRefusal {
+    #[error(
+        "--at, --from, --animate, --size, --view, --theme and --big are for pictures\n\
+         help: --format svg or cast, or leave them out"
+    )]
+    PictureOptions,
+    #[error("{format} has every event, and --key picks operations\nhelp: leave --key out")]
+    KeyOption { format: &'static str },
+    #[error("this run has no key {}\nhelp: {}", quoted(.key), key_help(.key, .known))]
+    NoSuchKey { key: String, known: Vec<String> },
+    #[error("this run has no EDN: {0}\nhelp: {help}", help = edn_help(.0))]
+    Unmodelled(Unmodelled),
+    #[error("{reason}\nhelp: export a shorter run")]
+    TooLong { reason: String },
+}
+
+fn key_help(key: &str, known: &[String]) -> String {
+    match nearest(key, known.iter().map(String::as_str)) {
+        Some(near) => format!("did you mean {}?", quoted(near)),
+        None => format!("its keys are {}", known.join(", ")),
+    }
+}
+
+fn edn_help(reason: &Unmodelled) -> &'static str {
+    match reason {
+        Unmodelled::Counter(_) | Unmodelled::Mixed { .. } => {
+            "--key picks one key; --format json and csv take them all"
+        }
+        Unmodelled::Siblings { .. } => {
+            "--key picks another key; --format json and csv show every sibling"
+        }
+        Unmodelled::Nothing => {
+            "a history needs operations: is there a script or a workload, and the right --key?"
+        }
+    }
+}
+
+/// Adds advice about the command line to an error of the library. `key` is the value of `--key`.
+fn export_error(error: ExportError, key: &str) -> CliError {
+    let refusal = match error {
+        ExportError::NoSuchKey(keys) => ExportRefusal::NoSuchKey {
+            key: key.to_owned(),
+            known: keys.iter().map(ToString::to_string).collect(),
+        },
+        ExportError::Unmodelled(reason) => ExportRefusal::Unmodelled(reason),
+        ExportError::CannotReplay(reason) => ExportRefusal::TooLong {
+            reason: reason.to_string(),
+        },
+    };
+    refusal.into()
+}
+
 pub(super) fn export(args: &ExportArgs) -> CliResult {
-    let format = match args.format {
-        ExportFormatArg::Shiviz => Some(ExportFormat::Shiviz),
-        ExportFormatArg::Edn => Some(ExportFormat::Edn),
-        ExportFormatArg::Json => Some(ExportFormat::Json),
-        ExportFormatArg::Csv => Some(ExportFormat::Csv),
-        ExportFormatArg::Html => None,
-        ExportFormatArg::Svg => return pictures::export_svg(args),
-        ExportFormatArg::Cast => return pictures::export_cast(args, AsciicastVersion::Two),
-        ExportFormatArg::Cast3 => return pictures::export_cast(args, AsciicastVersion::Three),
-    };
+    match args.format {
+        ExportFormatArg::Shiviz => export_history(args, ExportFormat::Shiviz),
+        ExportFormatArg::Edn => export_history(args, ExportFormat::Edn),
+        ExportFormatArg::Json => export_history(args, ExportFormat::Json),
+        ExportFormatArg::Csv => export_history(args, ExportFormat::Csv),
+        ExportFormatArg::Html => export_page(args),
+        ExportFormatArg::Svg => pictures::export_svg(args),
+        ExportFormatArg::Cast => pictures::export_cast(args, AsciicastVersion::Two),
+        ExportFormatArg::Cast3 => pictures::export_cast(args, AsciicastVersion::Three),
+    }
+}
+
+fn refuse_picture_options(args: &ExportArgs) -> CliResult<()> {
     if args.animate || args.picture != PictureArgs::default() {
-        return Err("error: --at, --from, --animate, --size, --view, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out".into());
+        return Err(ExportRefusal::PictureOptions.into());
     }
-    if args.key.is_some() && matches!(format, None | Some(ExportFormat::Shiviz)) {
-        let what = if format.is_none() {
-            "a page"
-        } else {
-            "a ShiViz log"
-        };
-        let help = "leave --key out";
-        return Err(format!(
-            "error: {what} has every event, and --key picks operations\nhelp: {help}"
-        ));
+    Ok(())
+}
+
+fn export_page(args: &ExportArgs) -> CliResult {
+    refuse_picture_options(args)?;
+    if args.key.is_some() {
+        return Err(ExportRefusal::KeyOption { format: "a page" }.into());
     }
-    let Some(format) = format else {
-        let content = load_content(&args.preset, args.seed, &args.page)?;
-        return write_output(&page(&content), args.output.as_deref());
-    };
+    let content = load_content(&args.preset, args.seed, &args.page)?;
+    write_output(&page(&content), args.output.as_deref())
+}
+
+fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
+    refuse_picture_options(args)?;
+    if args.key.is_some() && matches!(format, ExportFormat::Shiviz) {
+        return Err(ExportRefusal::KeyOption {
+            format: "a ShiViz log",
+        }
+        .into());
+    }
+
     let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
     let run = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
@@ -52,9 +118,10 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
             "warning: the run is too long, so the export ends at {end}"
         ));
     }
+
     let key = args.key.as_deref();
     let text = run
         .text(format, key)
-        .map_err(|refused| export_error(&refused, key.unwrap_or_default()))?;
+        .map_err(|error| export_error(error, key.unwrap_or_default()))?;
     write_output(&text, args.output.as_deref())
 }

@@ -18,9 +18,10 @@ use laggard_sim::Seed;
 use strum::VariantArray;
 
 use super::{
+    error::{CliError, CliResult},
     find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
-    output::{CliResult, exists_error, file_error, print, print_error, write_output},
+    output::{FileError, print, print_error, write_output},
     threads::thread_count,
 };
 use crate::{
@@ -29,22 +30,42 @@ use crate::{
 };
 
 const EXIT_NOT_FOUND: u8 = 1;
-const OTHER_NAME: &str = "remove it, or give -o another name";
-/// In characters, for each of the two parts of a file's name.
+/// The greatest number of characters that the preset and the goal each add to a file name.
 const MAX_NAME_PART: usize = 40;
 
+/// `--faults` names a fault that does not exist.
+#[derive(Debug, thiserror::Error)]
+#[error("--faults {}: no such fault\nhelp: {}", quoted(.0), fault_help(.0))]
+struct UnknownFault(String);
+
+fn fault_help(name: &str) -> String {
+    let known: Vec<&str> = FaultKind::VARIANTS.iter().map(|kind| kind.name()).collect();
+    let advice = format!("write `none` alone, or some of {}", known.join(","));
+    match nearest(name, known.iter().copied()) {
+        Some(near) => format!("did you mean `{near}`? {advice}"),
+        None => advice,
+    }
+}
+
+fn exists_error(path: &Path) -> CliError {
+    let error = FileError::Exists {
+        path: path.to_owned(),
+        help: "remove it, or give -o another name",
+    };
+    error.into()
+}
+
 pub(super) fn find(args: &FindArgs) -> CliResult {
-    let error = |why: SearchError| format!("error: {why}");
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));
-    if let Some(path) = args
-        .output
-        .as_deref()
-        .filter(|path| !is_piped && path.exists())
+    if let Some(path) = &args.output
+        && !is_piped
+        && path.exists()
     {
-        return Err(exists_error(path, OTHER_NAME));
+        return Err(exists_error(path));
     }
-    let preset = without_script(&*load(&args.preset)?).map_err(error)?;
+
+    let preset = without_script(&*load(&args.preset)?)?;
     let preset = apply_changes(Arc::new(preset), &args.set)?;
     let threads = thread_count(args.threads);
     let options = SearchOptions {
@@ -53,8 +74,9 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
         faults,
         threads,
     };
-    let search = ScriptSearch::new(&args.goal, &preset, options).map_err(error)?;
-    match run_with_progress(&search, args.runs).map_err(error)? {
+    let search = ScriptSearch::new(&args.goal, &preset, options)?;
+
+    match run_with_progress(&search, args.runs)? {
         SearchOutcome::NotFound { cut_off } => {
             let text = not_found_text(&search, args.runs, cut_off);
             if is_piped {
@@ -81,30 +103,22 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
     }
 }
 
-fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
-    let known: Vec<&str> = FaultKind::VARIANTS.iter().map(|kind| kind.name()).collect();
-    let fault = |name: &String| {
-        FaultKind::VARIANTS
-            .iter()
-            .copied()
-            .find(|fault| fault.name() == name)
-            .ok_or_else(|| {
-                let near = nearest(name, known.iter().copied())
-                    .map_or_else(String::new, |near| format!("did you mean `{near}`? "));
-                let help = format!("{near}write `none` alone, or some of {}", known.join(","));
-                format!(
-                    "error: --faults {}: no such fault\nhelp: {help}",
-                    quoted(name)
-                )
-            })
-    };
+fn allowed_faults(names: &[String]) -> Result<Vec<FaultKind>, UnknownFault> {
     match names {
         [] => Ok(FaultKind::VARIANTS.to_vec()),
         [only] if only == "none" => Ok(Vec::new()),
-        names => names.iter().map(fault).collect(),
+        names => names.iter().map(|name| parse_fault(name)).collect(),
     }
 }
 
+fn parse_fault(name: &str) -> Result<FaultKind, UnknownFault> {
+    let fault = FaultKind::VARIANTS
+        .iter()
+        .find(|fault| fault.name() == name);
+    fault.copied().ok_or_else(|| UnknownFault(name.to_owned()))
+}
+
+/// Runs the search. On a terminal, a line shows the progress and is erased at the end.
 fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, SearchError> {
     if !io::stderr().is_terminal() {
         return search.run(&|_| ());
@@ -150,7 +164,7 @@ fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
     format!("Not found in {runs}: {goal}. Allowed faults: {faults}.\n{cut_off}{advice}\n")
 }
 
-/// The arguments that decide the result, fit for a comment.
+/// Returns the command that repeats the search, on one line, so that it fits in a YAML comment.
 fn command_line(args: &FindArgs) -> String {
     let preset = if args.preset == "-" {
         "-".to_owned()
@@ -158,26 +172,33 @@ fn command_line(args: &FindArgs) -> String {
         shell_quote(&args.preset)
     };
     let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
-    words.extend((!args.set.is_empty()).then(|| set_options(&args.set)));
-    words.extend((!args.faults.is_empty()).then(|| format!("--faults {}", args.faults.join(","))));
-    words.extend((args.runs != DEFAULT_RUNS).then(|| format!("--runs {}", args.runs)));
-    words.extend(args.seed.map(|seed| format!("--seed {seed}")));
+    if !args.set.is_empty() {
+        words.push(set_options(&args.set));
+    }
+    if !args.faults.is_empty() {
+        words.push(format!("--faults {}", args.faults.join(",")));
+    }
+    if args.runs != DEFAULT_RUNS {
+        words.push(format!("--runs {}", args.runs));
+    }
+    if let Some(seed) = args.seed {
+        words.push(format!("--seed {seed}"));
+    }
     words
         .join(" ")
         .replace(|c: char| c.is_control() || is_forbidden(c), " ")
 }
 
-/// Never replaces a file. Without `-o` the name is `PRESET-GOAL.yaml`, with a number if that exists.
+/// Saves the preset to a new file and returns its path. Without `-o`, the file is called
+/// `PRESET-GOAL.yaml`, with a number added if that name is taken.
 fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
     let preset = Path::new(&args.preset)
         .file_stem()
         .unwrap_or_default()
         .to_string_lossy();
-    let parts: Vec<String> = [&*preset, goal]
-        .into_iter()
-        .map(name_part)
-        .filter(|it| !it.is_empty())
-        .collect();
+    let mut parts = vec![name_part(&preset), name_part(goal)];
+    parts.retain(|part| !part.is_empty());
+
     let mut number = 1;
     loop {
         let suffix = if number == 1 {
@@ -192,14 +213,19 @@ fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
         match write_whole_file(&path, text, WriteMode::New) {
             Ok(()) => return Ok(path),
             Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-                return Err(file_error(&path, &error));
+                return Err(FileError::Write {
+                    path,
+                    source: error,
+                }
+                .into());
             }
-            Err(_) if args.output.is_some() => return Err(exists_error(&path, OTHER_NAME)),
+            Err(_) if args.output.is_some() => return Err(exists_error(&path)),
             Err(_) => number += 1,
         }
     }
 }
 
+/// Reduces a text to letters, digits and hyphens, for use in a file name.
 fn name_part(text: &str) -> String {
     let words: Vec<&str> = text
         .split(|c: char| !c.is_alphanumeric())

@@ -3,15 +3,22 @@
 use std::{fs, io::BufReader, path::Path, sync::Arc};
 
 use clap::CommandFactory as _;
-use laggard_lab::{JOURNAL_ENDING, SavedRun, export::ExportError};
-use laggard_preset::problem::{nearest, quoted};
-use laggard_run::check::run_history::Unmodelled;
-use laggard_sim::{Seed, SimTime, scenario::Scenario, units};
+use laggard_lab::{JOURNAL_ENDING, JournalReadError, SavedRun};
+use laggard_preset::{
+    ChangeError, WithChanges as _,
+    problem::{nearest, quoted},
+};
+use laggard_sim::{
+    Seed, SimTime,
+    scenario::Scenario,
+    units::{self, UnitError},
+};
 
 use super::{
     args::Args,
     edition,
-    output::{CliResult, document_error, print_error},
+    error::{CliError, CliResult},
+    output::print_error,
 };
 use crate::{
     classroom::course::lesson_name,
@@ -19,25 +26,63 @@ use crate::{
     presets::{LESSON_PREFIX, builtin_text, lesson_names},
 };
 
+/// The reason why an argument cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ArgumentError {
+    #[error("{} cannot be read: {source}", quoted(.path))]
+    UnreadableJournal {
+        path: String,
+        source: JournalReadError,
+    },
+    #[error("this link has no preset, and names no built-in one")]
+    LinkWithoutPreset,
+    /// `option` is `--set` or `--over`, and `problem` begins with the change that it is about.
+    #[error("{option} {problem}")]
+    InvalidChange {
+        option: &'static str,
+        problem: String,
+    },
+    #[error("{option} {}: {source}\nhelp: a time since the start, such as 2.5s", quoted(.text))]
+    InvalidTime {
+        option: &'static str,
+        text: String,
+        source: UnitError,
+    },
+    /// `kind` is "lesson" or "level".
+    #[error("there is no {kind} {}\nhelp: {help}", quoted(.name))]
+    UnknownName {
+        kind: &'static str,
+        name: String,
+        help: String,
+    },
+}
+
 /// Loads a preset by name, path or link.
 pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
-    if is_journal(argument) {
-        return load_journal(argument).map(Arc::new);
+    let scenario = if is_journal(argument) {
+        load_journal(argument).map_err(|source| ArgumentError::UnreadableJournal {
+            path: argument.to_owned(),
+            source,
+        })?
     } else if RunLink::is_link(argument) {
-        return linked_preset(argument).map(Arc::new);
-    }
-    let found = edition::find_preset(argument);
-    found.map(Arc::new).map_err(|problems| {
-        let text = document_error(&problems);
+        linked_preset(argument)?
+    } else {
+        named_preset(argument)?
+    };
+    Ok(Arc::new(scenario))
+}
+
+fn named_preset(argument: &str) -> CliResult<Scenario> {
+    edition::find_preset(argument).map_err(|errors| {
         if is_name(argument) {
-            format!("{}\n{}", text.trim_end_matches('\n'), hint(argument))
+            CliError::document_with_advice(&errors, &hint(argument))
         } else {
-            text
+            CliError::document(&errors)
         }
     })
 }
 
-/// A preset, and the seed of `--seed` or else its own.
+/// Loads a preset, and returns it with `seed`, or with its own seed if that is `None`.
 pub(super) fn load_with_seed(
     argument: &str,
     seed: Option<u64>,
@@ -53,22 +98,19 @@ pub(super) fn is_journal(argument: &str) -> bool {
         .is_some_and(|ending| ending == JOURNAL_ENDING)
 }
 
-/// The run of a journal as a saved session.
-fn load_journal(path: &str) -> CliResult<Scenario> {
-    let run = fs::File::open(path)
-        .map_err(Into::into)
-        .and_then(|file| SavedRun::read(BufReader::new(file)));
-    run.iter()
-        .filter_map(SavedRun::damage_warning)
-        .for_each(|warning| print_error(&format!("warning: {warning}")));
-    run.and_then(SavedRun::into_session)
-        .map_err(|why| format!("error: {} cannot be read: {why}", quoted(path)))
+/// Loads the run of a journal as a saved session.
+fn load_journal(path: &str) -> Result<Scenario, JournalReadError> {
+    let run = SavedRun::read(BufReader::new(fs::File::open(path)?))?;
+    if let Some(warning) = run.damage_warning() {
+        print_error(&format!("warning: {warning}"));
+    }
+    run.into_session()
 }
 
-/// The preset that a link carries or names.
+/// Loads the preset that a link carries or names.
 fn linked_preset(link: &str) -> CliResult<Scenario> {
-    let parsed = RunLink::parse(link).and_then(|link| Ok((link.preset_text()?, link)));
-    let (text, link) = parsed.map_err(|error| format!("error: {error}"))?;
+    let link = RunLink::parse(link)?;
+    let text = link.preset_text()?;
     let named = match &link.words[..] {
         [lesson, name, ..] if lesson == "lesson" => builtin_text(&format!("{LESSON_PREFIX}{name}")),
         words => words.iter().find_map(|word| builtin_text(word)),
@@ -76,148 +118,144 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
     let text = text
         .as_deref()
         .or(named)
-        .ok_or("error: this link has no preset, and names no built-in one")?;
+        .ok_or(ArgumentError::LinkWithoutPreset)?;
+
     let seed = link
         .words
         .windows(2)
         .find(|pair| pair[0] == "--seed")
         .and_then(|pair| pair[1].parse().ok());
-    let scenario =
-        laggard_preset::parse("the link", text.as_bytes()).map_err(|why| document_error(&why))?;
+    let scenario = laggard_preset::parse("the link", text.as_bytes())
+        .map_err(|errors| CliError::document(&errors))?;
     Ok(Scenario {
         seed: seed.map_or(scenario.seed, Seed),
         ..scenario
     })
 }
 
-/// Replaces text files by the lessons that they list: one on each line, with comments after `#`.
+/// Replaces each `.txt` file among `lessons` by the lessons that it lists.
 pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
-    let of = |name: &String| {
+    let mut expanded = Vec::new();
+    for name in lessons {
         let is_list = Path::new(name)
             .extension()
             .is_some_and(|ending| ending == "txt");
-        let Some(text) = fs::read_to_string(name).ok().filter(|_| is_list) else {
-            return vec![name.clone()];
-        };
-        let lines = text
-            .lines()
-            .map(|line| line.split_once('#').map_or(line, |(line, _)| line).trim());
-        lines
-            .filter(|line| !line.is_empty())
-            .map(str::to_owned)
-            .collect()
-    };
-    lessons.iter().flat_map(of).collect()
+        if is_list && let Ok(text) = fs::read_to_string(name) {
+            expanded.extend(listed_lessons(&text));
+        } else {
+            expanded.push(name.clone());
+        }
+    }
+    expanded
 }
 
-/// The preset of a lesson, which is given by its name, by its number in the course, or as any preset.
+/// Parses a list with one lesson on each line. A `#` begins a comment.
+fn listed_lessons(text: &str) -> impl Iterator<Item = String> {
+    text.lines()
+        .map(|line| {
+            line.split_once('#')
+                .map_or(line, |(lesson, _)| lesson)
+                .trim()
+        })
+        .filter(|lesson| !lesson.is_empty())
+        .map(str::to_owned)
+}
+
+/// Returns the preset of a lesson. `lesson` is its short name, its number in the course, or any
+/// preset.
 pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
-    let all: Vec<String> = lesson_names().collect();
-    let names = || all.iter().map(|preset| lesson_name(preset));
-    let numbered = || lesson.parse::<usize>().ok()?.checked_sub(1);
-    if let Some(preset) = names()
-        .position(|name| name == lesson)
-        .or_else(numbered)
-        .and_then(|place| all.get(place))
+    let presets: Vec<String> = lesson_names().collect();
+    let names: Vec<&str> = presets.iter().map(|preset| lesson_name(preset)).collect();
+    if let Some(index) = names.iter().position(|name| *name == lesson) {
+        return Ok(presets[index].clone());
+    }
+    if let Ok(number @ 1..) = lesson.parse::<usize>()
+        && let Some(preset) = presets.get(number - 1)
     {
         return Ok(preset.clone());
     }
     if !is_name(lesson) {
         return Ok(lesson.to_owned());
     }
-    let near = nearest(lesson_name(lesson), names());
-    Err(unknown_name_error(
-        "lesson",
-        lesson,
-        near,
-        &names().collect::<Vec<_>>(),
-    ))
+
+    let near = nearest(lesson_name(lesson), names.iter().copied());
+    Err(unknown_name_error("lesson", lesson, near, &names))
 }
 
 /// Applies `--set` to a preset.
 pub(super) fn apply_changes(scenario: Arc<Scenario>, set: &[String]) -> CliResult<Arc<Scenario>> {
-    if set.is_empty() {
+    apply_option("--set", scenario, set)
+}
+
+/// Applies changes of the form `PATH=VALUE` to a preset. Errors name `option` as their origin.
+pub(super) fn apply_option(
+    option: &'static str,
+    scenario: Arc<Scenario>,
+    changes: &[String],
+) -> CliResult<Arc<Scenario>> {
+    if changes.is_empty() {
         return Ok(scenario);
     }
-    let mut changed = edition::change_preset(&scenario, set).map_err(|problem| {
-        if problem.starts_with("error") {
-            problem
-        } else {
-            format!("error: --set {problem}")
+    let expanded = edition::expand_changes(option, changes)?;
+    let mut changed = scenario.with_changes(&expanded).map_err(|error| {
+        // The message quotes the changes as the user wrote them, without the contents of files.
+        let problem = error
+            .to_string()
+            .replace(&expanded.join(" "), &changes.join(" "));
+        match error {
+            ChangeError::InvalidPreset(_) => CliError::Document { report: problem },
+            _ => ArgumentError::InvalidChange { option, problem }.into(),
         }
     })?;
-    // The commands of a journal are no part of its text.
+
+    // The commands of a journal are not in its text, so the changed preset has lost them.
     if changed.is_saved_session() && changed.script.len() == 1 {
         changed.script.clone_from(&scenario.script);
     }
     Ok(Arc::new(changed))
 }
 
-/// Reads a flag's time since the start.
-pub(super) fn parse_time(text: &str, flag: &str) -> CliResult<SimTime> {
-    units::parse_duration(text).map(SimTime).map_err(|error| {
-        format!(
-            "error: {flag} {}: {error}\nhelp: a time since the start, such as 2.5s",
-            quoted(text)
-        )
-    })
+/// Parses the value of `option` as a time since the start of the run.
+pub(super) fn parse_time(text: &str, option: &'static str) -> CliResult<SimTime> {
+    let nanos = units::parse_duration(text).map_err(|source| ArgumentError::InvalidTime {
+        option,
+        text: text.to_owned(),
+        source,
+    })?;
+    Ok(SimTime(nanos))
 }
 
-/// True if an argument can only be meant as the name of a preset or of a command.
+/// Returns true if an argument is neither a file nor a built-in preset, and so must be a misspelt
+/// name.
 pub(super) fn is_name(argument: &str) -> bool {
     let is_file =
         argument == "-" || argument.contains(['/', '.', '#']) || Path::new(argument).exists();
     !is_file && builtin_text(argument).is_none()
 }
 
-/// The error for a lesson or a level that does not exist. `near` is the name that may be meant.
+/// Returns the error for a lesson or a level that does not exist. `near` is the name that the user
+/// probably meant.
 pub(super) fn unknown_name_error(
-    kind: &str,
-    wanted: &str,
+    kind: &'static str,
+    name: &str,
     near: Option<&str>,
     all: &[&str],
-) -> String {
-    let list = || format!("the {kind}s are 1 to {}: {}", all.len(), all.join(", "));
-    let help = near.map_or_else(list, |near| format!("did you mean {}?", quoted(near)));
-    format!("error: there is no {kind} {}\nhelp: {help}", quoted(wanted))
+) -> CliError {
+    let help = match near {
+        Some(near) => format!("did you mean {}?", quoted(near)),
+        None => format!("the {kind}s are 1 to {}: {}", all.len(), all.join(", ")),
+    };
+    let name = name.to_owned();
+    ArgumentError::UnknownName { kind, name, help }.into()
 }
 
-/// Advice after an unknown word.
+/// Returns advice for a word that names neither a preset nor a command.
 pub(super) fn hint(word: &str) -> String {
-    let commands = Args::command();
-    let near = nearest(
-        word,
-        commands.get_subcommands().map(clap::Command::get_name),
-    );
-    let near = near.map_or_else(String::new, |verb| {
-        format!("did you mean `laggard {verb}`? ")
-    });
-    format!("{near}`laggard list` shows every preset, `laggard --help` every command")
-}
-
-/// The reason why a run has no such export, with advice.
-pub(super) fn export_error(refused: &ExportError, key: &str) -> String {
-    match refused {
-        ExportError::NoSuchKey(keys) => {
-            let near = nearest(key, keys.iter().map(|key| &**key));
-            let all = || format!("its keys are {}", keys.join(", "));
-            let help = near.map_or_else(all, |near| format!("did you mean {}?", quoted(near)));
-            format!("error: this run has no key {}\nhelp: {help}", quoted(key))
-        }
-        ExportError::Unmodelled(why) => {
-            let help = match why {
-                Unmodelled::Counter(_) | Unmodelled::Mixed { .. } => {
-                    "--key picks one key; --format json and csv take them all"
-                }
-                Unmodelled::Siblings { .. } => {
-                    "--key picks another key; --format json and csv show every sibling"
-                }
-                Unmodelled::Nothing => {
-                    "a history needs operations: is there a script or a workload, and the right --key?"
-                }
-            };
-            format!("error: this run has no EDN: {why}\nhelp: {help}")
-        }
-        ExportError::CannotReplay(why) => format!("error: {why}\nhelp: export a shorter run"),
+    let advice = "`laggard list` shows every preset, `laggard --help` every command";
+    let parser = Args::command();
+    let commands = parser.get_subcommands().map(clap::Command::get_name);
+    match nearest(word, commands) {
+        Some(command) => format!("did you mean `laggard {command}`? {advice}"),
+        None => advice.to_owned(),
     }
 }

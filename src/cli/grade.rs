@@ -13,17 +13,32 @@ use laggard_sim::Seed;
 use strum::VariantArray;
 
 use super::{
+    error::CliResult,
     given::load,
     grade_args::{GradeArgs, GradeFormat, NameSource},
     grade_files::{SubmissionFiles, read_submission, student_name},
     grade_table::{format_rows, printable},
-    output::{CliResult, print, print_error},
+    output::{print, print_error},
     threads::thread_count,
 };
+
+/// The exit status if a submission, or the challenge's own solution, does not pass.
+const EXIT_FAILED: u8 = 1;
 
 const COLUMNS: [&str; 7] = [
     "file", "student", "seed", "result", "commands", "line", "reason",
 ];
+
+/// The reason why nothing is graded.
+#[derive(Debug, thiserror::Error)]
+enum GradeError {
+    #[error("`{}` {reason}", printable(.preset))]
+    InvalidChallenge { preset: String, reason: String },
+    #[error("there is no file or folder `{}`", path_text(.0))]
+    NotFound(PathBuf),
+    #[error("there is no submission\nhelp: name YAML files, or folders that hold them")]
+    NoSubmission,
+}
 
 struct Submission {
     path: PathBuf,
@@ -32,31 +47,35 @@ struct Submission {
 }
 
 pub(super) fn grade(args: &GradeArgs) -> CliResult {
-    let challenge = Challenge::new(load(&args.challenge)?)
-        .map_err(|why| format!("error: `{}` {why}", printable(&args.challenge)))?;
+    let challenge =
+        Challenge::new(load(&args.challenge)?).map_err(|reason| GradeError::InvalidChallenge {
+            preset: args.challenge.clone(),
+            reason: reason.to_string(),
+        })?;
     if !args.seeds.is_empty() {
         return Ok(print_seeds(&challenge, args));
     }
-    let submission = |path: PathBuf| {
+
+    let mut submissions = Vec::new();
+    for path in find_files(args)? {
         let student = student_name(&path, args.names);
-        Submission {
-            seed: args
-                .seed
-                .map_or_else(|| challenge.student_seed(&student), Seed),
-            student,
+        let seed = args
+            .seed
+            .map_or_else(|| challenge.student_seed(&student), Seed);
+        submissions.push(Submission {
             path,
-        }
-    };
-    let submissions: Vec<Submission> = find_files(args)?.into_iter().map(submission).collect();
+            student,
+            seed,
+        });
+    }
     let grades = grade_all(&challenge, &submissions, thread_count(args.threads));
+
     let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
-    rows.extend(
-        submissions
-            .iter()
-            .zip(&grades)
-            .map(|(submission, grade)| row(submission, grade)),
-    );
+    for (submission, grade) in submissions.iter().zip(&grades) {
+        rows.push(row(submission, grade));
+    }
     print(&format_rows(&rows, args.format));
+
     let count = |result: GradeResult| grades.iter().filter(|grade| grade.result == result).count();
     if args.format == GradeFormat::Table {
         let counts: Vec<String> = GradeResult::VARIANTS
@@ -68,27 +87,28 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
     if let Some(warning) = repeated_name_warning(&submissions, args.names) {
         print_error(&warning);
     }
-    Ok(u8::from(count(GradeResult::Pass) < grades.len()))
+    if count(GradeResult::Pass) < grades.len() {
+        return Ok(EXIT_FAILED);
+    }
+    Ok(0)
 }
 
 fn path_text(path: &Path) -> String {
     printable(&path.to_string_lossy())
 }
 
-fn find_files(args: &GradeArgs) -> CliResult<Vec<PathBuf>> {
+fn find_files(args: &GradeArgs) -> Result<Vec<PathBuf>, GradeError> {
     let mut files = SubmissionFiles::default();
     for path in &args.submissions {
         if path
             .symlink_metadata()
             .is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound)
         {
-            return Err(format!(
-                "error: there is no file or folder `{}`",
-                path_text(path)
-            ));
+            return Err(GradeError::NotFound(path.clone()));
         }
         files.add(path.clone());
     }
+
     files.remove(Path::new(&args.challenge));
     for path in files.skipped.iter().map(|path| path_text(path)) {
         print_error(&format!(
@@ -96,15 +116,12 @@ fn find_files(args: &GradeArgs) -> CliResult<Vec<PathBuf>> {
         ));
     }
     if files.paths.is_empty() {
-        return Err(
-            "error: there is no submission\nhelp: name YAML files, or folders that hold them"
-                .into(),
-        );
+        return Err(GradeError::NoSubmission);
     }
     Ok(files.paths)
 }
 
-/// In the order of the submissions.
+/// Grades the submissions in parallel, and returns the grades in the same order.
 fn grade_all(
     challenge: &Challenge,
     submissions: &[Submission],
@@ -115,25 +132,18 @@ fn grade_all(
         threads,
         |Submission { path, seed, .. }| match read_submission(path) {
             Ok(bytes) => challenge.grade(&bytes, *seed),
-            Err(why) => SubmissionGrade::refused(why),
+            Err(error) => SubmissionGrade::refused(error.to_string()),
         },
     )
 }
 
-fn row(
-    Submission {
-        path,
-        student,
-        seed,
-    }: &Submission,
-    grade: &SubmissionGrade,
-) -> Vec<String> {
+fn row(submission: &Submission, grade: &SubmissionGrade) -> Vec<String> {
     let number =
         |number: Option<usize>| number.map_or_else(String::new, |number| number.to_string());
     vec![
-        path.to_string_lossy().into_owned(),
-        student.clone(),
-        seed.0.to_string(),
+        submission.path.to_string_lossy().into_owned(),
+        submission.student.clone(),
+        submission.seed.0.to_string(),
         grade.result.name().to_owned(),
         number(grade.commands),
         number(grade.line),
@@ -141,24 +151,23 @@ fn row(
     ]
 }
 
-/// Names the first two files of one student.
+/// Returns a warning about the first student who has two files, if there is one.
 fn repeated_name_warning(submissions: &[Submission], names: NameSource) -> Option<String> {
-    let mut paths = BTreeMap::new();
-    let (first, second) = submissions
-        .iter()
-        .find_map(|Submission { path, student, .. }| {
-            Some((
-                path_text(paths.insert(student.to_lowercase(), path)?),
-                path_text(path),
-            ))
-        })?;
     let help = match names {
         NameSource::File => "if each student has a folder, add `--names folder`",
         NameSource::Folder => "if the files have the students' names, leave out `--names folder`",
     };
-    Some(format!(
-        "warning: `{first}` and `{second}` have the same student and seed\nhelp: {help}"
-    ))
+    let mut paths = BTreeMap::new();
+    for Submission { path, student, .. } in submissions {
+        if let Some(earlier) = paths.insert(student.to_lowercase(), path) {
+            let first = path_text(earlier);
+            let second = path_text(path);
+            return Some(format!(
+                "warning: `{first}` and `{second}` have the same student and seed\nhelp: {help}"
+            ));
+        }
+    }
+    None
 }
 
 fn print_seeds(challenge: &Challenge, args: &GradeArgs) -> u8 {
@@ -173,7 +182,7 @@ fn print_seeds(challenge: &Challenge, args: &GradeArgs) -> u8 {
                 "warning: the goal with the seed of {}: {why}",
                 printable(student)
             ));
-            status = 1;
+            status = EXIT_FAILED;
         }
     }
     print(&format_rows(&rows, args.format));

@@ -1,25 +1,38 @@
 //! Finds and reads the submissions that the arguments of `laggard grade` name.
 
 use std::{
+    ffi::OsString,
     fs,
     path::{Path, PathBuf},
 };
 
-use laggard_preset::document::read_bytes;
+use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_sim::SharedSort;
 
 use super::{given::is_journal, grade_args::NameSource};
 
+/// The reason why a submission cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum SubmissionError {
+    #[error("this is no file that can be read")]
+    NotAFile,
+    #[error("a journal cannot be graded; hand in the steps as YAML")]
+    Journal,
+    #[error("{}", .0.list()[0].message)]
+    Unreadable(DocumentErrors),
+}
+
 #[derive(Debug, Default)]
 pub(super) struct SubmissionFiles {
-    /// In the order of the arguments; within a folder by name.
+    /// The submissions, in the order of the arguments. The files of a folder are sorted by name.
     pub(super) paths: Vec<PathBuf>,
     /// Files in folders that are neither YAML nor a journal.
     pub(super) skipped: Vec<PathBuf>,
 }
 
 impl SubmissionFiles {
-    /// Adds a file, or those of a folder. A folder that cannot be listed counts as a submission, so that it has a line.
+    /// Adds a file, or the files of a folder. A folder that cannot be listed counts as a
+    /// submission, so that the report has a row for it.
     pub(super) fn add(&mut self, path: PathBuf) {
         let Ok(mut entries) = fs::read_dir(&path).and_then(Iterator::collect::<Result<Vec<_>, _>>)
         else {
@@ -27,10 +40,11 @@ impl SubmissionFiles {
         };
         entries.retain(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
         entries.shared_sort_by_key(fs::DirEntry::file_name);
+
         for entry in entries {
             let path = entry.path();
             let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
-            // A link is no folder here, so links cannot lead in a circle.
+            // Symbolic links are not followed as folders, so they cannot cause a loop.
             if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                 self.add(path);
             } else if ending == "yaml" || ending == "yml" || is_journal(&path.to_string_lossy()) {
@@ -41,7 +55,7 @@ impl SubmissionFiles {
         }
     }
 
-    /// The challenge may lie among the submissions.
+    /// Removes the challenge's own file, which may be in the same folder as the submissions.
     pub(super) fn remove(&mut self, challenge: &Path) {
         let Ok(real) = challenge.canonicalize() else {
             return;
@@ -55,34 +69,30 @@ impl SubmissionFiles {
 }
 
 pub(super) fn student_name(path: &Path, source: NameSource) -> String {
-    let folder = || {
-        Some(
-            path.parent()?
-                .join(".")
-                .canonicalize()
-                .ok()?
-                .file_name()?
-                .to_owned(),
-        )
-    };
     let name = match source {
         NameSource::File => path.file_stem().map(ToOwned::to_owned),
-        NameSource::Folder => path
-            .parent()
-            .and_then(Path::file_name)
-            .map(ToOwned::to_owned)
-            .or_else(folder),
+        NameSource::Folder => folder_name(path),
     };
     name.unwrap_or_default().to_string_lossy().into_owned()
 }
 
-/// Never opens a pipe or a device: reading those may not end.
-pub(super) fn read_submission(path: &Path) -> Result<Vec<u8>, String> {
+/// Returns the name of the folder that contains `file`, even if the path does not spell it out.
+fn folder_name(file: &Path) -> Option<OsString> {
+    let folder = file.parent()?;
+    if let Some(name) = folder.file_name() {
+        return Some(name.to_owned());
+    }
+    let absolute = folder.join(".").canonicalize().ok()?;
+    absolute.file_name().map(ToOwned::to_owned)
+}
+
+/// Reads a submission. Pipes and devices are refused, because reading them might never end.
+pub(super) fn read_submission(path: &Path) -> Result<Vec<u8>, SubmissionError> {
     if fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
-        return Err("this is no file that can be read".into());
+        return Err(SubmissionError::NotAFile);
     }
     if is_journal(&path.to_string_lossy()) {
-        return Err("a journal cannot be graded; hand in the steps as YAML".into());
+        return Err(SubmissionError::Journal);
     }
-    read_bytes(path).map_err(|errors| errors.list()[0].message.clone())
+    read_bytes(path).map_err(SubmissionError::Unreadable)
 }

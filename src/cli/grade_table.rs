@@ -5,12 +5,12 @@ use unicode_width::UnicodeWidthChar as _;
 
 use super::{figure_tables::align_left, grade_args::GradeFormat};
 
-/// A longer cell pushes the rest of its row aside, and does not widen the column.
+/// A cell that is wider than this does not widen its column, but shifts the rest of its row.
 const MAX_COLUMN_WIDTH: usize = 48;
-/// A reason may quote a long part of a submission.
+/// Cells are cut to this width, because a reason may quote a long part of a submission.
 const MAX_CELL_WIDTH: usize = 400;
 
-/// The first row is the heading.
+/// Formats the rows, of which the first is the heading.
 pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
     let rows: Vec<Vec<String>> = rows
         .iter()
@@ -22,7 +22,7 @@ pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
     }
 }
 
-/// Escapes the characters that move the cursor, break a line or turn the direction of the text.
+/// Escapes the characters that move the cursor, break a line or change the direction of the text.
 pub(super) fn printable(text: &str) -> String {
     let escape = |c: char| {
         let is_layout = matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
@@ -40,14 +40,15 @@ pub(super) fn printable(text: &str) -> String {
 }
 
 fn csv_row(row: &[String]) -> String {
-    row.iter()
+    let fields: Vec<String> = row
+        .iter()
         .map(|cell| csv_field(&without_formulas(cell)))
-        .collect::<Vec<_>>()
-        .join(",")
-        + "\r\n"
+        .collect();
+    fields.join(",") + "\r\n"
 }
 
-/// Puts `'` before text that a spreadsheet would compute. In many countries spreadsheets also split a line at `;`.
+/// Puts `'` before text that a spreadsheet would evaluate as a formula. Text after a `;` counts
+/// too, because spreadsheets in many countries split lines there.
 fn without_formulas(cell: &str) -> String {
     let defuse = |part: &str| {
         let is_formula = part

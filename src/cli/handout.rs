@@ -1,14 +1,18 @@
 //! `laggard handout`: a lesson on paper or as a page.
 
-use std::{fs, path::Path};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+};
 
 use laggard_preset::problem::quoted;
 
 use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
+    error::CliResult,
     given::{find_lesson, load_with_seed},
     long_run::with_progress_message,
-    output::{CliResult, write_output},
+    output::write_output,
 };
 use crate::{
     classroom::{
@@ -19,16 +23,22 @@ use crate::{
     presets::lesson_names,
 };
 
+const BUILD_HELP: &str = "help: `cargo xtask package web` builds laggard.html";
+
+/// The reason why the file given to `--playable` cannot be used.
+#[derive(Debug, thiserror::Error)]
+enum PageError {
+    #[error("{} cannot be read: {source}\n{BUILD_HELP}", quoted(&.path.to_string_lossy()))]
+    Unreadable { path: PathBuf, source: io::Error },
+    #[error("{} is not the web page in one file\n{BUILD_HELP}", quoted(&.0.to_string_lossy()))]
+    NotThePage(PathBuf),
+}
+
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     let name = find_lesson(&args.lesson)?;
     let content = load_content(&name, args.seed, &args.page)?;
     let text = match (&args.playable, args.format) {
-        (Some(page), _) => playable(page, &content.reference.link).map_err(|why| {
-            let page = quoted(&page.to_string_lossy());
-            format!(
-                "error: {page} {why}\nhelp: `crates/xtask/packages/make web` builds laggard.html"
-            )
-        })?,
+        (Some(page), _) => playable(page, &content.reference.link)?,
         _ if args.answers => handout::answers(&content),
         (None, HandoutFormatArg::Markdown) => handout::handout(&content),
         (None, HandoutFormatArg::Html) => handout::page(&content),
@@ -36,23 +46,24 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     write_output(&text, args.output.as_deref())
 }
 
-/// A copy of the web page that opens this link if its address has none.
-fn playable(page: &Path, link: &RunLink) -> Result<String, String> {
+/// Returns a copy of the web page that opens `link` unless its address has another one.
+fn playable(page: &Path, link: &RunLink) -> Result<String, PageError> {
     const MARK: &str = "<meta name=\"laggard-run\" content=\"";
-    let text = fs::read_to_string(page).map_err(|error| format!("cannot be read: {error}"))?;
-    let parts = text
-        .split_once(MARK)
-        .and_then(|(before, rest)| Some((before, rest.split_once('"')?.1)));
-    let (before, after) = parts
-        .filter(|_| text.contains("id=\"program\""))
-        .ok_or("is not the web page in one file")?;
-    Ok(format!(
-        "{before}{MARK}{}\"{after}",
-        link.to_string().replace('&', "&amp;")
-    ))
+    let text = fs::read_to_string(page).map_err(|source| PageError::Unreadable {
+        path: page.to_owned(),
+        source,
+    })?;
+    if text.contains("id=\"program\"")
+        && let Some((before, rest)) = text.split_once(MARK)
+        && let Some((_, after)) = rest.split_once('"')
+    {
+        let link = link.to_string().replace('&', "&amp;");
+        return Ok(format!("{before}{MARK}{link}\"{after}"));
+    }
+    Err(PageError::NotThePage(page.to_owned()))
 }
 
-/// Plays a preset.
+/// Plays a preset and collects the content of its handout.
 pub(super) fn load_content(
     preset: &str,
     seed: Option<u64>,

@@ -32,9 +32,11 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     let report = with_progress_message(&scenario.title, scenario, || {
         laggard_lab::run(scenario, seed, print_fact)
     });
+
     for finding in &report.findings {
         print(&json_line(&FindingLine::new(finding)));
     }
+
     let timeline = &report.timeline;
     let simulation = timeline.simulation();
     let history = timeline.history();

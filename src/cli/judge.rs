@@ -1,5 +1,5 @@
-//! `laggard judge`: judges a history recorded elsewhere. Prints the verdict with its evidence.
-//! `histories` reads the file, and `check` judges it.
+//! `laggard judge`: checks a history that was recorded elsewhere, and prints the verdict with its
+//! evidence. The crate `laggard-history` does the parsing and the checking.
 
 mod judge_report;
 
@@ -13,9 +13,26 @@ use laggard_preset::{io::read_input, problem::quoted};
 
 use super::{
     args::JudgeArgs,
-    output::{CliResult, print},
+    error::{CliError, CliResult},
+    output::print,
     threads::thread_count,
 };
+
+/// The reason why a history is not judged.
+#[derive(Debug, thiserror::Error)]
+enum JudgeError {
+    #[error("{} cannot be read: {reason}", quoted(.name))]
+    Unreadable { name: String, reason: String },
+    #[error("{}\n  --> {name}:{}:{}\nhelp: {}", .error.message, .error.line, .error.column, .error.help)]
+    Malformed {
+        name: String,
+        error: HistoryParseError,
+    },
+    #[error("a set starts as its members, and --initial is {}\nhelp: write --initial '#{{1 2}}'", quoted(.0))]
+    InitialSet(String),
+    #[error("a counter starts as a whole number, and --initial is {}\nhelp: write --initial 0", quoted(.0))]
+    InitialCounter(String),
+}
 
 pub(super) fn judge(args: &JudgeArgs) -> CliResult {
     let name = if args.history == "-" {
@@ -23,26 +40,30 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
     } else {
         &args.history
     };
-    let bytes = read_input(args.history.as_ref(), MAX_BYTES)
-        .map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
+    let bytes =
+        read_input(args.history.as_ref(), MAX_BYTES).map_err(|reason| JudgeError::Unreadable {
+            name: name.to_owned(),
+            reason: reason.to_string(),
+        })?;
     let initial = args
         .initial
         .as_deref()
         .map(|text| parse_initial(args.model, text))
         .transpose()?;
-    let malformed =
-        |HistoryParseError {
-             line,
-             column,
-             message,
-             help,
-         }| { format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}") };
+
+    let malformed = |error| {
+        CliError::from(JudgeError::Malformed {
+            name: name.to_owned(),
+            error,
+        })
+    };
     let recording = laggard_history::formats::read(&bytes, args.format).map_err(malformed)?;
     drop(bytes);
     let format = recording.format;
     let skipped = recording.skipped;
     let history = laggard_history::formats::build_history(recording, args.model, initial)
         .map_err(malformed)?;
+
     let budget = Budget {
         steps: args.steps,
         memory: (args.memory as usize) << 20,
@@ -55,6 +76,7 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
         }
         ConsistencyCheck::Sequential => judge_together(&history, budget, threads),
     };
+
     let report = JudgeReport {
         name,
         format,
@@ -63,40 +85,31 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
         verdict: &judged,
         budget,
     };
-    print(&if args.json {
-        report.json()
+    if args.json {
+        print(&report.json());
     } else {
-        report.text()
-    });
+        print(&report.text());
+    }
     Ok(report.exit_code())
 }
 
 /// Reads `--initial` as a value of the model, or as `any`.
-fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
+fn parse_initial(model: ObjectModel, text: &str) -> Result<InitialState, JudgeError> {
     if text == "any" {
         return Ok(InitialState::Any);
     }
-    let unfit = |rule, example| {
-        format!(
-            "error: {rule}, and --initial is {}\nhelp: write --initial {example}",
-            quoted(text)
-        )
+    let value = match (model, laggard_history::formats::parse_value(text)) {
+        (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
+        (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
+        (ObjectModel::Kv, HistoryValue::Nil) => HistoryValue::Text(String::new()),
+        (ObjectModel::Kv, _) => HistoryValue::text(text),
+        (ObjectModel::Set, HistoryValue::List(members) | HistoryValue::Set(members)) => {
+            HistoryValue::set(members)
+        }
+        (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
+        (ObjectModel::Set, _) => return Err(JudgeError::InitialSet(text.to_owned())),
+        (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
+        (ObjectModel::Counter, _) => return Err(JudgeError::InitialCounter(text.to_owned())),
     };
-    Ok(InitialState::Known(
-        match (model, laggard_history::formats::parse_value(text)) {
-            (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
-            (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
-            (ObjectModel::Kv, HistoryValue::Nil) => HistoryValue::Text(String::new()),
-            (ObjectModel::Kv, _) => HistoryValue::text(text),
-            (ObjectModel::Set, HistoryValue::List(members) | HistoryValue::Set(members)) => {
-                HistoryValue::set(members)
-            }
-            (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
-            (ObjectModel::Set, _) => return Err(unfit("a set starts as its members", "'#{1 2}'")),
-            (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
-            (ObjectModel::Counter, _) => {
-                return Err(unfit("a counter starts as a whole number", "0"));
-            }
-        },
-    ))
+    Ok(InitialState::Known(value))
 }

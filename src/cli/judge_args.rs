@@ -86,7 +86,8 @@ const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
     ),
 ];
 
-/// `None`: the content of the file decides. Clap would take a plain `Option` for a flag that may be missing.
+/// The value of `--format`, where `None` means that the file's content decides. It needs an alias,
+/// because clap treats a plain `Option` as a flag that may be left out.
 type FormatChoice = Option<HistoryFormat>;
 
 const FORMATS: [(FormatChoice, &str, &str); 5] = [
@@ -113,7 +114,7 @@ const FORMATS: [(FormatChoice, &str, &str); 5] = [
     ),
 ];
 
-/// Parses one of these names, each with its help.
+/// Returns a parser for a table whose rows are a value, its name and its help.
 fn one_of<T: Copy + Send + Sync>(
     all: &'static [(T, &'static str, &'static str)],
 ) -> impl TypedValueParser<Value = T> {

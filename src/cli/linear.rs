@@ -1,5 +1,5 @@
-//! `laggard --linear [PRESET]`: reads commands and prints sentences. It needs no terminal and reads no
-//! configuration: the same lines give the same bytes.
+//! `laggard --linear [PRESET]`: reads commands and prints sentences. It needs no terminal and reads
+//! no configuration, so the same input always gives the same output.
 
 use std::ops::ControlFlow;
 
@@ -7,18 +7,24 @@ use crate::{system::for_each_line, tui::linear::Repl};
 
 use super::{
     args::ScreenArgs,
+    error::CliResult,
     given::load_with_seed,
-    output::{CliResult, flush, print},
+    output::{flush, print},
     screen::DEFAULT_PRESET,
 };
+
+#[derive(Debug, thiserror::Error)]
+enum InputError {
+    #[error("with --linear standard input has the commands\nhelp: name the preset or its file")]
+    PresetOnStandardInput,
+    #[error("standard input cannot be read: {0}")]
+    Unreadable(std::io::Error),
+}
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     if preset == "-" {
-        let help = "name the preset or its file";
-        return Err(format!(
-            "error: with --linear standard input has the commands\nhelp: {help}"
-        ));
+        return Err(InputError::PresetOnStandardInput.into());
     }
     let (scenario, seed) = load_with_seed(preset, args.seed)?;
     let mut linear = Repl::new(scenario, seed);
@@ -29,7 +35,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     answer_lines(move |line| linear.execute(line, &mut |sentence| print(&format!("{sentence}\n"))))
 }
 
-/// Hands each line of standard input to `answer`. All that was printed is shown before the next line is read.
+/// Passes each line of standard input to `answer`. The output is flushed before each line is read.
 pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'static) -> CliResult {
     flush();
     let on_line = move |line: &[u8]| {
@@ -37,7 +43,6 @@ pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'st
         flush();
         next
     };
-    for_each_line(on_line)
-        .map_err(|error| format!("error: standard input cannot be read: {error}"))?;
+    for_each_line(on_line).map_err(InputError::Unreadable)?;
     Ok(0)
 }

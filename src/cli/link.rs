@@ -1,29 +1,37 @@
 //! Links on the command line: `laggard link` prints one, `laggard LINK` opens one. The web page passes its own address in the
 //! same way.
 
-use std::{env, ffi::OsString, path::PathBuf};
+use std::{env, path::PathBuf};
 
 use laggard_lab::VERSION;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use super::{
     args::{Args, CliCommand, PageArgs, PresentationArgs},
+    error::CliResult,
     given::{is_journal, load_with_seed},
-    output::{CliResult, print, print_error},
+    output::{print, print_error},
 };
 use crate::{
     link::{LinkError, RunLink},
     presets::builtin_text,
 };
 
-/// The page in one file, as `cargo xtask package web` names it.
+/// The name of the self-contained web page that `cargo xtask package web` builds.
 const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
 
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "a link cannot carry a journal\n\
+     help: open it on the screen; there :copy-command copies a link to a moment"
+)]
+struct JournalInLink;
+
 pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult {
     if is_journal(preset) {
-        return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there :copy-command copies a link to a moment".into());
+        return Err(JournalInLink.into());
     }
     let (scenario, seed) = load_with_seed(preset, seed)?;
     let address = page.local_address();
@@ -36,8 +44,15 @@ pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> Cl
     Ok(0)
 }
 
-/// The command line that a link stands for, without the program's name, and the link's version if it is another one.
-pub(super) fn expand(link: &str) -> Result<(Vec<OsString>, Option<String>), LinkError> {
+/// The command line that a link stands for.
+pub(super) struct ExpandedLink {
+    /// The arguments, without the program's name.
+    pub(super) words: Vec<String>,
+    /// The version of the program that made the link, unless it is this one.
+    pub(super) other_version: Option<String>,
+}
+
+pub(super) fn expand(link: &str) -> Result<ExpandedLink, LinkError> {
     let parsed = RunLink::parse(link)?;
     let has_text = parsed.preset_text()?.is_some();
     let mut words = parsed.words;
@@ -46,14 +61,15 @@ pub(super) fn expand(link: &str) -> Result<(Vec<OsString>, Option<String>), Link
         words.retain(|word| builtin_text(word).is_none());
         words.push(link.to_owned());
     }
-    Ok((
-        words.into_iter().map(OsString::from).collect(),
-        parsed.version.filter(|version| version != VERSION),
-    ))
+    Ok(ExpandedLink {
+        words,
+        other_version: parsed.version.filter(|version| version != VERSION),
+    })
 }
 
 impl Args {
-    /// The options of the screen or of `--linear`; `None` for a command that opens neither.
+    /// Returns the options of the screen or of `--linear`, or `None` for a command that opens
+    /// neither.
     pub(super) fn presentation(&mut self) -> Option<&mut PresentationArgs> {
         match &mut self.command {
             None => Some(&mut self.screen.presentation),
@@ -73,49 +89,45 @@ impl PresentationArgs {
 }
 
 impl PageArgs {
-    /// The page's address from the flag, the environment or the build. Else its file, beside the document with the link.
+    /// Returns the page's address from `--page`, or from `LAGGARD_PAGE` at run time or at build time.
+    /// Without one, returns the page's file name, which works for a document in the same folder.
     pub(super) fn address(&self) -> String {
-        let built_in = option_env!("LAGGARD_PAGE").map(str::to_owned);
-        let address = self
+        let variable = env::var("LAGGARD_PAGE").ok();
+        let given = self
             .page
-            .clone()
-            .or_else(|| env::var("LAGGARD_PAGE").ok())
-            .or(built_in);
-        let address = address
             .as_deref()
-            .and_then(|address| address.split('#').next());
-        address
-            .filter(|address| !address.is_empty())
-            .unwrap_or(PAGE_FILE)
-            .to_owned()
+            .or(variable.as_deref())
+            .or(option_env!("LAGGARD_PAGE"))
+            .unwrap_or_default();
+        match given.split('#').next() {
+            None | Some("") => PAGE_FILE.to_owned(),
+            Some(address) => address.to_owned(),
+        }
     }
 
-    /// As [`Self::address`], but the file is looked for: in the working directory, and where the build puts it.
+    /// Like [`Self::address`], but turns the file name into a `file:` URL if the file can be found.
     pub(super) fn local_address(&self) -> String {
         let address = self.address();
-        if address != PAGE_FILE {
-            return address;
-        }
-        let built = || {
-            Some(
-                env::current_exe()
-                    .ok()?
-                    .parent()?
-                    .parent()?
-                    .join("packages")
-                    .join("web"),
-            )
-        };
-        let folders = env::current_dir().ok().into_iter().chain(built());
-        let file = folders
-            .map(|folder| folder.join(PAGE_FILE))
-            .find(|file: &PathBuf| file.is_file());
-        file.map_or(address, |file| {
+        if address == PAGE_FILE
+            && let Some(file) = find_page_file()
+        {
             let path = file.to_string_lossy().replace('\\', "/");
-            format!(
-                "file:///{}",
-                utf8_percent_encode(path.trim_start_matches('/'), ESCAPED_IN_PATH)
-            )
-        })
+            let escaped = utf8_percent_encode(path.trim_start_matches('/'), ESCAPED_IN_PATH);
+            return format!("file:///{escaped}");
+        }
+        address
     }
+}
+
+/// Looks for the page in the working directory, and then where the build puts it.
+fn find_page_file() -> Option<PathBuf> {
+    if let Ok(folder) = env::current_dir()
+        && folder.join(PAGE_FILE).is_file()
+    {
+        return Some(folder.join(PAGE_FILE));
+    }
+    let program = env::current_exe().ok()?;
+    let target_folder = program.parent()?.parent()?;
+    let built = target_folder.join("packages").join("web").join(PAGE_FILE);
+    built.is_file().then_some(built)
 }

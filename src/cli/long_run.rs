@@ -1,4 +1,5 @@
-//! Tells the user on standard error that a run without a screen takes long. Standard output stays the same at any speed.
+//! Warns on standard error when a run without a screen takes long. Standard output is the same
+//! however slow the run is.
 
 use std::{
     io::{self, IsTerminal as _, Write as _},
@@ -12,11 +13,11 @@ use laggard_sim::scenario::Scenario;
 /// A workload with more operations gets a warning before the run begins.
 const MANY_OPERATIONS: u64 = 200_000;
 
-/// The time after which a message says that the work goes on.
+/// The time after which a message says that the run is still going.
 const PROGRESS_DELAY: Duration = Duration::from_secs(5);
 
-/// Does `work`, which plays `scenario`. It warns first if the preset asks for much. If the run is slow for any reason, a
-/// person at the terminal also hears that it goes on.
+/// Calls `work`, which plays `scenario`. Warns beforehand if the workload is large. On a terminal,
+/// it also prints a message if the run turns out to be slow.
 pub(super) fn with_progress_message<T>(
     name: &str,
     scenario: &Scenario,
@@ -33,10 +34,11 @@ pub(super) fn with_progress_message<T>(
     if !io::stderr().is_terminal() {
         return work();
     }
-    let (done, waits) = mpsc::channel::<()>();
+
+    let (done, finished) = mpsc::channel::<()>();
     thread::scope(|scope| {
         scope.spawn(move || {
-            if waits.recv_timeout(PROGRESS_DELAY) == Err(mpsc::RecvTimeoutError::Timeout) {
+            if finished.recv_timeout(PROGRESS_DELAY) == Err(mpsc::RecvTimeoutError::Timeout) {
                 let _ = writeln!(
                     io::stderr(),
                     "{name} takes long and goes on; Ctrl-C ends it."

@@ -7,12 +7,12 @@ use std::{
 };
 
 use laggard_preset::{
-    WithChanges as _,
     latencies::{ExpandedText, expand_change},
     problem::DocumentErrors,
 };
 use laggard_sim::scenario::Scenario;
 
+use super::{error::CliResult, given::ArgumentError};
 use crate::presets::find_preset_with_notes;
 
 /// Finds a preset, and prints the notes about the files of latencies that it names.
@@ -20,24 +20,21 @@ pub(super) fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
     find_preset_with_notes(argument, report_once)
 }
 
-/// [`Scenario::with_changes`], for values that may name files.
-pub(super) fn change_preset(scenario: &Scenario, changes: &[String]) -> Result<Scenario, String> {
-    let expand = |change: &String| {
-        expand_change(change)
-            .inspect(report_once)
-            .map(|expanded| expanded.text)
-            .map_err(|error| error.to_string())
-    };
-    let expanded = changes.iter().map(expand).collect::<Result<Vec<_>, _>>()?;
-    // Errors quote the changes as the user wrote them.
-    scenario.with_changes(&expanded).map_err(|error| {
-        error
-            .to_string()
-            .replace(&expanded.join(" "), &changes.join(" "))
-    })
+/// Replaces the files that the values of `option` name by the latencies in those files.
+pub(super) fn expand_changes(option: &'static str, changes: &[String]) -> CliResult<Vec<String>> {
+    let mut texts = Vec::new();
+    for change in changes {
+        let expanded = expand_change(change).map_err(|error| ArgumentError::InvalidChange {
+            option,
+            problem: error.to_string(),
+        })?;
+        report_once(&expanded);
+        texts.push(expanded.text);
+    }
+    Ok(texts)
 }
 
-/// A command may apply the same change many times.
+/// Prints each note only the first time, because a command may apply the same change many times.
 fn report_once(expanded: &ExpandedText) {
     static REPORTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     for note in &expanded.notes {

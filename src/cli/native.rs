@@ -11,13 +11,14 @@ use laggard_sim::scenario::Scenario;
 
 use super::{
     args::{Args, CliCommand, RunArgs},
-    output::CliResult,
+    error::CliResult,
+    watch::WatchError,
 };
 pub(super) use super::{
     cures::cures,
     find::find,
     grade::grade,
-    measured::{change_preset, find_preset},
+    measured::{expand_changes, find_preset},
     notes::notes,
     serve::{Server, serve},
     staleness::staleness,
@@ -25,7 +26,11 @@ pub(super) use super::{
     watch::watcher,
 };
 
-#[expect(clippy::unnecessary_wraps, reason = "the web page refuses it")]
+#[derive(Debug, thiserror::Error)]
+#[error("a link may only open a preset, a lesson or the game")]
+struct ForbiddenLink;
+
+#[expect(clippy::unnecessary_wraps, reason = "it fails in the web page")]
 pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> CliResult {
     Ok(super::sweep::run_seeds(scenario, seeds, args))
 }
@@ -35,11 +40,9 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
 pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
     let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
     match args.presentation() {
-        Some(presentation) if presentation.watch => {
-            Err(super::output::watch_error("a link is none"))
-        }
+        Some(presentation) if presentation.watch => Err(WatchError::Link.into()),
         Some(presentation) if presentation.serve.is_none() => Ok(()),
         None if is_game => Ok(()),
-        _ => Err("error: a link may only open a preset, a lesson or the game".into()),
+        _ => Err(ForbiddenLink.into()),
     }
 }

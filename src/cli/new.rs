@@ -1,4 +1,4 @@
-//! `laggard new`: a first lesson to change, in a file of its own.
+//! `laggard new`: writes a first lesson to a file, for the user to edit.
 
 use std::{io::ErrorKind, path::Path};
 
@@ -7,11 +7,14 @@ use crate::{
     terminal::shell::shell_quote,
 };
 
-use super::output::{CliResult, exists_error, file_error, print, write_output};
+use super::{
+    error::CliResult,
+    output::{FileError, print, write_output},
+};
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");
-/// The lesson's own name for its file.
+/// The default file name. The lesson's text mentions it too.
 const NAME: &str = "my-lesson.yaml";
 
 pub(super) fn new(name: Option<&str>) -> CliResult {
@@ -24,13 +27,19 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
     } else {
         format!("{name}.yaml")
     };
+
     let path = Path::new(&name);
-    write_whole_file(path, &LESSON.replace(NAME, &name), WriteMode::New).map_err(|error| {
-        match error.kind() {
-            ErrorKind::AlreadyExists => exists_error(path, "`laggard new NAME` takes another name"),
-            _ => file_error(path, &error),
+    write_whole_file(path, &LESSON.replace(NAME, &name), WriteMode::New).map_err(|source| {
+        let path = path.to_owned();
+        match source.kind() {
+            ErrorKind::AlreadyExists => FileError::Exists {
+                path,
+                help: "`laggard new NAME` takes another name",
+            },
+            _ => FileError::Write { path, source },
         }
     })?;
+
     let typed = shell_quote(&name);
     print(&format!(
         "{name} is a whole lesson: watch it, then make it yours\n"

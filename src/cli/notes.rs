@@ -1,4 +1,5 @@
-//! `laggard notes`: what a speaker sees of the lesson that is open, on a screen of its own; printed once where there is none.
+//! `laggard notes`: shows the speaker's notes for the open lesson. Without a terminal, it prints
+//! them once.
 
 use std::io::{self, IsTerminal as _};
 
@@ -9,20 +10,22 @@ use crate::{
 
 use super::{
     args::AppearanceArgs,
-    output::{CliResult, write_output},
+    error::{CliError, CliResult},
+    output::write_output,
     screen::{resolve_appearance, run_screen},
 };
 
-pub(super) fn notes(look: &AppearanceArgs) -> CliResult {
+#[derive(Debug, thiserror::Error)]
+#[error("no lesson was ever opened here\n`laggard lesson` begins the course")]
+struct NoLesson;
+
+pub(super) fn notes(args: &AppearanceArgs) -> CliResult {
     if !io::stdout().is_terminal() {
-        let page = NotesPage::current();
-        let page = page
-            .ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
+        let page = NotesPage::current().ok_or(NoLesson)?;
         return write_output(&page.text(), None);
     }
-    let appearance = resolve_appearance(look)?;
-    let mut guard =
-        TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
+    let appearance = resolve_appearance(args)?;
+    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
 
     Ok(run_screen(async move {
         speaker_screen::run(

@@ -1,32 +1,38 @@
-//! Standard output and error. A reader that went away (`laggard run … | head`) ends the program quietly.
+//! Writes to standard output, standard error and output files. If the reader of a pipe goes away,
+//! as in `laggard run … | head`, the program ends quietly.
 
 use std::{
-    io::{self, BufWriter, IsTerminal as _, Stdout, Write},
-    path::Path,
+    io::{self, BufWriter, Stdout, Write},
+    path::{Path, PathBuf},
     sync::{
         LazyLock, Mutex, PoisonError,
         atomic::{AtomicU8, Ordering},
     },
 };
 
-use laggard_preset::{
-    io::describe_io_error,
-    problem::{DocumentErrors, RenderStyle, quoted},
-};
+use laggard_preset::{io::describe_io_error, problem::quoted};
 
+use super::error::{CliError, CliResult, EXIT_REFUSED};
 use crate::system::{WriteMode, write_whole_file};
 
-/// The exit status for refused input or arguments.
-pub(super) const EXIT_REFUSED: u8 = 2;
+/// The reason why a file was not written.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum FileError {
+    #[error("{} cannot be written: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
+    Write { path: PathBuf, source: io::Error },
+    #[error("there is a file {} already\nhelp: {help}", quoted(&.path.to_string_lossy()))]
+    Exists { path: PathBuf, help: &'static str },
+}
 
-/// The exit status, or the message with which the program refuses its input.
-pub(super) type CliResult<T = u8> = Result<T, String>;
+#[derive(Debug, thiserror::Error)]
+#[error("standard output could not be written: {0}")]
+struct StdoutError(io::Error);
 
 static STDOUT: LazyLock<Mutex<BufWriter<Stdout>>> =
     LazyLock::new(|| Mutex::new(BufWriter::with_capacity(1 << 16, io::stdout())));
 static FAILED_WRITE_STATUS: AtomicU8 = AtomicU8::new(EXIT_REFUSED);
 
-/// Writes what is left of the output when it ends, also after a panic.
+/// Flushes standard output when it is dropped, even after a panic.
 #[derive(Debug)]
 pub(super) struct OutputGuard;
 
@@ -42,7 +48,8 @@ pub(super) fn set_failed_write_status(status: u8) {
     FAILED_WRITE_STATUS.store(status, Ordering::Relaxed);
 }
 
-/// The text waits in a buffer until [`flush`], an error or the end of the program.
+/// Prints to standard output. The text is buffered until [`flush`], an error message or the end of
+/// the program.
 pub(super) fn print(text: &str) {
     write_or_exit(|out| out.write_all(text.as_bytes()));
 }
@@ -51,16 +58,14 @@ pub(super) fn flush() {
     write_or_exit(Write::flush);
 }
 
-/// Ends the program after an error: results that nobody can read are useless. A closed pipe is no error.
+/// Calls `write`, and ends the program if it fails, because nobody could read further results. A
+/// closed pipe does not count as an error.
 fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
     if let Err(error) = write(&mut STDOUT.lock().unwrap_or_else(PoisonError::into_inner)) {
         if error.kind() == io::ErrorKind::BrokenPipe {
             std::process::exit(0);
         }
-        let _ = writeln!(
-            io::stderr(),
-            "error: standard output could not be written: {error}"
-        );
+        let _ = writeln!(io::stderr(), "{}", CliError::from(StdoutError(error)));
         std::process::exit(FAILED_WRITE_STATUS.load(Ordering::Relaxed).into());
     }
 }
@@ -69,8 +74,12 @@ fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
 pub(super) fn write_output(text: &str, file: Option<&Path>) -> CliResult {
     match file {
         Some(path) => {
-            write_whole_file(path, text, WriteMode::Replace)
-                .map_err(|why| file_error(path, &why))?;
+            write_whole_file(path, text, WriteMode::Replace).map_err(|source| {
+                FileError::Write {
+                    path: path.to_owned(),
+                    source,
+                }
+            })?;
         }
         None => print(text),
     }
@@ -84,44 +93,8 @@ pub(super) fn print_error(text: &str) {
     let _ = write!(io::stderr(), "{text}{newline}");
 }
 
-/// Reports an error after the start; returns the exit status.
+/// Prints an error of a screen or server that was already running. Returns the exit status.
 pub(super) fn failure(error: &io::Error) -> u8 {
     print_error(&format!("laggard: {error}"));
     1
-}
-
-/// Says why a file was not written.
-pub(super) fn file_error(path: &Path, error: &io::Error) -> String {
-    format!(
-        "error: {} cannot be written: {}",
-        quoted(&path.to_string_lossy()),
-        describe_io_error(error)
-    )
-}
-
-/// Says that a file is in the way.
-pub(super) fn exists_error(path: &Path, help: &str) -> String {
-    format!(
-        "error: there is a file {} already\nhelp: {help}",
-        quoted(&path.to_string_lossy())
-    )
-}
-
-/// The errors of a document, in colours if standard error may have them.
-pub(super) fn document_error(problems: &DocumentErrors) -> String {
-    let is_coloured =
-        io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|it| it.is_empty());
-    problems.render(if is_coloured {
-        RenderStyle::Styled
-    } else {
-        RenderStyle::Plain
-    })
-}
-
-/// Says why `--watch` has no file to watch.
-pub(super) fn watch_error(reason: &str) -> String {
-    format!(
-        "error: --watch needs the file of a preset, and {reason}\n\
-         help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`"
-    )
 }

@@ -1,4 +1,4 @@
-//! `laggard play`: finds the levels, and starts the screen, the plain lines or the search.
+//! `laggard play`: finds the levels, and plays them on the screen or as text, or solves them.
 
 use std::{net::SocketAddr, sync::Arc};
 
@@ -12,9 +12,10 @@ use laggard_sim::{Seed, scenario::Scenario};
 
 use super::{
     edition::Server,
+    error::{CliError, CliResult},
     given::{is_name, load, unknown_name_error},
     linear::answer_lines,
-    output::{CliResult, flush, print, write_output},
+    output::{flush, print, write_output},
     play_args::PlayArgs,
     screen::{resolve_appearance, run_screen},
 };
@@ -27,20 +28,37 @@ use crate::{
     },
 };
 
+/// The reason why the game cannot start.
+#[derive(Debug, thiserror::Error)]
+enum PlayError {
+    #[error("{} is no level\nhelp: it is a challenge: open it without `play`, and save your answer with :save", quoted(.0))]
+    Challenge(String),
+    #[error("{} is no level\nhelp: a level has a `play` section with `allow`: docs/play.md", quoted(.0))]
+    NotALevel(String),
+    #[error("there is no terminal to draw on; `laggard play --linear` needs none")]
+    NoTerminal,
+    #[error("the server for the class cannot start: {0}")]
+    Server(std::io::Error),
+}
+
 pub(super) fn play(args: &PlayArgs) -> CliResult {
     let mut levels: Vec<NamedLevel> = args
         .levels
         .iter()
-        .map(|it| find_level(it))
+        .map(|name| find_level(name))
         .collect::<CliResult<_>>()?;
-    let mut first = (!levels.is_empty()).then_some(0);
-    // One built-in level is a start within the game; several are a game of their own.
-    let builtin =
-        builtin_level_names().position(|name| matches!(&levels[..], [one] if one.name == name));
-    if levels.is_empty() || builtin.is_some() && !args.solve {
+    let mut first = Some(0);
+
+    // A single built-in level is where the whole game starts. Several levels form a game of their own.
+    let builtin = match &levels[..] {
+        [only] => builtin_level_names().position(|name| name == only.name),
+        _ => None,
+    };
+    if levels.is_empty() || (builtin.is_some() && !args.solve) {
         levels = builtin_level_names().filter_map(builtin_level).collect();
         first = builtin;
     }
+
     if args.solve {
         let texts: Vec<String> = levels
             .iter()
@@ -48,6 +66,7 @@ pub(super) fn play(args: &PlayArgs) -> CliResult {
             .collect();
         return write_output(&texts.join("\n"), None);
     }
+
     let (file, progress) = ProgressFile::of_user();
     let mut session = GameSession::new(levels, progress);
     session.choose(first.map_or(GameChoice::Levels, GameChoice::Level));
@@ -66,7 +85,8 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
     if let Some(level) = builtin_level(numbered.unwrap_or(argument)) {
         return Ok(level);
     }
-    // No built-in preset is a level, and some have names like one.
+
+    // A built-in preset is never a level, so its name counts as a misspelt name of a level.
     if is_name(argument) || builtin_text(argument).is_some() {
         let names: Vec<&str> = builtin_level_names().collect();
         let containing = names
@@ -76,17 +96,14 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
         let near = containing.or_else(|| nearest(argument, builtin_level_names()));
         return Err(unknown_name_error("level", argument, near, &names));
     }
+
     let scenario = load(argument)?;
     if scenario.level.is_none() {
-        let help = if scenario.allowed_actions.is_some() {
-            "it is a challenge: open it without `play`, and save your answer with :save"
+        return Err(if scenario.allowed_actions.is_some() {
+            PlayError::Challenge(argument.to_owned()).into()
         } else {
-            "a level has a `play` section with `allow`: docs/play.md"
-        };
-        return Err(format!(
-            "error: {} is no level\nhelp: {help}",
-            quoted(argument)
-        ));
+            PlayError::NotALevel(argument.to_owned()).into()
+        });
     }
     Ok(NamedLevel {
         name: format!("file: {}", scenario.title),
@@ -109,11 +126,10 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
         .transpose()?;
     flush();
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
-        EnterError::NoTerminal => {
-            "laggard: there is no terminal to draw on; `laggard play --linear` needs none".into()
-        }
-        error => format!("laggard: {error}"),
+        EnterError::NoTerminal => CliError::terminal(PlayError::NoTerminal),
+        error => CliError::terminal(error),
     })?;
+
     let motion = args.motion.unwrap_or(appearance.options.motion);
     let mut screen = Box::new(GameScreen::new(session, file, motion, class));
     screen.set_appearance(appearance.theme, appearance.glyphs);
@@ -122,7 +138,8 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
     }))
 }
 
-/// Phones only vote. The server needs a cluster, so it gets an empty one that has nothing to do with the game.
+/// Starts the server through which phones vote. A server needs a cluster, so it gets an empty one
+/// that is unrelated to the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
     let server = Server::open(address, code, &[])?;
     let info = server.info();
@@ -139,7 +156,7 @@ fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
     };
     server
         .spawn(empty, options, None, Arc::clone(&room))
-        .map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
+        .map_err(PlayError::Server)?;
     Ok(GameClass {
         room,
         server: info,

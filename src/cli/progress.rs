@@ -1,4 +1,5 @@
-//! One line on a terminal that tells how far many runs have come, and the time left. Elsewhere it prints nothing.
+//! A line that shows how many runs are done and how much time is left. It appears only if standard
+//! error is a terminal.
 
 use std::{
     io::{self, IsTerminal as _, Write as _},
@@ -7,24 +8,27 @@ use std::{
 
 use laggard_sim::units::group_digits;
 
-/// The time before the first line, and between two.
+/// The time between two updates of the line, and before the first.
 const INTERVAL: Duration = Duration::from_millis(250);
 const ERASE_LINE: &str = "\r\x1b[K";
 
 #[derive(Debug)]
 pub(super) struct ProgressLine {
     total: u64,
-    /// The runs that were done before the start.
+    /// The number of runs that an earlier process had already done.
     resumed: u64,
     done: u64,
-    /// `None` without a terminal.
+    /// The time of the start, or `None` without a terminal.
     started: Option<Instant>,
-    /// The time of the last line since the start; zero before the first one.
+    /// The time from the start to the last update. It is zero before the first update.
     shown_at: Duration,
 }
 
 impl ProgressLine {
-    #[expect(clippy::disallowed_methods, reason = "the time left reaches no result")]
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the estimate does not affect any result"
+    )]
     pub(super) fn new(resumed: u64, total: u64) -> Self {
         let started = io::stderr().is_terminal().then(Instant::now);
         Self {
@@ -38,22 +42,24 @@ impl ProgressLine {
 
     pub(super) fn advance(&mut self, runs: usize) {
         self.done += runs as u64;
-        let elapsed = self.started.map(|started| started.elapsed());
-        let Some(elapsed) = elapsed.filter(|elapsed| *elapsed >= self.shown_at + INTERVAL) else {
+        let Some(started) = self.started else {
             return;
         };
+        let elapsed = started.elapsed();
+        if elapsed < self.shown_at + INTERVAL {
+            return;
+        }
         self.shown_at = elapsed;
-        let [played, left] = [
-            self.done - self.resumed,
-            self.total.saturating_sub(self.done),
-        ]
-        .map(u128::from);
+
+        let played = u128::from(self.done - self.resumed);
+        let left = u128::from(self.total.saturating_sub(self.done));
         let time = match (elapsed.as_millis() * left / played.max(1)).div_ceil(1_000) {
             seconds @ ..120 => format!("{seconds} s"),
             seconds @ ..7_200 => format!("{} min", seconds / 60),
             seconds => format!("{} h", group_digits(seconds / 3_600)),
         };
-        let [done, total] = [self.done, self.total].map(group_digits);
+        let done = group_digits(self.done);
+        let total = group_digits(self.total);
         let _ = write!(
             io::stderr(),
             "{ERASE_LINE}{done} of {total} runs, about {time} left"

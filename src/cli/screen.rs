@@ -1,19 +1,21 @@
-//! `laggard [PRESET]`: the screen.
+//! `laggard [PRESET]` and `laggard lesson`: the commands that open the screen.
 
 use std::sync::Arc;
 
 use laggard_lab::{
-    ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
+    ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     StaleReadAction, spawn_with_journal,
 };
 use laggard_sim::Seed;
 
 use super::{
+    admin_code::startup_text,
     args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     edition::{self, Server},
+    error::{CliError, CliResult},
     given::{expand_lesson_lists, find_lesson, load},
-    output::{CliResult, failure, flush, print},
+    output::{failure, flush, print},
 };
 use crate::{
     classroom::bookmark::Bookmark,
@@ -33,6 +35,10 @@ use crate::{
 
 /// The preset that opens if the command names none.
 pub(super) const DEFAULT_PRESET: &str = "favorite-color";
+
+#[derive(Debug, thiserror::Error)]
+#[error("this file lists no lesson\nhelp: a line each, such as `quorum` or `my-lesson.yaml`")]
+struct EmptyLessonList;
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
@@ -56,36 +62,36 @@ struct LaunchOptions<'a> {
     bookmark: Option<Bookmark>,
 }
 
-/// `laggard lesson`: opens these lessons; without any, continues where the user left the course.
+/// Opens the `wanted` lessons. If there are none, continues where the user left the course.
 pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) -> CliResult {
-    let all: Vec<String> = lesson_names().collect();
-    let bookmark = Bookmark::read().filter(|_| wanted.is_empty());
-    if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
-        let preset = DEFAULT_PRESET;
-        let course = left.course.clone();
+    if wanted.is_empty()
+        && let Some(bookmark) = Bookmark::read().and_then(Bookmark::resume_point)
+    {
         let options = LaunchOptions {
-            preset,
+            preset: DEFAULT_PRESET,
             seed: None,
-            course,
-            bookmark: Some(left),
+            course: bookmark.course.clone(),
+            bookmark: Some(bookmark),
         };
         return open_screen(options, presentation);
     }
+
     let mut course = Vec::new();
     for lesson in expand_lesson_lists(wanted) {
         let name = find_lesson(&lesson)?;
-        // An error in the last lesson appears now, not in front of the class.
+        // Load every lesson now, so that an error does not first appear in front of the class.
         if name != "-" {
             load(&name)?;
         }
         course.push(name);
     }
     if course.is_empty() && !wanted.is_empty() {
-        let help = "a line each, such as `quorum` or `my-lesson.yaml`";
-        return Err(format!("error: this file lists no lesson\nhelp: {help}"));
+        return Err(EmptyLessonList.into());
     }
+
+    let all: Vec<String> = lesson_names().collect();
     let first = course.first().unwrap_or(&all[0]).clone();
-    // One lesson is a start within the course; several are a course of their own.
+    // A single lesson is where the whole course starts. Several lessons form a course of their own.
     let course = if course.len() > 1 { course } else { all };
     open_screen(
         LaunchOptions {
@@ -106,13 +112,15 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         bookmark,
     } = options;
     let appearance = resolve_appearance(&args.appearance)?;
-    // Reads a preset on standard input before the screen takes the terminal.
+    // The preset may come from standard input, so it is read before the screen takes the terminal.
     let scenario = load(preset)?;
-    let watcher = args
-        .watch
-        .then(|| edition::watcher(preset, &course, seed))
-        .transpose()?;
+    let watcher = if args.watch {
+        Some(edition::watcher(preset, &course, seed)?)
+    } else {
+        None
+    };
     let seed = seed.unwrap_or(scenario.seed);
+
     let server = args
         .serve
         .map(|address| Server::open(address, args.code.as_deref(), &args.host))
@@ -121,11 +129,11 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     if let Some(info) = &server_info
         && info.codes.is_some()
     {
-        print(&format!("{}\n", super::admin_code::startup_text(info)));
+        print(&format!("{}\n", startup_text(info)));
         flush();
     }
-    let mut guard =
-        TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
+
+    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
     let modes = UiOptions {
         big: args.big.unwrap_or(appearance.options.big),
         remote: args.remote.unwrap_or(appearance.options.remote),
@@ -136,28 +144,26 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         page: args.page.local_address(),
         ..appearance.options
     };
-    let ui = Ui::new(appearance.theme, appearance.glyphs)
+    let mut ui = Ui::new(appearance.theme, appearance.glyphs)
         .with_options(modes)
         .with_preset(preset);
-    let mut ui = bookmark.iter().fold(ui, Ui::with_lesson_menu);
+    if let Some(bookmark) = &bookmark {
+        ui = ui.with_lesson_menu(bookmark);
+    }
     if watcher.is_some() {
         ui.status.show("each save of the file plays it again");
     }
     if let Some(info) = &server_info {
-        let who = if info.codes.is_some() {
-            "phones and programs"
-        } else {
-            "programs"
-        };
-        ui.status
-            .show(format!("{who} take part at {}", info.join_url(0)));
+        ui.status.show(invitation(info));
     }
-    args.version_warning()
-        .into_iter()
-        .for_each(|warning| ui.status.warn(warning));
+    if let Some(warning) = args.version_warning() {
+        ui.status.warn(warning);
+    }
+
     let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
     let is_challenge = scenario.allowed_actions.is_some();
-    // A pause at the first stale read is for people who begin a run; programs would only meet a stopped clock.
+    // Pausing at the first stale read helps a person who starts a run. HTTP clients would only
+    // find the clock stopped.
     let first_stale_read = if server.is_some() || opens_at_end {
         StaleReadAction::Ignore
     } else {
@@ -185,7 +191,18 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     Ok(run_screen(screen))
 }
 
-/// Returns the exit status. `screen` owns the terminal, so an error is printed on the restored one.
+/// Returns the sentence that says who can reach the server, and where.
+fn invitation(server: &ServerInfo) -> String {
+    let who = if server.codes.is_some() {
+        "phones and programs"
+    } else {
+        "programs"
+    };
+    format!("{who} take part at {}", server.join_url(0))
+}
+
+/// Runs `screen` and returns the exit status. The future owns the terminal, so an error is printed
+/// only after the terminal has been restored.
 pub(super) fn run_screen(screen: impl Future<Output = std::io::Result<u8>> + 'static) -> u8 {
     run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) })
         .unwrap_or_else(|error| failure(&error))
@@ -198,14 +215,16 @@ pub(super) struct Appearance {
     pub(super) backdrop: BackgroundQuery,
     pub(super) glyphs: &'static Glyphs,
     pub(super) mouse: MouseCapture,
-    /// As they are saved; the flags of a screen go over them.
+    /// The saved options, which the flags of a command may still override.
     pub(super) options: UiOptions,
 }
 
-/// Takes each setting from the flags, else the environment, else the file, else the terminal.
+/// Takes each setting from the first source that has it: the flags, the environment, the
+/// configuration file, or the terminal.
 pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance> {
     let saved = config::load(|name| std::env::var_os(name))?;
     let variable = |name: &str| std::env::var(name).ok();
+
     let theme = flags.theme.or(saved.get("theme"));
     let chosen = theme
         .and_then(ThemeArg::kind)
@@ -216,6 +235,7 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         BackgroundQuery::of_terminal(variable)
     };
     let kind = chosen.unwrap_or(ThemeKind::Dark);
+
     let color = flags.color.or(saved.get("color"));
     let depth = color
         .and_then(ColorArg::depth)
@@ -225,6 +245,7 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         .or(saved.get("glyphs"))
         .unwrap_or(GlyphChoice::Auto)
         .resolve(variable);
+
     let is_mouse_off = flags.no_mouse || flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
     let mouse = if is_mouse_off {
         MouseCapture::Off

@@ -2,168 +2,183 @@
 
 use std::{
     io,
-    net::{SocketAddr, TcpListener},
+    net::{Ipv4Addr, SocketAddr, TcpListener},
+    path::PathBuf,
     sync::Arc,
     thread,
 };
 
 use laggard_lab::{
-    AccessCodes, ActorHandle, ClockMode, ClockState, JournalFile, JournalFolder, JournalWriter,
-    LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo, StaleReadAction, StatePart,
-    class::participants::Classroom, spawn_with_journal,
+    AccessCodes, ActorHandle, ClockMode, ClockState, JournalFile, JournalFolder, JournalReadError,
+    JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo, StaleReadAction,
+    StatePart, class::participants::Classroom, spawn_with_journal,
 };
 use laggard_sim::{Seed, scenario::Scenario};
 use serde::{Deserialize, Serialize};
 
 use super::{
+    admin_code::startup_text,
     args::ServeArgs,
+    error::{CliError, CliResult},
     given::load,
-    output::{CliResult, failure, flush, print, print_error},
+    output::{failure, flush, print, print_error},
 };
 
-/// The address and the codes in a journal. A resumed server takes them again, so that its clients find it.
+/// The reason why `--resume` fails.
+#[derive(Debug, thiserror::Error)]
+enum ResumeError {
+    #[error("there is no session to resume\nhelp: begin one: laggard serve PRESET")]
+    NoSession,
+    #[error("{} cannot be resumed: {source}\nhelp: leave out --resume to begin a new session", .path.display())]
+    Unreadable {
+        path: PathBuf,
+        source: JournalReadError,
+    },
+}
+
+/// The address and the codes that a journal keeps. A resumed server uses them again, so that its
+/// clients find it.
 #[derive(Debug, Serialize, Deserialize)]
 struct ServerState {
     address: SocketAddr,
     codes: Option<AccessCodes>,
 }
 
-/// An open port, and how others reach it.
-type OpenPort = (TcpListener, Arc<ServerInfo>);
-
-/// A session to continue, and its journal.
-type ResumedSession = (Arc<SavedRun>, JournalFile);
+/// A session to continue.
+struct ResumedSession {
+    run: Arc<SavedRun>,
+    journal: JournalFile,
+}
 
 pub(super) fn serve(args: &ServeArgs) -> CliResult {
     crate::system::survive_file_size_limit();
     let folder = JournalFolder::of_user();
     let (scenario, resumed) = find_run(args, folder.as_ref())?;
-    let earlier: Option<ServerState> = resumed
+    let earlier = resumed
         .as_ref()
-        .and_then(|(run, _)| run.state(StatePart::Server));
-    let address = args
-        .address
-        .or(earlier.as_ref().map(|earlier| earlier.address));
-    let address = address
-        .map_or_else(|| laggard_http::parse_address(""), Ok)
-        .map_err(|error| error.to_string())?;
-    let (listener, mut server) = laggard_http::listen(address, args.code.as_deref(), &args.host)
-        .map_err(|error| error.to_string())?;
-    server.clock = if args.when_asked {
+        .and_then(|session| session.run.state(StatePart::Server));
+    let server = open_server(args, earlier)?;
+
+    let start = LaboratoryOptions {
+        seed: args.seed.map_or(scenario.seed, Seed),
+        first_stale_read: StaleReadAction::Ignore,
+        clock: if args.when_asked {
+            ClockState::Stopped
+        } else {
+            ClockState::Running
+        },
+    };
+    let class = Arc::<Classroom>::default();
+    let journal = JournalWriter::new(folder, Arc::clone(&class));
+    let serving = async {
+        let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &server)?;
+        if let Some(session) = resumed {
+            resume(&handle, session, &server.info).await;
+        }
+        print(&format!(
+            "{}: {}\n",
+            scenario.title,
+            startup_text(&server.info)
+        ));
+        flush();
+        tokio::spawn(print_journal_failures(handle.clone()));
+        server.answer(handle, class).await
+    };
+
+    match runtime().and_then(|network| network.block_on(serving)) {
+        Ok(()) => Ok(0),
+        Err(error) => Ok(failure(&error)),
+    }
+}
+
+/// Opens the port. The arguments override the address and the join code of an `earlier` session.
+fn open_server(args: &ServeArgs, earlier: Option<ServerState>) -> CliResult<Server> {
+    let any_local_port = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
+    let earlier_address = earlier.as_ref().map(|state| state.address);
+    let address = args.address.or(earlier_address).unwrap_or(any_local_port);
+    let mut server = Server::open(address, args.code.as_deref(), &args.host)?;
+
+    let info = Arc::get_mut(&mut server.info).expect("the server was just opened");
+    info.clock = if args.when_asked {
         ClockMode::OnRequest
     } else {
         ClockMode::WallClock
     };
-    if let (Some(codes), Some(old)) = (&mut server.codes, earlier.and_then(|earlier| earlier.codes))
+    if let Some(codes) = &mut info.codes
+        && let Some(old) = earlier.and_then(|state| state.codes)
     {
         *codes = AccessCodes {
             join: args.code.clone().unwrap_or(old.join),
             ..old
         };
     }
-    let clock = if args.when_asked {
-        ClockState::Stopped
-    } else {
-        ClockState::Running
-    };
-    let seed = args.seed.map_or(scenario.seed, Seed);
-    let first_stale_read = StaleReadAction::Ignore;
-    let class = Arc::<Classroom>::default();
-    let journal = JournalWriter::new(folder, Arc::clone(&class));
-    let server = Arc::new(server);
-    let port = (listener, Arc::clone(&server));
-    let serving = async {
-        let start = LaboratoryOptions {
-            seed,
-            first_stale_read,
-            clock,
-        };
-        let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &port)?;
-        if let Some(session) = resumed {
-            resume(&handle, session, &server).await;
-        }
-        print(&format!(
-            "{}: {}\n",
-            scenario.title,
-            super::admin_code::startup_text(&server)
-        ));
-        flush();
-        tokio::spawn(print_journal_failures(handle.clone()));
-        let (listener, info) = port;
-        laggard_http::run(listener, info, handle, class).await
-    };
-    Ok(runtime()
-        .and_then(|network| network.block_on(serving))
-        .map_or_else(|error| failure(&error), |()| 0))
+    Ok(server)
 }
 
-/// The preset, and with `--resume` its last session.
+/// Returns the preset to serve, and with `--resume` its last session.
 fn find_run(
     args: &ServeArgs,
     folder: Option<&JournalFolder>,
 ) -> CliResult<(Arc<Scenario>, Option<ResumedSession>)> {
-    let named = args
-        .preset
-        .as_ref()
-        .map(|preset| load(preset))
-        .transpose()?;
+    let named = args.preset.as_deref().map(load).transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
-    let Some(session) = folder
-        .filter(|_| args.resume)
-        .and_then(|folder| folder.last_session(text))
-    else {
-        let named = named
-            .ok_or("error: there is no session to resume\nhelp: begin one: laggard serve PRESET")?;
-        if args.resume {
-            print_error("note: this preset has no session to resume, so a new one begins");
-        }
-        return Ok((named, None));
-    };
-    let (run, file) = session.open().map_err(|why| {
-        let help = "leave out --resume to begin a new session";
-        format!(
-            "error: {} cannot be resumed: {why}\nhelp: {help}",
-            session.path.display()
-        )
-    })?;
-    Ok((Arc::clone(&run.scenario), Some((Arc::new(run), file))))
+    if args.resume
+        && let Some(session) = folder.and_then(|folder| folder.last_session(text))
+    {
+        let (run, journal) = session.open().map_err(|source| ResumeError::Unreadable {
+            path: session.path.clone(),
+            source,
+        })?;
+        let scenario = Arc::clone(&run.scenario);
+        let run = Arc::new(run);
+        return Ok((scenario, Some(ResumedSession { run, journal })));
+    }
+
+    let scenario = named.ok_or(ResumeError::NoSession)?;
+    if args.resume {
+        print_error("note: this preset has no session to resume, so a new one begins");
+    }
+    Ok((scenario, None))
 }
 
-/// Returns when the session is back. Requests wait at the port meanwhile.
-async fn resume(handle: &ActorHandle, (run, file): ResumedSession, server: &ServerInfo) {
-    run.damage_warning()
-        .into_iter()
-        .for_each(|warning| print_error(&format!("warning: {warning}")));
-    handle.resume(Arc::clone(&run), file);
+/// Replays the session, and returns when that is done. Meanwhile, requests wait at the port.
+async fn resume(handle: &ActorHandle, session: ResumedSession, server: &ServerInfo) {
+    let ResumedSession { run, journal } = session;
+    if let Some(warning) = run.damage_warning() {
+        print_error(&format!("warning: {warning}"));
+    }
+    handle.resume(Arc::clone(&run), journal);
+
     let mut snapshots = handle.snapshots.clone();
-    let back = snapshots
-        .wait_for(|it| Arc::ptr_eq(&it.scenario, &run.scenario) && it.notification.number > 0);
-    let message = back
-        .await
-        .ok()
-        .and_then(|snapshot| snapshot.notification.message.clone());
-    if let Some(why) = message
-        && why.is_error()
+    let replayed = snapshots.wait_for(|snapshot| {
+        Arc::ptr_eq(&snapshot.scenario, &run.scenario) && snapshot.notification.number > 0
+    });
+    if let Ok(snapshot) = replayed.await
+        && let Some(message) = &snapshot.notification.message
+        && message.is_error()
     {
-        print_error(&format!("warning: {why}"));
+        print_error(&format!("warning: {message}"));
     }
     if server.clock == ClockMode::WallClock {
         drop(handle.requests.send(LaboratoryRequest::Play));
     }
 }
 
+/// Prints each distinct failure to write the journal once.
 async fn print_journal_failures(mut handle: ActorHandle) {
     let mut printed = Vec::new();
     while handle.snapshots.changed().await.is_ok() {
         let failure = handle.snapshots.borrow().journal_failure.clone();
-        if let Some(failure) = failure.filter(|failure| !printed.contains(failure)) {
+        if let Some(failure) = failure
+            && !printed.contains(&failure)
+        {
             print_error(&format!("warning: {failure}"));
             printed.push(failure);
         }
     }
 }
 
-/// An open port for a server that runs behind a screen.
+/// An HTTP server whose port is open, but which does not answer yet.
 pub(super) struct Server {
     listener: TcpListener,
     info: Arc<ServerInfo>,
@@ -177,7 +192,7 @@ impl Server {
         hosts: &[String],
     ) -> CliResult<Self> {
         let (listener, info) =
-            laggard_http::listen(address, join_code, hosts).map_err(|error| error.to_string())?;
+            laggard_http::listen(address, join_code, hosts).map_err(CliError::new)?;
         Ok(Self {
             listener,
             info: Arc::new(info),
@@ -198,47 +213,50 @@ impl Server {
         folder: Option<JournalFolder>,
         class: Arc<Classroom>,
     ) -> io::Result<ActorHandle> {
-        let port = (self.listener, self.info);
         let journal = JournalWriter::new(folder, Arc::clone(&class));
-        let handle = spawn_cluster(scenario, start, journal, &port)?;
+        let handle = spawn_cluster(scenario, start, journal, &self)?;
 
-        let (listener, info) = port;
-        let answers = laggard_http::run(listener, info, handle.clone(), class);
+        let answers = self.answer(handle.clone(), class);
         let network = runtime()?;
         thread::Builder::new()
             .name("network".into())
             .spawn(move || network.block_on(answers))?;
         Ok(handle)
     }
+
+    /// Answers requests until the program ends.
+    async fn answer(self, handle: ActorHandle, class: Arc<Classroom>) -> io::Result<()> {
+        laggard_http::run((self.listener, self.info), handle, class).await
+    }
 }
 
-/// Starts the actor on a thread of its own: the cluster waits neither for the network nor for a screen.
+/// Starts the actor on a thread of its own, so that the cluster waits neither for the network nor
+/// for a screen.
 fn spawn_cluster(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,
     journal: JournalWriter,
-    (listener, server): &OpenPort,
+    server: &Server,
 ) -> io::Result<ActorHandle> {
     let state = ServerState {
-        address: listener.local_addr()?,
-        codes: server.codes.clone(),
+        address: server.listener.local_addr()?,
+        codes: server.info.codes.clone(),
     };
-    let (started, handle) = std::sync::mpsc::channel();
+    let (sender, receiver) = std::sync::mpsc::channel();
     let run = move || {
         let cluster = runtime()?;
-        let _here = cluster.enter();
+        let _context = cluster.enter();
         let (handle, task) = spawn_with_journal(scenario, start, journal);
         handle.keep_state(StatePart::Server, &state);
-        drop(started.send(handle));
+        drop(sender.send(handle));
         cluster.block_on(task).map_err(io::Error::other)
     };
     let thread = thread::Builder::new().name("cluster".into()).spawn(run)?;
-    handle.recv().map_err(|ended| {
-        thread
-            .join()
-            .ok()
-            .and_then(Result::err)
-            .unwrap_or(io::Error::other(ended))
+
+    // If the thread ends without sending its handle, its own error gives the reason.
+    receiver.recv().map_err(|disconnected| match thread.join() {
+        Ok(Err(error)) => error,
+        _ => io::Error::other(disconnected),
     })
 }
 

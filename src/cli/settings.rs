@@ -1,8 +1,8 @@
-//! The saved settings of the screen: one table for the flags' words, the environment, the file and the
-//! documentation.
+//! The saved settings of the screen. One table defines them for the environment, the configuration
+//! file and the documentation. Each of these sources overrides those to its right:
 //!
 //! ```text
-//! --theme light  over  LAGGARD_THEME=light  over  config.yaml: theme: light  over  what the terminal says
+//! --theme light  >  LAGGARD_THEME=light  >  config.yaml: theme: light  >  detection
 //! ```
 
 use std::{collections::BTreeMap, fmt::Write as _};
@@ -15,19 +15,19 @@ use crate::{
     tui::ui::{Motion, Toggle},
 };
 
-/// One setting, with its words and its documentation.
+/// One setting, with its choices and its documentation.
 #[derive(Debug)]
 pub(super) struct ScreenSetting {
-    /// Its name in the file. The flag has two dashes before it; the variable has it in capitals.
+    /// The name in the configuration file, from which the flag and the variable are derived.
     pub(super) key: &'static str,
     pub(super) choices: fn() -> Vec<String>,
-    /// The word that counts if the user chooses none.
+    /// The choice that applies if the user makes none.
     pub(super) default: &'static str,
-    /// One sentence.
+    /// A description in one sentence.
     pub(super) doc: &'static str,
 }
 
-/// In the order of the documentation.
+/// All settings, in the order of the documentation.
 pub(super) static SETTINGS: [ScreenSetting; 8] = [
     ScreenSetting {
         key: "theme",
@@ -87,17 +87,17 @@ fn choice_names<W: ValueEnum>() -> Vec<String> {
     values.map(|value| value.get_name().to_owned()).collect()
 }
 
-/// The words that the user has chosen, by the key of their setting.
+/// The user's choices, by the key of their setting.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ScreenConfig(BTreeMap<&'static str, String>);
 
 impl ScreenConfig {
-    /// `None` if the setting is left open.
+    /// Returns the choice for a setting, or `None` if the user has made none.
     pub(super) fn get<W: ValueEnum>(&self, key: &str) -> Option<W> {
         W::from_str(self.0.get(key)?, false).ok()
     }
 
-    /// Changes one setting; false if it does not know the word.
+    /// Changes one setting. Returns false if the key or the word is unknown.
     pub(super) fn set(&mut self, key: &str, word: &str) -> bool {
         let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else {
             return false;
@@ -120,13 +120,14 @@ impl ScreenConfig {
         self
     }
 
-    /// These settings; `those` fill the gaps.
-    pub(super) fn or(self, those: Self) -> Self {
-        Self(those.0.into_iter().chain(self.0).collect())
+    /// Takes the settings that are not chosen here from `fallback`.
+    pub(super) fn or(self, mut fallback: Self) -> Self {
+        fallback.0.extend(self.0);
+        fallback
     }
 }
 
-/// YAML's own words for on and off.
+/// Translates YAML's `true` and `false` to `on` and `off`.
 fn toggle_word(word: &str) -> &str {
     match word {
         "true" => "on",
@@ -135,12 +136,12 @@ fn toggle_word(word: &str) -> &str {
     }
 }
 
-/// The environment variable of a setting.
+/// Returns the name of a setting's environment variable.
 pub(super) fn variable_name(key: &str) -> String {
     format!("LAGGARD_{}", key.to_ascii_uppercase())
 }
 
-/// The table of the documentation.
+/// Returns the settings as a Markdown table for the documentation.
 #[must_use]
 pub fn settings_table() -> String {
     let mut table = String::from("| key | words | default | what |\n|---|---|---|---|\n");
@@ -184,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_chosen_above_hides_what_is_chosen_below() {
+    fn a_choice_overrides_the_fallback() {
         let mut above = ScreenConfig::default();
         let mut below = ScreenConfig::default();
         assert!(above.set("theme", "light") && above.set("big", "false"));
@@ -192,14 +193,10 @@ mod tests {
             assert!(below.set(setting.key, (setting.choices)().last().expect("a word")));
         }
         let both = above.or(below.clone());
-        assert_eq!(
-            (both.get("theme"), both.get("big")),
-            (Some(ThemeArg::Light), Some(Toggle::Off))
-        );
-        assert_eq!(
-            (both.get("color"), both.get("motion")),
-            (Some(ColorArg::Truecolor), Some(Motion::Off))
-        );
+        assert_eq!(both.get("theme"), Some(ThemeArg::Light));
+        assert_eq!(both.get("big"), Some(Toggle::Off));
+        assert_eq!(both.get("color"), Some(ColorArg::Truecolor));
+        assert_eq!(both.get("motion"), Some(Motion::Off));
         assert_eq!(ScreenConfig::default().or(below.clone()), below);
     }
 }

@@ -18,8 +18,9 @@ use laggard_sim::{
 };
 
 use super::{
+    error::{CliError, CliResult},
     given::{apply_changes, load},
-    output::{CliResult, write_output},
+    output::write_output,
     staleness_args::StalenessArgs,
     staleness_report::{QuorumRow, StalenessReport},
     staleness_trials::TrialPlan,
@@ -27,42 +28,68 @@ use super::{
 };
 
 const DEFAULT_TRIALS: u32 = 10_000_000;
-/// For a preset: the default of trials times N, and of runs times the replicas.
+/// For a preset, the default number of trials is this divided by N.
 const PRESET_TRIAL_BUDGET: u32 = 300_000;
+/// For a preset, the default number of simulated runs is this divided by the number of replicas.
 const PRESET_RUN_BUDGET: u32 = 50_000;
 const MAX_DEFAULT_RUNS: u32 = 10_000;
 const MAX_WAITS: usize = 100;
 
+/// The reason why staleness is not estimated.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum StalenessError {
+    #[error("--after takes at most {MAX_WAITS} times")]
+    TooManyWaits,
+    #[error("give a preset, --file or --fit")]
+    NoLatencies,
+    #[error("R and W cannot exceed N, which is {replicas}\nhelp: -n sets N")]
+    QuorumTooLarge { replicas: usize },
+    #[error(
+        "the model of staleness does not fit this preset: {reason}\n\
+         help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
+    )]
+    UnsuitablePreset { reason: String },
+}
+
+impl StalenessError {
+    pub(super) fn unsuitable(reason: impl std::fmt::Display) -> Self {
+        Self::UnsuitablePreset {
+            reason: reason.to_string(),
+        }
+    }
+}
+
 pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
     if args.after.len() > MAX_WAITS {
-        return Err(format!("error: --after takes at most {MAX_WAITS} times"));
+        return Err(StalenessError::TooManyWaits.into());
     }
     let report = match (&args.preset, &args.file) {
         (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set)?, args)?,
-        (_, Some(file)) => from_file(file, args)?,
-        _ => {
-            let fit = PUBLISHED_FITS
-                .iter()
-                .find(|fit| Some(fit.name) == args.fit.as_deref());
-            let fit = fit.ok_or("error: give a preset, --file or --fit")?;
-            let report = from_models(&[fit.model(args.replicas.into())], args)?;
-            StalenessReport {
-                sources: vec![format!("{}: {}", fit.name, fit.about)],
-                ..report
-            }
-        }
+        (None, Some(file)) => from_file(file, args)?,
+        (None, None) => from_fit(args)?,
     };
-    write_output(
-        &if args.json {
-            report.to_json()
-        } else {
-            report.to_text()
-        },
-        None,
-    )
+    let text = if args.json {
+        report.to_json()
+    } else {
+        report.to_text()
+    };
+    write_output(&text, None)
 }
 
-/// The pairs of R and W in the table: all up to N = 4, and beyond that those of 1, 2, a majority and N.
+/// Runs the paper's model with the latencies that `--fit` names.
+fn from_fit(args: &StalenessArgs) -> CliResult<StalenessReport> {
+    let fit = PUBLISHED_FITS
+        .iter()
+        .find(|fit| Some(fit.name) == args.fit.as_deref())
+        .ok_or(StalenessError::NoLatencies)?;
+    let report = from_models(&[fit.model(args.replicas.into())], args)?;
+    Ok(StalenessReport {
+        sources: vec![format!("{}: {}", fit.name, fit.about)],
+        ..report
+    })
+}
+
+/// Returns the pairs of R and W for the table. Each of the two is 1, 2, a majority or N.
 fn listed_quorums(replicas: usize) -> Vec<QuorumSizes> {
     let sizes =
         || (1..=replicas).filter(move |size| [1, 2, replicas / 2 + 1, replicas].contains(size));
@@ -87,10 +114,9 @@ fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<Stalenes
         write: args.write.into(),
     };
     if chosen.read.max(chosen.write) > replicas {
-        return Err(format!(
-            "error: R and W cannot exceed N, which is {replicas}\nhelp: -n sets N"
-        ));
+        return Err(StalenessError::QuorumTooLarge { replicas }.into());
     }
+
     let mut quorums = listed_quorums(replicas);
     let place =
         quorums.partition_point(|sizes| (sizes.read, sizes.write) < (chosen.read, chosen.write));
@@ -106,10 +132,11 @@ fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<Stalenes
         .collect();
     for model in models {
         let readings = plan.run_wars(model, &quorums);
-        rows.iter_mut()
-            .zip(readings)
-            .for_each(|(row, reading)| row.readings.push(reading));
+        for (row, reading) in rows.iter_mut().zip(readings) {
+            row.readings.push(reading);
+        }
     }
+
     let levels = format!("R = {}, W = {}", chosen.read, chosen.write);
     let report = new_report(args, rows[place].readings.clone(), plan.count);
     Ok(StalenessReport {
@@ -144,8 +171,12 @@ fn new_report(
     }
 }
 
-/// Zero, and six times of the series 1, 2, 5, 10 … that end at or above `longest`.
+/// Returns zero and up to six round times (1, 2, 5, 10 and so on), of which the last is the first
+/// to reach `longest`.
 fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
+    if longest == SimDuration::ZERO {
+        return vec![SimDuration::ZERO];
+    }
     let series: Vec<u64> = (0..19)
         .flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)))
         .collect();
@@ -153,30 +184,32 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
         .iter()
         .position(|nanos| *nanos >= longest.0)
         .map_or(series.len(), |last| last + 1);
-    let later = series[end.saturating_sub(6)..end]
-        .iter()
-        .filter(|_| longest > SimDuration::ZERO);
-    [0].iter()
-        .chain(later)
-        .map(|nanos| SimDuration(*nanos))
-        .collect()
+
+    let mut waits = vec![SimDuration::ZERO];
+    waits.extend(
+        series[end.saturating_sub(6)..end]
+            .iter()
+            .copied()
+            .map(SimDuration),
+    );
+    waits
 }
 
-/// Runs the model once for each reading that the file leaves open: how a round trip divides, and where values lie in a bucket.
+/// Runs the model once for each reading of the file. A reading is one assumption about what the
+/// file leaves open: how a round trip divides, and where values lie within a bucket.
 fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
+    let mut paths = vec![file];
+    if let Some(back) = &args.back
+        && back != file
+    {
+        paths.push(back);
+    }
     let mut measured = Vec::new();
     let mut sources = Vec::new();
-    for path in [
-        Some(file),
-        args.back.as_deref().filter(|back| *back != file),
-    ]
-    .into_iter()
-    .flatten()
-    {
+    for path in paths {
         let name = path.to_string_lossy();
-        let opened = Measurement::open(path, args.unit, args.series.as_deref());
-        let opened = opened
-            .map_err(|error| format!("error: {}", error.describe(&name, OptionSyntax::Flags)))?;
+        let opened = Measurement::open(path, args.unit, args.series.as_deref())
+            .map_err(|error| CliError::new(error.describe(&name, OptionSyntax::Flags)))?;
         sources.push(format!(
             "{}: {}",
             quoted(&name),
@@ -184,6 +217,7 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         ));
         measured.push(opened);
     }
+
     let there = &measured[0].series;
     let back = &measured[measured.len() - 1].series;
     let (splits, mut notes) = round_trip_splits(args);
@@ -194,20 +228,21 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
             "Buckets are wide. Ranges cover values spread evenly, and all at either edge.".into(),
         );
     }
-    let model = |position: BucketPosition, shares: &[f64; 2]| {
-        let [there, back] = [(there, shares[0]), (back, shares[1])]
-            .map(|(series, share)| DelayTable::new(&|at| series.value_at(at, position) * share));
-        let legs = [there.clone(), back.clone(), there, back];
-        WarsModel {
-            replicas: args.replicas.into(),
-            legs,
-            distance: SimDuration::ZERO,
+
+    let mut models = Vec::new();
+    for position in positions {
+        for split in &splits {
+            let there = DelayTable::new(&|at| there.value_at(at, position) * split.there);
+            let back = DelayTable::new(&|at| back.value_at(at, position) * split.back);
+            models.push(WarsModel {
+                replicas: args.replicas.into(),
+                legs: [there.clone(), back.clone(), there, back],
+                distance: SimDuration::ZERO,
+            });
         }
-    };
-    let models = positions
-        .iter()
-        .flat_map(|position| splits.iter().map(|shares| model(*position, shares)));
-    let report = from_models(&models.collect::<Vec<_>>(), args)?;
+    }
+    let report = from_models(&models, args)?;
+
     notes.push(
         "The max is not the worst case: a file misses outages. No trial goes beyond it.".into(),
     );
@@ -224,14 +259,29 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
     })
 }
 
-/// The shares of the measured times that the way there and the way back take, and sentences that say so.
-fn round_trip_splits(args: &StalenessArgs) -> (Vec<[f64; 2]>, Vec<String>) {
+/// The share of a measured time that each direction takes.
+struct RoundTripSplit {
+    there: f64,
+    back: f64,
+}
+
+/// Returns the splits to try, and the notes that explain them.
+fn round_trip_splits(args: &StalenessArgs) -> (Vec<RoundTripSplit>, Vec<String>) {
     let split = |there: Probability| {
         let there = f64::from(there.per_million()) / 1e6;
-        [there, 1.0 - there]
+        RoundTripSplit {
+            there,
+            back: 1.0 - there,
+        }
     };
     match (&args.back, args.there) {
-        (Some(_), _) => (vec![[1.0, 1.0]], vec!["The times count as one way.".into()]),
+        (Some(_), _) => {
+            let one_way = RoundTripSplit {
+                there: 1.0,
+                back: 1.0,
+            };
+            (vec![one_way], vec!["The times count as one way.".into()])
+        }
         (_, Some(there)) => {
             let note = format!("The times count as round trips, with {there} on the way there.");
             (vec![split(there)], vec![note])
@@ -249,89 +299,100 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<[f64; 2]>, Vec<String>) {
     }
 }
 
-fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<StalenessReport> {
-    let refuse = |why: ForecastError| {
-        format!(
-            "error: the model of staleness does not fit this preset: {why}\n\
-             help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
-        )
-    };
+/// Runs the model of a preset, and simulates the preset for comparison.
+fn from_preset(
+    scenario: &Arc<Scenario>,
+    args: &StalenessArgs,
+) -> Result<StalenessReport, StalenessError> {
     let seed = args.seed.map_or(scenario.seed, Seed);
     let key = scenario.focus;
-    let simulation = Simulation::new(Arc::clone(scenario), seed);
-    let model = CoordinatorModel::of(&simulation, key).map_err(refuse)?;
-    let budget =
-        |budget: u32, replicas: usize| budget / u32::try_from(replicas).unwrap_or(u32::MAX);
-    let count = args
-        .trials
-        .unwrap_or_else(|| budget(PRESET_TRIAL_BUDGET, model.copies()));
+    let model = preset_model(Arc::clone(scenario), seed)?;
     let plan = TrialPlan {
         seed,
-        count,
+        count: args
+            .trials
+            .unwrap_or_else(|| per_replica(PRESET_TRIAL_BUDGET, model.copies())),
         threads: thread_count(args.threads),
-    };
-    let row = |sizes: QuorumSizes| {
-        let level =
-            |size: usize| ConsistencyLevel::Exactly(u16::try_from(size).unwrap_or(u16::MAX));
-        let mut changed = Scenario::clone(scenario);
-        changed.settings.read_level = level(sizes.read);
-        changed.settings.write_level = level(sizes.write);
-        let simulation = Simulation::new(Arc::new(changed), seed);
-        let model = CoordinatorModel::of(&simulation, key)?;
-        Ok(QuorumRow {
-            sizes,
-            readings: vec![plan.run_coordinators(&model)?],
-        })
     };
     let rows = listed_quorums(model.copies())
         .into_iter()
-        .map(row)
-        .collect::<Result<_, ForecastError>>()
-        .map_err(refuse)?;
-    let settings = &scenario.settings;
-    let levels = format!(
-        "reads at {}, writes at {}",
-        settings.read_level, settings.write_level
-    );
-    let mut report = new_report(
-        args,
-        vec![plan.run_coordinators(&model).map_err(refuse)?],
-        count,
-    );
-    let size = |level: ConsistencyLevel| {
-        let required = settings.block_for(level, None);
-        (required.counted == CountedReplicas::All && !level.needs_zones())
-            .then_some(usize::from(required.count))
-    };
-    let sizes = size(settings.read_level).zip(size(settings.write_level));
-    report.sizes = sizes.map(|(read, write)| QuorumSizes { read, write });
+        .map(|sizes| preset_row(scenario, sizes, plan))
+        .collect::<Result<_, _>>()?;
+
+    let mut report = new_report(args, vec![plan.run_coordinators(&model)?], plan.count);
+    report.sizes = preset_quorums(scenario);
     report.sources.push(format!(
         "{}: key {}",
         scenario.title,
         quoted(&scenario.keys[key.index()])
     ));
-    report
-        .notes
-        .push("Writer and reader ask random replicas, which reach themselves in no time.".into());
-    report
-        .notes
-        .push("The model knows no loss, timeouts, clocks or repair.".into());
-    let count = args.runs.unwrap_or_else(|| {
-        budget(PRESET_RUN_BUDGET, scenario.replicas.len()).min(MAX_DEFAULT_RUNS)
-    });
+    report.notes.extend([
+        "Writer and reader ask random replicas, which reach themselves in no time.".into(),
+        "The model knows no loss, timeouts, clocks or repair.".into(),
+    ]);
+
+    let default_runs =
+        per_replica(PRESET_RUN_BUDGET, scenario.replicas.len()).min(MAX_DEFAULT_RUNS);
+    let count = args.runs.unwrap_or(default_runs);
     if count > 0 {
-        report.simulated = TrialPlan { count, ..plan }.run_probes(
-            &ReadProbe::new(scenario, key),
-            &model,
-            &report.waits,
-        );
+        let probe = ReadProbe::new(scenario, key);
+        report.simulated = TrialPlan { count, ..plan }.run_probes(&probe, &model, &report.waits);
         let note = "The simulation follows the preset, without its script, workload and sessions.";
         report.notes.push(note.into());
     }
+
+    let settings = &scenario.settings;
+    let levels = format!(
+        "reads at {}, writes at {}",
+        settings.read_level, settings.write_level
+    );
     Ok(StalenessReport {
         replicas: model.copies(),
         levels,
         rows,
         ..report
+    })
+}
+
+fn per_replica(budget: u32, replicas: usize) -> u32 {
+    budget / u32::try_from(replicas).unwrap_or(u32::MAX)
+}
+
+/// Builds the model for the key that the preset has in focus.
+fn preset_model(scenario: Arc<Scenario>, seed: Seed) -> Result<CoordinatorModel, StalenessError> {
+    let key = scenario.focus;
+    let simulation = Simulation::new(scenario, seed);
+    CoordinatorModel::of(&simulation, key).map_err(StalenessError::unsuitable)
+}
+
+/// Runs the model of the preset with other quorum sizes.
+fn preset_row(
+    scenario: &Scenario,
+    sizes: QuorumSizes,
+    plan: TrialPlan,
+) -> Result<QuorumRow, StalenessError> {
+    let level = |size: usize| ConsistencyLevel::Exactly(u16::try_from(size).unwrap_or(u16::MAX));
+    let mut changed = scenario.clone();
+    changed.settings.read_level = level(sizes.read);
+    changed.settings.write_level = level(sizes.write);
+
+    let model = preset_model(Arc::new(changed), plan.seed)?;
+    Ok(QuorumRow {
+        sizes,
+        readings: vec![plan.run_coordinators(&model)?],
+    })
+}
+
+/// Returns R and W of the preset, or `None` if one of its levels counts replicas by zone.
+fn preset_quorums(scenario: &Scenario) -> Option<QuorumSizes> {
+    let settings = &scenario.settings;
+    let size = |level: ConsistencyLevel| {
+        let required = settings.block_for(level, None);
+        let counts_all = required.counted == CountedReplicas::All && !level.needs_zones();
+        counts_all.then_some(usize::from(required.count))
+    };
+    Some(QuorumSizes {
+        read: size(settings.read_level)?,
+        write: size(settings.write_level)?,
     })
 }

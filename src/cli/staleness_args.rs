@@ -7,7 +7,7 @@ use laggard_lab::statistics::PUBLISHED_FITS;
 use laggard_preset::{file::LatencyUnit, latencies::parse_unit};
 use laggard_sim::{
     Probability, SimDuration,
-    units::{parse_duration, parse_share},
+    units::{UnitError, parse_duration, parse_share},
 };
 
 use super::threads::threads_parser;
@@ -82,16 +82,26 @@ pub(super) struct StalenessArgs {
     pub(super) json: bool,
 }
 
-fn share(text: &str) -> Result<Probability, String> {
-    let parts = parse_share(text).map_err(|error| error.to_string())?;
-    Probability::new(parts).ok_or_else(|| "a share is at most 100%".into())
+/// The reason why a percentage is refused.
+#[derive(Debug, thiserror::Error)]
+enum ShareError {
+    #[error(transparent)]
+    Malformed(#[from] UnitError),
+    #[error("a share is at most 100%")]
+    TooLarge,
+    #[error("a chance lies above 0% and below 100%")]
+    Certain,
 }
 
-/// No number of trials shows that something is certain.
-fn chance(text: &str) -> Result<Probability, String> {
-    let is_open =
-        |chance: &Probability| ![Probability::NEVER, Probability::ALWAYS].contains(chance);
-    Some(share(text)?)
-        .filter(is_open)
-        .ok_or_else(|| "a chance lies above 0% and below 100%".into())
+fn share(text: &str) -> Result<Probability, ShareError> {
+    Probability::new(parse_share(text)?).ok_or(ShareError::TooLarge)
+}
+
+/// Parses a probability other than 0% and 100%, because no number of trials can show certainty.
+fn chance(text: &str) -> Result<Probability, ShareError> {
+    let chance = share(text)?;
+    if chance == Probability::NEVER || chance == Probability::ALWAYS {
+        return Err(ShareError::Certain);
+    }
+    Ok(chance)
 }

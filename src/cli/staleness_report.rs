@@ -1,4 +1,7 @@
-//! The answer of `laggard staleness`, as tables for 80 columns and as JSON.
+//! The report of `laggard staleness`, as tables for 80 columns and as JSON.
+//!
+//! A file of latencies can be read in several ways, for example because it does not say how a round
+//! trip divides. The model runs once for each such reading, and the report shows the range.
 
 mod json;
 
@@ -15,7 +18,8 @@ use super::staleness_trials::ProbeCounts;
 const WIDTH: u16 = 80;
 /// The values of k for which k-staleness is shown.
 const VERSIONS: [u8; 5] = [1, 2, 3, 5, 10];
-/// Model and simulation differ if they are more standard errors apart. Chance does that once in 16,000 times.
+/// The model and the simulation count as different if they are more than this many standard errors
+/// apart. That happens by chance once in 16,000 times.
 const DEVIATIONS: f64 = 4.0;
 
 #[derive(Debug, Default)]
@@ -25,15 +29,16 @@ pub(super) struct StalenessReport {
     pub(super) measured: Vec<Measurement>,
     pub(super) notes: Vec<String>,
     pub(super) replicas: usize,
-    /// The chosen levels in words, and as numbers unless they count by zone.
+    /// The chosen consistency levels, in words.
     pub(super) levels: String,
+    /// The chosen levels as R and W, unless they count replicas by zone.
     pub(super) sizes: Option<QuorumSizes>,
     pub(super) trials: u32,
     pub(super) chance: Probability,
     pub(super) waits: Vec<SimDuration>,
     /// The results at the chosen levels, for each reading of the latencies. The first is the central one.
     pub(super) readings: Vec<QuorumHistograms>,
-    /// For each wait; empty without a simulation.
+    /// The counts of the simulation for each of `waits`. It is empty if no simulation was run.
     pub(super) simulated: Vec<ProbeCounts>,
     pub(super) rows: Vec<QuorumRow>,
 }
@@ -70,7 +75,7 @@ impl RangedFigure {
         Self::of(readings, |reading| reading.visible_after.share_up_to(wait))
     }
 
-    /// In milliseconds.
+    /// Returns a quantile of one of the histograms, in milliseconds.
     fn quantile(
         readings: &[QuorumHistograms],
         of: fn(&QuorumHistograms) -> &DurationHistogram,
@@ -81,7 +86,7 @@ impl RangedFigure {
         })
     }
 
-    /// One figure if both ends read alike.
+    /// Formats the range as `low..high`, or as one figure if both ends look the same.
     fn range(self, write: fn(f64) -> String) -> String {
         let low = write(self.low);
         let high = write(self.high);
@@ -93,17 +98,26 @@ impl RangedFigure {
     }
 }
 
+/// The times of one row, in milliseconds. The tails are taken at the report's `chance`.
+struct QuorumTimes {
+    fresh_after: RangedFigure,
+    read_median: RangedFigure,
+    read_tail: RangedFigure,
+    write_median: RangedFigure,
+    write_tail: RangedFigure,
+}
+
 impl QuorumRow {
-    /// The time until the chance is reached; a read's median and percentile; a write's.
-    fn times(&self, chance: Probability) -> [RangedFigure; 5] {
+    fn times(&self, chance: Probability) -> QuorumTimes {
+        let readings = &self.readings;
         let median = Probability::percent(50);
-        [
-            RangedFigure::quantile(&self.readings, |it| &it.visible_after, chance),
-            RangedFigure::quantile(&self.readings, |it| &it.read_latency, median),
-            RangedFigure::quantile(&self.readings, |it| &it.read_latency, chance),
-            RangedFigure::quantile(&self.readings, |it| &it.write_latency, median),
-            RangedFigure::quantile(&self.readings, |it| &it.write_latency, chance),
-        ]
+        QuorumTimes {
+            fresh_after: RangedFigure::quantile(readings, |all| &all.visible_after, chance),
+            read_median: RangedFigure::quantile(readings, |all| &all.read_latency, median),
+            read_tail: RangedFigure::quantile(readings, |all| &all.read_latency, chance),
+            write_median: RangedFigure::quantile(readings, |all| &all.write_latency, median),
+            write_tail: RangedFigure::quantile(readings, |all| &all.write_latency, chance),
+        }
     }
 }
 
@@ -131,45 +145,47 @@ impl StalenessReport {
             "In the model, at least {} of reads are fresh {when}.",
             self.chance
         ));
-        let range = after.range(duration);
-        lines.extend(
-            (after.low < after.high).then(|| format!("The range of that time is {range}.")),
-        );
-        for part in [
-            self.freshness_table(),
-            self.quorum_table(),
-            self.versions_table(),
-        ] {
-            lines.extend((!part.is_empty()).then(String::new).into_iter().chain(part));
+        if after.low < after.high {
+            lines.push(format!(
+                "The range of that time is {}.",
+                after.range(duration)
+            ));
         }
-        let notes: Vec<String> = self
+
+        let notes = self
             .all_notes()
             .iter()
             .flat_map(|note| wrap(note))
             .collect();
-        lines.extend(
-            (!notes.is_empty())
-                .then(String::new)
-                .into_iter()
-                .chain(notes),
-        );
+        for section in [
+            self.freshness_table(),
+            self.quorum_table(),
+            self.versions_table(),
+            notes,
+        ] {
+            if !section.is_empty() {
+                lines.push(String::new());
+                lines.extend(section);
+            }
+        }
         lines.join("\n") + "\n"
     }
 
     fn fresh_after(&self) -> RangedFigure {
-        RangedFigure::quantile(&self.readings, |it| &it.visible_after, self.chance)
+        RangedFigure::quantile(&self.readings, |all| &all.visible_after, self.chance)
     }
 
     fn all_notes(&self) -> Vec<String> {
         let trials = u64::from(self.trials);
         let chance = self.chance;
         let is_rough = trials * u64::from(1_000_000 - chance.per_million()) < 100 * 1_000_000;
-        let rough = format!("Fewer than 100 trials lie beyond {chance}, so those times are rough.");
-        self.notes
-            .iter()
-            .cloned()
-            .chain(is_rough.then_some(rough))
-            .collect()
+        let mut notes = self.notes.clone();
+        if is_rough {
+            notes.push(format!(
+                "Fewer than 100 trials lie beyond {chance}, so those times are rough."
+            ));
+        }
+        notes
     }
 
     fn freshness_table(&self) -> Vec<String> {
@@ -182,43 +198,37 @@ impl StalenessReport {
                 "fresh in the model"
             },
         ];
-        header.extend(is_ranged.then_some("range"));
-        header.extend(
-            self.simulated
-                .first()
-                .iter()
-                .flat_map(|_| ["in the simulation", "failed"]),
-        );
+        if is_ranged {
+            header.push("range");
+        }
+        if !self.simulated.is_empty() {
+            header.extend(["in the simulation", "failed"]);
+        }
+
         let mut rows = vec![header.into_iter().map(String::from).collect()];
         for (index, wait) in self.waits.iter().enumerate() {
             let fresh = RangedFigure::fresh(&self.readings, *wait);
             let mut row = vec![wait.to_string(), percent(fresh.value)];
-            row.extend(is_ranged.then(|| fresh.range(percent)));
+            if is_ranged {
+                row.push(fresh.range(percent));
+            }
             if let Some(counts) = self.simulated.get(index) {
-                let failed = f64::from(counts.failed)
-                    / f64::from(counts.fresh + counts.stale + counts.failed);
                 row.push(simulated_share(counts).map_or_else(|| "-".into(), percent));
-                row.push(if counts.too_long > 0 {
-                    "-".into()
-                } else {
-                    percent(failed)
-                });
-                row.extend(self.differs(fresh.value, counts).then(|| "differs".into()));
+                row.push(failed_share(counts).map_or_else(|| "-".into(), percent));
+                if self.differs(fresh.value, counts) {
+                    row.push("differs".into());
+                }
             }
             rows.push(row);
         }
+
         let mut lines = align(&rows);
-        let runs = self
-            .simulated
-            .iter()
-            .map(|it| it.fresh + it.stale + it.failed + it.too_long)
-            .max();
-        lines.extend(runs.map(|runs| {
-            format!(
+        if let Some(runs) = self.simulated.iter().map(ProbeCounts::total).max() {
+            lines.push(format!(
                 "{} runs; the simulation's share is of the reads that got an answer.",
                 group_digits(runs)
-            )
-        }));
+            ));
+        }
         if self.simulated.iter().any(|counts| counts.too_long > 0) {
             lines.push(
                 "At some times the simulation gave up: it had too many events to play.".into(),
@@ -227,7 +237,7 @@ impl StalenessReport {
         lines
     }
 
-    /// True if chance hardly explains the distance between the model's share and the simulation's.
+    /// Returns true if the model's share and the simulation's differ by more than chance explains.
     fn differs(&self, model: f64, counts: &ProbeCounts) -> bool {
         let runs = f64::from(counts.fresh + counts.stale);
         let trials = f64::from(self.trials);
@@ -238,44 +248,42 @@ impl StalenessReport {
         })
     }
 
-    /// Leaves out the medians where ranges need their room.
+    /// Returns the table of other quorum sizes. The medians are left out if it would be too wide.
     fn quorum_table(&self) -> Vec<String> {
-        let chance = self.chance.to_string();
+        const READ_MEDIAN_COLUMN: usize = 4;
+        const WRITE_MEDIAN_COLUMN: usize = 6;
+
+        let fresh = format!("{} fresh", self.chance);
         let tail = format!("p{}", self.chance).replace('%', "");
-        let mut rows: Vec<Vec<String>> = [
-            [
-                "",
-                "",
-                "fresh",
-                &format!("{chance} fresh"),
-                "read",
-                "read",
-                "write",
-                "write",
-            ],
-            [
-                "R", "W", "at once", "after", "median", &tail, "median", &tail,
-            ],
-        ]
-        .map(|row| row.map(String::from).into())
-        .into();
+        let upper = ["", "", "fresh", &fresh, "read", "read", "write", "write"];
+        let lower = [
+            "R", "W", "at once", "after", "median", &tail, "median", &tail,
+        ];
+        let mut rows = vec![
+            upper.map(String::from).to_vec(),
+            lower.map(String::from).to_vec(),
+        ];
         for row in &self.rows {
-            let fresh = RangedFigure::fresh(&row.readings, SimDuration::ZERO).range(percent);
-            let start = [
+            let times = row.times(self.chance);
+            rows.push(vec![
                 row.sizes.read.to_string(),
                 row.sizes.write.to_string(),
-                fresh,
-            ];
-            let times = row.times(self.chance).map(|time| time.range(duration));
-            rows.push(start.into_iter().chain(times).collect());
+                RangedFigure::fresh(&row.readings, SimDuration::ZERO).range(percent),
+                times.fresh_after.range(duration),
+                times.read_median.range(duration),
+                times.read_tail.range(duration),
+                times.write_median.range(duration),
+                times.write_tail.range(duration),
+            ]);
         }
+
         if align(&rows)
             .iter()
             .any(|line| line.len() > usize::from(WIDTH))
         {
             for row in &mut rows {
-                row.remove(6);
-                row.remove(4);
+                row.remove(WRITE_MEDIAN_COLUMN);
+                row.remove(READ_MEDIAN_COLUMN);
             }
         }
         align(&rows)
@@ -285,23 +293,20 @@ impl StalenessReport {
         let Some(shares) = self.within_versions().filter(|shares| shares[0] < 1.0) else {
             return Vec::new();
         };
-        let versions = ["k".to_owned()]
-            .into_iter()
-            .chain(VERSIONS.map(|k| k.to_string()))
-            .collect();
-        let shares = ["chance".to_owned()]
-            .into_iter()
-            .chain(shares.map(percent))
-            .collect();
+        let mut versions = vec!["k".to_owned()];
+        versions.extend(VERSIONS.map(|k| k.to_string()));
+        let mut chances = vec!["chance".to_owned()];
+        chances.extend(shares.map(percent));
+
         let title =
             "If writes never spread beyond W replicas, a read sees one of the last k writes:";
-        [title.to_owned()]
-            .into_iter()
-            .chain(align(&[versions, shares]))
-            .collect()
+        let mut lines = vec![title.to_owned()];
+        lines.extend(align(&[versions, chances]));
+        lines
     }
 
-    /// k-staleness for random quorums that do not grow: 1 - (C(N - W, R) / C(N, R))^k. Bailis et al., §3.1.
+    /// Returns the k-staleness of random quorums that do not grow, for each k of `VERSIONS`. The
+    /// formula is `1 - (C(N - W, R) / C(N, R))^k` (Bailis et al., VLDB 2012, §3.1).
     #[expect(clippy::cast_precision_loss, reason = "replicas are few")]
     fn within_versions(&self) -> Option<[f64; 5]> {
         let QuorumSizes { read, write } = self.sizes?;
@@ -318,13 +323,19 @@ impl StalenessReport {
     }
 }
 
-/// The share of fresh reads among those with an answer; `None` without any, or if a run was given up.
+/// Returns the share of runs in which an operation failed, or `None` if a run was given up.
+fn failed_share(counts: &ProbeCounts) -> Option<f64> {
+    (counts.too_long == 0).then(|| f64::from(counts.failed) / f64::from(counts.total()))
+}
+
+/// Returns the share of answered reads that were fresh. Returns `None` if no read was answered, or
+/// if a run was given up.
 fn simulated_share(counts: &ProbeCounts) -> Option<f64> {
     let answered = counts.fresh + counts.stale;
     (answered > 0 && counts.too_long == 0).then(|| f64::from(counts.fresh) / f64::from(answered))
 }
 
-/// With more digits near 100 %, and never rounded to 0 % or 100 %.
+/// Formats a share with more digits near 100%, and without ever rounding it to 0% or 100%.
 fn percent(share: f64) -> String {
     match share {
         ..=0.0 => "0%".into(),
@@ -336,7 +347,7 @@ fn percent(share: f64) -> String {
     }
 }
 
-/// Rounded to three digits.
+/// Formats a time with three significant digits.
 fn duration(millis: f64) -> String {
     let nanos = SimDuration::from_nanos_f64((millis * 1e6).round()).0;
     let last_digit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(2));

@@ -1,5 +1,5 @@
-//! Runs the trials of `laggard staleness` on several threads. A trial depends only on its number and results are counts, so
-//! the number of threads changes nothing.
+//! Runs the trials of `laggard staleness` on several threads. A trial depends only on its number,
+//! and the results are counts, so they are the same for any number of threads.
 
 use std::num::NonZeroUsize;
 
@@ -10,7 +10,9 @@ use laggard_run::check::{
 };
 use laggard_sim::{Seed, SimDuration};
 
-/// The runs that find out which waits are too long to simulate.
+use super::staleness::StalenessError;
+
+/// The number of runs that first find out which waits are too long to simulate.
 const PILOT_RUNS: u32 = 8;
 
 #[derive(Debug, Clone, Copy)]
@@ -20,7 +22,7 @@ pub(super) struct TrialPlan {
     pub(super) threads: NonZeroUsize,
 }
 
-/// What the simulated reads at one time after the write gave.
+/// The outcomes of the simulated reads at one time after the write.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct ProbeCounts {
     pub(super) fresh: u32,
@@ -29,8 +31,30 @@ pub(super) struct ProbeCounts {
     pub(super) too_long: u32,
 }
 
+impl ProbeCounts {
+    pub(super) fn total(&self) -> u32 {
+        self.fresh + self.stale + self.failed + self.too_long
+    }
+
+    fn record(&mut self, outcome: ProbeOutcome) {
+        match outcome {
+            ProbeOutcome::Fresh => self.fresh += 1,
+            ProbeOutcome::Stale => self.stale += 1,
+            ProbeOutcome::Failed => self.failed += 1,
+            ProbeOutcome::TooLong => self.too_long += 1,
+        }
+    }
+
+    fn merge(&mut self, other: Self) {
+        self.fresh += other.fresh;
+        self.stale += other.stale;
+        self.failed += other.failed;
+        self.too_long += other.too_long;
+    }
+}
+
 impl TrialPlan {
-    /// The plan with whole batches of the paper's model.
+    /// Rounds the number of trials up to whole batches of the paper's model.
     pub(super) fn in_whole_batches(self) -> Self {
         Self {
             count: self.count.next_multiple_of(batch_size()),
@@ -38,7 +62,7 @@ impl TrialPlan {
         }
     }
 
-    /// The paper's model, for each of the `quorums`.
+    /// Runs the paper's model, and returns its histograms for each of `quorums`.
     pub(super) fn run_wars(
         self,
         model: &WarsModel,
@@ -46,19 +70,19 @@ impl TrialPlan {
     ) -> Vec<QuorumHistograms> {
         let batches = (self.count / batch_size()).into();
         let new = || WarsSampler::new(model, quorums);
-        let samplers = threads::fold(batches, self.threads, new, |it, batch| {
-            it.run_batch(self.seed, batch);
+        let samplers = threads::fold(batches, self.threads, new, |sampler, batch| {
+            sampler.run_batch(self.seed, batch);
         });
         let of_all =
             |sizes: &QuorumSizes| merged(samplers.iter().map(|sampler| sampler.histograms(*sizes)));
         quorums.iter().map(of_all).collect()
     }
 
-    /// The model of a preset.
+    /// Runs the model of a preset.
     pub(super) fn run_coordinators(
         self,
         model: &CoordinatorModel,
-    ) -> Result<QuorumHistograms, ForecastError> {
+    ) -> Result<QuorumHistograms, StalenessError> {
         let empty = || Ok(QuorumHistograms::default());
         let parts = threads::fold(
             self.count.into(),
@@ -78,9 +102,11 @@ impl TrialPlan {
             .into_iter()
             .collect::<Result<Vec<_>, _>>()
             .map(|parts| merged(parts.into_iter()))
+            .map_err(StalenessError::unsuitable)
     }
 
-    /// The simulation, with the coordinators that the model draws: counts for each of the `waits`.
+    /// Runs the simulation with the same coordinators as the model, and returns the counts for each
+    /// of `waits`.
     pub(super) fn run_probes(
         self,
         probe: &ReadProbe,
@@ -92,6 +118,7 @@ impl TrialPlan {
             ..self
         }
         .count_probes(probe, model, waits);
+
         let short = waits
             .iter()
             .zip(&pilot)
@@ -100,6 +127,7 @@ impl TrialPlan {
         if short.is_empty() {
             return pilot;
         }
+
         let mut full = self.count_probes(probe, model, &short).into_iter();
         let best = |counts: ProbeCounts| {
             if counts.too_long == 0 {
@@ -117,27 +145,22 @@ impl TrialPlan {
         model: &CoordinatorModel,
         waits: &[SimDuration],
     ) -> Vec<ProbeCounts> {
-        let zeros = || vec![[0_u32; 4]; waits.len()];
-        let parts = threads::fold(self.count.into(), self.threads, zeros, |counts, run| {
+        let zeros = || vec![ProbeCounts::default(); waits.len()];
+        let parts = threads::fold(self.count.into(), self.threads, zeros, |part, run| {
             let seed = Seed(self.seed.0.wrapping_add(run));
-            let (writer, reader) = model.coordinators(self.seed, run);
-            let outcomes = probe.run(seed, writer, reader, waits);
-            counts
-                .iter_mut()
-                .zip(outcomes)
-                .for_each(|(counts, outcome)| counts[outcome as usize] += 1);
-        });
-        let counts = |wait: usize| {
-            let sum =
-                |outcome: ProbeOutcome| parts.iter().map(|part| part[wait][outcome as usize]).sum();
-            ProbeCounts {
-                fresh: sum(ProbeOutcome::Fresh),
-                stale: sum(ProbeOutcome::Stale),
-                failed: sum(ProbeOutcome::Failed),
-                too_long: sum(ProbeOutcome::TooLong),
+            let outcomes = probe.run(seed, model.coordinators(self.seed, run), waits);
+            for (counts, outcome) in part.iter_mut().zip(outcomes) {
+                counts.record(outcome);
             }
-        };
-        (0..waits.len()).map(counts).collect()
+        });
+
+        let mut totals = zeros();
+        for part in parts {
+            for (total, counts) in totals.iter_mut().zip(part) {
+                total.merge(counts);
+            }
+        }
+        totals
     }
 }
 
@@ -147,6 +170,8 @@ fn batch_size() -> u32 {
 
 fn merged(parts: impl Iterator<Item = QuorumHistograms>) -> QuorumHistograms {
     let mut all = QuorumHistograms::default();
-    parts.for_each(|part| all.merge(&part));
+    for part in parts {
+        all.merge(&part);
+    }
     all
 }

@@ -20,26 +20,46 @@ use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
     args::RunArgs,
+    error::{CliError, CliResult},
     figure_tables::{NamedRow, heading_text, output_width, paragraph, runs_text, table_text},
-    given::{apply_changes, load},
+    given::{apply_changes, apply_option, load},
     headless::expectation_text,
-    output::{CliResult, file_error, flush, print, print_error, set_failed_write_status},
+    output::{FileError, flush, print, print_error, set_failed_write_status},
     progress::ProgressLine,
     sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     threads::thread_count,
 };
 use crate::system::{exit_on_termination, survive_file_size_limit};
 
-/// A second try may help.
+/// The exit status if results are missing, so that running the command again may help.
 const EXIT_INCOMPLETE: u8 = 1;
+
+/// The reason why a sweep is refused or stops early.
+#[derive(Debug, thiserror::Error)]
+enum SweepError {
+    #[error(
+        "a shard prints its runs, or nothing with --out\nhelp: give --format and --plot to `laggard merge`"
+    )]
+    FormatOfShard,
+    #[error("--over {path} is given twice\nhelp: list all its values in one --over")]
+    RepeatedAxis { path: String },
+    #[error(
+        "--over gives more than {} combinations\nhelp: split it into several sweeps",
+        group_digits(SweepPlan::MAX_VARIANTS)
+    )]
+    TooManyVariants,
+    #[error("{0}\nhelp: the same command goes on where it was")]
+    ShardNotWritten(FileError),
+}
 
 /// Prints rows as they come, or adds them up for a table or a plot.
 #[derive(Debug)]
 struct SweepPrinter {
     args: SweepOutputArgs,
-    /// `None`: the rows are added up.
+    /// The format of each row, or `None` if the rows are added up instead of printed.
     row_format: Option<RowFormat>,
     variants: Vec<(VariantSettings, PooledFigures)>,
+    /// A buffer that is reused for each row.
     line: String,
 }
 
@@ -82,19 +102,12 @@ impl SweepPrinter {
         let first = &self.variants[0].0;
         let runs = self.variants[0].1.runs();
         let paths: Vec<&str> = first.0.iter().map(|(path, _)| path.as_str()).collect();
-        let name = |settings: &VariantSettings| {
-            let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
-            if values.is_empty() {
-                "as it is".into()
-            } else {
-                values.join(", ")
-            }
-        };
         let rows: Vec<(String, FigureEstimates)> = self
             .variants
             .iter()
-            .map(|(settings, pooled)| (name(settings), pooled.estimates()))
+            .map(|(settings, pooled)| (variant_name(settings), pooled.estimates()))
             .collect();
+
         let plot = BarPlot::new(&rows, self.args.plot);
         let runs = runs_text(runs, rows.len(), seeds);
         if self.args.format == Some(SweepFormatArg::Svg) {
@@ -105,6 +118,7 @@ impl SweepPrinter {
             };
             return print(&plot.svg(&subject));
         }
+
         let named = rows.iter().map(|(name, figures)| NamedRow {
             group: None,
             name: name.clone(),
@@ -120,7 +134,17 @@ impl SweepPrinter {
     }
 }
 
-/// Plays all runs of a plan, with a line of progress.
+/// Returns the label of a variant in tables and plots.
+fn variant_name(settings: &VariantSettings) -> String {
+    let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
+    if values.is_empty() {
+        "as it is".into()
+    } else {
+        values.join(", ")
+    }
+}
+
+/// Plays all runs of a plan, and shows a progress line meanwhile.
 pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl FnMut(&SweepRow)) {
     let mut progress = ProgressLine::new(0, plan.runs());
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
@@ -130,7 +154,8 @@ pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl
     });
 }
 
-/// Plays all runs of a plan, and prints each as a whole line at once. The rows themselves show the progress on a terminal.
+/// Plays all runs of a plan, and prints their rows as they come. If standard output is a terminal,
+/// the rows show the progress, so there is no progress line.
 fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(&SweepRow)) {
     let mut progress = (!io::stdout().is_terminal()).then(|| ProgressLine::new(0, plan.runs()));
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
@@ -151,12 +176,11 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
         output.format,
         Some(SweepFormatArg::Table | SweepFormatArg::Svg)
     ) || output.plot.is_some();
-    if args.shard.is_some() && (is_summary || args.out.is_some() && output.format.is_some()) {
-        let rule = "a shard prints its runs, or nothing with --out";
-        return Err(format!(
-            "error: {rule}\nhelp: give --format and --plot to `laggard merge`"
-        ));
+    let has_unused_format = args.out.is_some() && output.format.is_some();
+    if args.shard.is_some() && (is_summary || has_unused_format) {
+        return Err(SweepError::FormatOfShard.into());
     }
+
     set_failed_write_status(EXIT_INCOMPLETE);
     let scenario = apply_changes(load(&args.runs.preset)?, &args.runs.set)?;
     let seeds = args.runs.seeds;
@@ -166,22 +190,22 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
         seeds,
         shard,
     };
+
     let caveats = dropped_settings(&scenario, &plan.variants);
     let is_table =
         args.shard.is_none() && matches!(output.format, None | Some(SweepFormatArg::Table));
-    // A table that somebody saves must keep its caveats.
+    // The caveats of a table go to standard output, so that they are saved with it.
     if is_table {
         print(&caveats);
     } else if !caveats.is_empty() {
         print_error(&caveats);
     }
+
     if let Some(folder) = &args.out {
         let file = folder.join(ShardName::of(&plan).to_string());
-        if let Err(error) = write_shard(&plan, &file, args.runs.threads) {
-            let why = file_error(&file, &error);
-            print_error(&format!(
-                "{why}\nhelp: the same command goes on where it was"
-            ));
+        if let Err(source) = write_shard(&plan, &file, args.runs.threads) {
+            let error = FileError::Write { path: file, source };
+            CliError::from(SweepError::ShardNotWritten(error)).print();
             return Ok(EXIT_INCOMPLETE);
         }
         return if args.shard.is_some() {
@@ -193,8 +217,12 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
             })
         };
     }
-    output.format = output.format.or(args.shard.map(|_| SweepFormatArg::Jsonl));
-    let mut printer = SweepPrinter::new(output, plan.variants.iter().map(|it| it.settings.clone()));
+
+    if args.shard.is_some() && output.format.is_none() {
+        output.format = Some(SweepFormatArg::Jsonl);
+    }
+    let settings = plan.variants.iter().map(|variant| variant.settings.clone());
+    let mut printer = SweepPrinter::new(output, settings);
     if printer.row_format.is_some() {
         print_rows(&plan, args.runs.threads, |row| printer.add(row));
     } else {
@@ -204,75 +232,77 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     Ok(0)
 }
 
-/// A line for each system that lacks settings of the preset: it plays with its own defaults there.
+/// Returns a warning for each system of the sweep that does not have all settings of the preset.
 fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
-    let settings = |scenario: &Scenario| {
-        let document: Yaml = serde_yaml::from_str(&scenario.text).unwrap_or_default();
-        let cluster = &document["cluster"];
-        let sections = cluster["replication"]
-            .as_mapping()
-            .into_iter()
-            .flat_map(Mapping::values);
-        let maps = sections.chain([cluster]).filter_map(Yaml::as_mapping);
-        let keys = maps
-            .flat_map(Mapping::keys)
-            .filter_map(Yaml::as_str)
-            .filter(|key| *key != "replication");
-        keys.map(|key| format!("`{key}`")).collect::<Vec<_>>()
-    };
-    let line = |variant: &SweepVariant| {
-        let (_, system) = variant
-            .settings
-            .0
-            .iter()
-            .find(|(path, _)| path == "system")?;
-        let mut dropped = settings(preset);
-        let kept = settings(&variant.scenario);
+    let mut warnings = BTreeSet::new();
+    for variant in variants {
+        let Some((_, system)) = variant.settings.0.iter().find(|(path, _)| path == "system") else {
+            continue;
+        };
+        let kept = cluster_settings(&variant.scenario);
+        let mut dropped = cluster_settings(preset);
         dropped.retain(|key| !kept.contains(key));
-        let text = format!(
-            "Not like for like: {system} plays without the preset's {}.",
-            dropped.join(", ")
-        );
-        (!dropped.is_empty()).then(|| paragraph(&text))
-    };
-    variants
-        .iter()
-        .filter_map(line)
-        .collect::<BTreeSet<_>>()
+        if !dropped.is_empty() {
+            warnings.insert(paragraph(&format!(
+                "Not like for like: {system} plays without the preset's {}.",
+                dropped.join(", ")
+            )));
+        }
+    }
+    warnings.into_iter().collect()
+}
+
+/// Returns the names of the settings in the section `cluster` of a preset, each in backticks.
+fn cluster_settings(scenario: &Scenario) -> Vec<String> {
+    let document: Yaml = serde_yaml::from_str(&scenario.text).unwrap_or_default();
+    let cluster = &document["cluster"];
+    let mut sections = Vec::new();
+    if let Some(replication) = cluster["replication"].as_mapping() {
+        sections.extend(replication.values());
+    }
+    sections.push(cluster);
+
+    sections
         .into_iter()
+        .filter_map(Yaml::as_mapping)
+        .flat_map(Mapping::keys)
+        .filter_map(Yaml::as_str)
+        .filter(|key| *key != "replication")
+        .map(|key| format!("`{key}`"))
         .collect()
 }
 
-/// Every combination of values; the last axis changes fastest.
+/// Returns a variant for every combination of values. The last axis changes fastest.
 fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<SweepVariant>> {
-    let mut all = vec![VariantSettings::default()];
+    let mut combinations = vec![VariantSettings::default()];
     for (index, SweepAxis { path, values }) in axes.iter().enumerate() {
         if axes[..index].iter().any(|earlier| earlier.path == *path) {
-            let help = "list all its values in one --over";
-            return Err(format!("error: --over {path} is given twice\nhelp: {help}"));
-        } else if all.len() * values.len() > SweepPlan::MAX_VARIANTS {
-            let limit = group_digits(SweepPlan::MAX_VARIANTS);
-            let help = "split it into several sweeps";
-            return Err(format!(
-                "error: --over gives more than {limit} combinations\nhelp: {help}"
-            ));
+            return Err(SweepError::RepeatedAxis { path: path.clone() }.into());
         }
-        let with = |known: &VariantSettings, value: &String| {
-            VariantSettings([&known.0[..], &[(path.clone(), value.clone())]].concat())
-        };
-        all = all
-            .iter()
-            .flat_map(|known| values.iter().map(|value| with(known, value)))
-            .collect();
+        if combinations.len() * values.len() > SweepPlan::MAX_VARIANTS {
+            return Err(SweepError::TooManyVariants.into());
+        }
+
+        let mut extended = Vec::new();
+        for combination in &combinations {
+            for value in values {
+                let mut settings = combination.clone();
+                settings.0.push((path.clone(), value.clone()));
+                extended.push(settings);
+            }
+        }
+        combinations = extended;
     }
-    let variant = |settings: VariantSettings| {
-        let changed = apply_changes(Arc::clone(scenario), &settings.changes());
-        let scenario = changed.map_err(|why| why.replacen("error: --set", "error: --over", 1))?;
-        Ok(SweepVariant { settings, scenario })
-    };
-    all.into_iter().map(variant).collect()
+
+    let mut variants = Vec::new();
+    for settings in combinations {
+        let scenario = apply_option("--over", Arc::clone(scenario), &settings.changes())?;
+        variants.push(SweepVariant { settings, scenario });
+    }
+    Ok(variants)
 }
 
+/// Plays the runs that `file` does not have yet, and appends them to it.
 fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Result<()> {
     survive_file_size_limit();
     let name = file.display();
@@ -287,6 +317,7 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
             group_digits(writer.resumed)
         ));
     }
+
     let mut progress = ProgressLine::new(writer.resumed, plan.runs());
     plan.play(writer.resumed, thread_count(threads), |rows| {
         progress.advance(rows.len());
@@ -310,10 +341,10 @@ pub(super) fn merge(args: &MergeArgs) -> CliResult {
     });
     match merged {
         Err(error @ (MergeError::Missing { .. } | MergeError::Empty)) => {
-            print_error(&format!("error: {error}"));
+            CliError::from(error).print();
             Ok(EXIT_INCOMPLETE)
         }
-        other => other.map_err(|error| format!("error: {error}")),
+        other => Ok(other?),
     }
 }
 
@@ -321,8 +352,6 @@ pub(super) fn merge(args: &MergeArgs) -> CliResult {
 pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> u8 {
     let settings = VariantSettings::default();
     let mut pooled = PooledFigures::default();
-    let has_claims =
-        !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
     let variants = vec![SweepVariant {
         settings: settings.clone(),
         scenario: Arc::clone(scenario),
@@ -332,6 +361,7 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
         seeds,
         shard: ShardIndex::WHOLE,
     };
+
     if args.json {
         print_rows(&plan, None, |row| {
             let mut line = String::new();
@@ -341,39 +371,47 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
         });
     } else {
         play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
-        let row = NamedRow {
-            group: None,
-            name: String::new(),
-            figures: &pooled.estimates(),
-        };
-        print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
-        print(&format!(
-            "\n{}\n{}",
-            table_text("", &[row]),
-            findings_text(&pooled)
-        ));
-        let open = [RunCount::FailedExpectations, RunCount::UnknownExpectations]
-            .map(|it| pooled.affected(it));
-        if let Some(affected) = open[0].or(open[1]) {
-            let findings = laggard_lab::run(scenario, affected.first, |_, _| ()).findings;
-            for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
-                print(&format!("{}\n", expectation_text(finding)));
-            }
-        } else if has_claims {
-            print("All claims and expectations hold in every run.\n");
-        }
+        print_summary(scenario, seeds, &pooled);
     }
-    let codes = [
-        (RunCount::FailedExpectations, 1),
-        (RunCount::UnknownExpectations, 3),
-    ];
-    codes
-        .into_iter()
-        .find(|(count, _)| pooled.affected(*count).is_some())
-        .map_or(0, |(_, code)| code)
+
+    if pooled.affected(RunCount::FailedExpectations).is_some() {
+        1
+    } else if pooled.affected(RunCount::UnknownExpectations).is_some() {
+        3
+    } else {
+        0
+    }
 }
 
-/// In how many runs each thing goes wrong, and the first of them.
+/// Prints the figures of all runs, and the expectations that did not hold in the first bad run.
+fn print_summary(scenario: &Arc<Scenario>, seeds: SeedRange, pooled: &PooledFigures) {
+    let row = NamedRow {
+        group: None,
+        name: String::new(),
+        figures: &pooled.estimates(),
+    };
+    print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
+    print(&format!(
+        "\n{}\n{}",
+        table_text("", &[row]),
+        findings_text(pooled)
+    ));
+
+    let failed = pooled.affected(RunCount::FailedExpectations);
+    let unknown = pooled.affected(RunCount::UnknownExpectations);
+    let has_claims =
+        !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
+    if let Some(affected) = failed.or(unknown) {
+        let findings = laggard_lab::run(scenario, affected.first, |_, _| ()).findings;
+        for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
+            print(&format!("{}\n", expectation_text(finding)));
+        }
+    } else if has_claims {
+        print("All claims and expectations hold in every run.\n");
+    }
+}
+
+/// Returns a line for each kind of failure, with the number of affected runs and the first seed.
 fn findings_text(pooled: &PooledFigures) -> String {
     let findings = [
         (RunCount::StaleReads, "A read is stale"),
@@ -388,13 +426,16 @@ fn findings_text(pooled: &PooledFigures) -> String {
         (RunCount::UnknownExpectations, "A verdict is unknown"),
         (RunCount::FailedExpectations, "The preset's own checks fail"),
     ];
-    let line = |(count, what): (RunCount, &str)| {
-        let affected = pooled.affected(count)?;
-        let [runs, all] = [affected.runs, pooled.runs()].map(group_digits);
-        Some(format!(
-            "{what} in {runs} of {all} runs, first with --seed {}.\n",
-            affected.first.0
-        ))
-    };
-    findings.into_iter().filter_map(line).collect()
+    let all = group_digits(pooled.runs());
+    let mut lines = Vec::new();
+    for (count, what) in findings {
+        if let Some(affected) = pooled.affected(count) {
+            let runs = group_digits(affected.runs);
+            let seed = affected.first.0;
+            lines.push(format!(
+                "{what} in {runs} of {all} runs, first with --seed {seed}.\n"
+            ));
+        }
+    }
+    lines.concat()
 }

@@ -9,7 +9,7 @@ pub(super) fn threads_parser() -> clap::builder::RangedI64ValueParser<u16> {
     clap::value_parser!(u16).range(1..=i64::from(MAX_THREADS))
 }
 
-/// Without a wish, one for each core that the process may use.
+/// Returns the `wanted` number of threads, or else one for each core that the process may use.
 pub(super) fn thread_count(wanted: Option<u16>) -> NonZeroUsize {
     let wanted = wanted.and_then(|count| NonZeroUsize::new(count.into()));
     wanted

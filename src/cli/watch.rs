@@ -5,13 +5,29 @@ use std::path::Path;
 use laggard_preset::problem::quoted;
 use laggard_sim::Seed;
 
-use super::{
-    given::is_journal,
-    output::{CliResult, watch_error},
-};
+use super::{error::CliResult, given::is_journal};
 use crate::tui::watch::PresetWatcher;
 
-/// The watcher of the files among the first preset and its course. `seed` overrides theirs.
+const NEEDS_FILE: &str = "--watch needs the file of a preset";
+const HELP: &str =
+    "help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`";
+
+/// The reason why there is no file to watch.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum WatchError {
+    #[error("{NEEDS_FILE}, and a link is none\n{HELP}")]
+    Link,
+    #[error("{NEEDS_FILE}, and standard input is none\n{HELP}")]
+    StandardInput,
+    #[error("{NEEDS_FILE}, and {} is a journal\n{HELP}", quoted(.0))]
+    Journal(String),
+    #[error("{NEEDS_FILE}, and {} is no regular file\n{HELP}", quoted(.0))]
+    NotRegular(String),
+    #[error("{NEEDS_FILE}, and {} is built in\n{HELP}", quoted(.0))]
+    BuiltIn(String),
+}
+
+/// Returns a watcher for those of `preset` and `course` that are files. `seed` overrides their seeds.
 pub(super) fn watcher(
     preset: &str,
     course: &[String],
@@ -24,11 +40,12 @@ pub(super) fn watcher(
     if !files.is_empty() {
         return Ok(PresetWatcher::new(files, seed));
     }
-    let what = match preset {
-        "-" => "standard input is none".to_owned(),
-        _ if is_journal(preset) => format!("{} is a journal", quoted(preset)),
-        _ if Path::new(preset).exists() => format!("{} is no regular file", quoted(preset)),
-        _ => format!("{} is built in", quoted(preset)),
+
+    let error = match preset {
+        "-" => WatchError::StandardInput,
+        _ if is_journal(preset) => WatchError::Journal(preset.to_owned()),
+        _ if Path::new(preset).exists() => WatchError::NotRegular(preset.to_owned()),
+        _ => WatchError::BuiltIn(preset.to_owned()),
     };
-    Err(watch_error(&what))
+    Err(error.into())
 }

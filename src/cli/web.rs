@@ -13,90 +13,104 @@ use laggard_lab::{
     ActorHandle, JournalFolder, LaboratoryOptions, ServerInfo, class::participants::Classroom,
     sentences::Refusal, sweep::SeedRange,
 };
-use laggard_preset::WithChanges as _;
 use laggard_sim::{Seed, scenario::Scenario};
 
 use super::{
     args::{AppearanceArgs, Args, RunArgs, ServeArgs},
+    error::CliResult,
     find_args::FindArgs,
     grade_args::GradeArgs,
-    output::{CliResult, watch_error},
     staleness_args::StalenessArgs,
     sweep_args::{CuresArgs, MergeArgs, SweepArgs},
 };
 pub(super) use crate::presets::find_preset;
 use crate::tui::watch::PresetWatcher;
 
-const NO_MANY_RUNS: &str = "error: a web page cannot play many runs; the program in a terminal can";
-
-fn needs_native(what: &'static str) -> String {
-    format!("error: {}", Refusal::NeedsNativeProgram(what))
+/// What the user asked for and the web page lacks.
+#[derive(Debug, thiserror::Error)]
+enum Unavailable {
+    #[error("a web page cannot play many runs; the program in a terminal can")]
+    ManyRuns,
+    #[error("`find` works only in a terminal")]
+    Find,
+    #[error("the web page cannot grade")]
+    Grade,
+    #[error("`laggard staleness` needs the installed program")]
+    Staleness,
+    #[error("{}", Refusal::NeedsNativeProgram("the speaker's notes"))]
+    Notes,
+    #[error("{}", Refusal::NeedsNativeProgram("HTTP, and a class by phone"))]
+    Server,
+    #[error(
+        "--watch needs the file of a preset, and the web page has no files\n\
+         help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`"
+    )]
+    Watch,
 }
 
 pub(super) fn cures(_: &CuresArgs) -> CliResult {
-    Err(NO_MANY_RUNS.into())
+    Err(Unavailable::ManyRuns.into())
 }
 
 pub(super) fn sweep(_: &SweepArgs) -> CliResult {
-    Err(NO_MANY_RUNS.into())
+    Err(Unavailable::ManyRuns.into())
 }
 
 pub(super) fn merge(_: &MergeArgs) -> CliResult {
-    Err(NO_MANY_RUNS.into())
+    Err(Unavailable::ManyRuns.into())
 }
 
 pub(super) fn run_seeds(_: &Arc<Scenario>, _: SeedRange, _: &RunArgs) -> CliResult {
-    Err(NO_MANY_RUNS.into())
+    Err(Unavailable::ManyRuns.into())
 }
 
 pub(super) fn find(_: &FindArgs) -> CliResult {
-    Err("error: `find` works only in a terminal".into())
+    Err(Unavailable::Find.into())
 }
 
 pub(super) fn grade(_: &GradeArgs) -> CliResult {
-    Err("error: the web page cannot grade".into())
+    Err(Unavailable::Grade.into())
 }
 
 pub(super) fn staleness(_: &StalenessArgs) -> CliResult {
-    Err("error: `laggard staleness` needs the installed program".into())
+    Err(Unavailable::Staleness.into())
 }
 
 pub(super) fn notes(_: &AppearanceArgs) -> CliResult {
-    Err(needs_native("the speaker's notes"))
+    Err(Unavailable::Notes.into())
 }
 
 pub(super) fn serve(_: &ServeArgs) -> CliResult {
-    Err(needs_native(SERVER))
+    Err(Unavailable::Server.into())
 }
 
 pub(super) fn watcher(_: &str, _: &[String], _: Option<Seed>) -> CliResult<PresetWatcher> {
-    Err(watch_error(NO_FILES))
+    Err(Unavailable::Watch.into())
 }
-
-const SERVER: &str = "HTTP, and a class by phone";
-const NO_FILES: &str = "the web page has no files";
 
 /// Allows every command, because a page can neither write the user's files nor open ports.
 pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
     match args.presentation() {
-        Some(presentation) if presentation.watch => Err(watch_error(NO_FILES)),
+        Some(presentation) if presentation.watch => Err(Unavailable::Watch.into()),
         _ => Ok(()),
     }
 }
 
-/// Applies `--set`. Values cannot name files of latencies.
-pub(super) fn change_preset(scenario: &Scenario, changes: &[String]) -> Result<Scenario, String> {
-    scenario
-        .with_changes(changes)
-        .map_err(|error| error.to_string())
+/// Returns the changes as they are, because a page has no files of latencies to expand.
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "it can fail in the native program"
+)]
+pub(super) fn expand_changes(_: &'static str, changes: &[String]) -> CliResult<Vec<String>> {
+    Ok(changes.to_vec())
 }
 
-/// A server, of which none can exist.
+/// The server's type. It has no values, because a page cannot open a port.
 pub(super) enum Server {}
 
 impl Server {
     pub(super) fn open(_: SocketAddr, _: Option<&str>, _: &[String]) -> CliResult<Self> {
-        Err(needs_native(SERVER))
+        Err(Unavailable::Server.into())
     }
 
     pub(super) fn info(&self) -> Arc<ServerInfo> {

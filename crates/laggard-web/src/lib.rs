@@ -1,5 +1,5 @@
-//! The functions that the page calls. They are a crate of their own because an export counts as unsafe code, which the program
-//! forbids.
+//! The functions that the web page calls. They have a crate of their own because exporting a
+//! function counts as unsafe code, which the rest of the workspace forbids.
 
 #![cfg(target_family = "wasm")]
 
@@ -7,20 +7,22 @@ unsafe extern "C" {
     fn __wasm_call_ctors();
 }
 
-/// The page calls it once, before all others. Without it the linker would initialize the module again at each call.
+/// Initializes the module. The page calls this once, before any other function. Without it, the
+/// linker would make each call initialize the module again.
 #[unsafe(no_mangle)]
 pub extern "C" fn _initialize() {
     // SAFETY: nothing has run before, and the page calls it only once.
     unsafe { __wasm_call_ctors() }
 }
 
-/// Runs the command line and returns its exit status. A screen only begins here, and goes on in [`turn`].
+/// Runs the command line and returns its exit status. A command that opens a screen returns 0 at
+/// once, and continues in [`turn`].
 #[unsafe(no_mangle)]
 pub extern "C" fn start() -> i32 {
     laggard::cli::run().into()
 }
 
-/// Does all work that is due. Returns -1 while the program goes on, else its exit status.
+/// Does all work that is due. Returns the exit status, or -1 while the program is still running.
 #[unsafe(no_mangle)]
 pub extern "C" fn turn() -> i32 {
     laggard::run_turn().map_or(-1, i32::from)

@@ -1,6 +1,7 @@
-//! The content of a handout: what a preset said and asked, the run's answers, and a replay of the run for the pictures.
+//! The content of a handout: the preset's sentences and questions, the run's answers, and a replay
+//! of the run for the pictures.
 
-use std::sync::Arc;
+use std::{iter::Zip, slice::Iter, sync::Arc};
 
 use laggard_lab::{
     EventLine, Narrator, Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState,
@@ -9,7 +10,7 @@ use laggard_lab::{
 use laggard_run::{RunReport, script::LessonPrompt};
 use laggard_sim::{
     KeyId, RunPosition, Seed,
-    scenario::{Lesson, PredictionChoice, Scenario, StepAction},
+    scenario::{Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 
 use crate::{classroom::course::lesson_name, link::RunLink, terminal::shell::shell_quote};
@@ -17,12 +18,13 @@ use crate::{classroom::course::lesson_name, link::RunLink, terminal::shell::shel
 /// How to open the preset from the command line and in the web page.
 #[derive(Debug, Clone, Default)]
 pub struct PresetReference {
-    /// None for a preset from standard input.
+    /// The preset's name or path, or `None` if it came from standard input.
     pub preset: Option<String>,
     /// The number of a lesson of the course, from 1.
     pub lesson: Option<usize>,
-    /// The address of the web page, and the link that opens the run there.
+    /// The address of the web page.
     pub page: String,
+    /// The link that opens the run in the web page.
     pub link: RunLink,
 }
 
@@ -35,7 +37,7 @@ pub struct HandoutContent {
     /// Every event of the run.
     pub events: Vec<EventLine>,
     report: RunReport,
-    /// For each step of the script: the key in its picture, and the request.
+    /// The key that the picture shows at each step of the script.
     focus_by_step: Vec<KeyId>,
 }
 
@@ -72,7 +74,7 @@ impl AnsweredQuestion {
             .find(|choice| Some(&choice.text) == self.answer.as_ref())
     }
 
-    /// The answer with the letter of its choice: `b: green`.
+    /// Returns the answer with the letter of its choice, such as `b: green`.
     pub(super) fn lettered_answer(&self) -> Option<String> {
         let letter = self
             .correct_choice()
@@ -82,6 +84,7 @@ impl AnsweredQuestion {
 }
 
 impl HandoutContent {
+    /// Plays the preset and collects its narration.
     pub fn of(scenario: &Arc<Scenario>, seed: Seed, reference: PresetReference) -> Self {
         let mut events = Vec::new();
         let report = laggard_lab::run(scenario, seed, |timeline, fact| {
@@ -96,6 +99,7 @@ impl HandoutContent {
             focus_by_step,
             report,
         };
+
         content.items = content.build_items();
         if content.items.is_empty() {
             let text = "What it came to, for the preset says nothing.".into();
@@ -120,41 +124,44 @@ impl HandoutContent {
         self.items.iter().any(|item| item.question.is_some())
     }
 
-    /// True if the class may read this item before it has answered: a question, a sentence before the first question, or the
-    /// sentence that leads into a later one. All other sentences explain answers.
+    /// Returns true if the class may read this item before answering. That holds for a question,
+    /// for the sentences before the first question, and for the sentence that leads into a later
+    /// one. All other sentences explain answers.
     pub(super) fn is_before_answers(&self, item: usize) -> bool {
         let is_question = |item: &HandoutItem| item.question.is_some();
         let (before, from_here) = self.items.split_at(item);
         !before.iter().any(is_question) || from_here.iter().take(2).any(is_question)
     }
 
-    /// Every sentence and question, in order.
+    /// Returns every sentence and question, in order.
     pub fn narration(&self) -> impl Iterator<Item = &NarrationLine> {
         self.items.iter().flat_map(|item| {
             let reason = item
                 .question
                 .as_ref()
                 .and_then(|question| question.reason.as_ref());
-            [&item.line].into_iter().chain(reason)
+            std::iter::once(&item.line).chain(reason)
         })
     }
 
-    /// True if a sentence or a question stands at this position.
+    /// Returns true if there is a sentence or a question at this position.
     pub(super) fn is_narrated(&self, at: RunPosition) -> bool {
         self.narration().any(|line| line.at == at)
     }
 
-    /// The commands that repeat the run, each with a comment.
+    /// Returns the shell commands that repeat the run, each with a comment.
     pub fn commands(&self) -> Vec<(String, &'static str)> {
         let Some(preset) = self.reference.preset.as_deref().map(shell_quote) else {
             return Vec::new();
         };
         let seed = self.seed.0;
         let has_own_seed = self.seed == self.scenario().seed;
-        let open = match self.reference.lesson.filter(|_| has_own_seed) {
-            Some(_) => format!("laggard lesson {}", lesson_name(&preset)),
-            None if has_own_seed => format!("laggard {preset}"),
-            None => format!("laggard {preset} --seed {seed}"),
+        let open = if !has_own_seed {
+            format!("laggard {preset} --seed {seed}")
+        } else if self.reference.lesson.is_some() {
+            format!("laggard lesson {}", lesson_name(&preset))
+        } else {
+            format!("laggard {preset}")
         };
         vec![
             (open, "on the screen; n goes on"),
@@ -165,7 +172,7 @@ impl HandoutContent {
         ]
     }
 
-    /// Plays the run again and visits these moments, which are in order.
+    /// Plays the run again and calls `visit` at each of `moments`, which must be in order.
     pub fn replay(&self, moments: &[RunPosition], mut visit: impl FnMut(RunPosition, &Snapshot)) {
         let mut run = self.report.timeline.restarted();
         let mut snapshots = SnapshotSeries::default();
@@ -182,9 +189,10 @@ impl HandoutContent {
                 .get(question.unwrap_or(step))
                 .or(self.focus_by_step.last());
             let key = focus.copied().unwrap_or(self.scenario().focus);
+
             let mut snapshot = snapshots.take(&run, key);
             if let Some(step) = question {
-                // The picture at a question shows neither its answer nor the answers that clients got earlier.
+                // The picture of a question must not give away any answer.
                 snapshot.script.said = LessonPrompt::of(&self.scenario().script[step]);
                 snapshot.script.next = step + 1;
                 snapshot.operations = Arc::default();
@@ -193,17 +201,14 @@ impl HandoutContent {
         }
     }
 
-    /// The run beside the one that the script compares it with during this line, if it does.
+    /// Returns a snapshot of two runs side by side, if the script compares them during `line`.
     pub(super) fn comparison(&self, line: &NarrationLine) -> Option<Snapshot> {
-        let mut steps = self
-            .scenario()
-            .script
-            .iter()
-            .zip(&self.report.step_positions);
-        let step =
-            steps.position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
+        let step = self
+            .steps()
+            .position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
         let change = StepFocus::of(self.scenario(), step).comparison?;
         let key = self.focus_by_step[step];
+
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.at);
         let mut snapshot = laggard_lab::paused_snapshot(&run, key, None);
@@ -211,14 +216,17 @@ impl HandoutContent {
         Some(snapshot)
     }
 
-    /// The step that asks a question at this position.
-    fn question_at(&self, position: RunPosition) -> Option<usize> {
-        let mut steps = self
-            .scenario()
+    /// Returns each step of the script that was played, with its position in the run.
+    fn steps(&self) -> Zip<Iter<'_, ScriptStep>, Iter<'_, RunPosition>> {
+        self.scenario()
             .script
             .iter()
-            .zip(&self.report.step_positions);
-        steps.rposition(|(step, at)| {
+            .zip(&self.report.step_positions)
+    }
+
+    /// Returns the index of the step that asks a question at `position`.
+    fn question_at(&self, position: RunPosition) -> Option<usize> {
+        self.steps().rposition(|(step, at)| {
             *at == position && matches!(step.action, StepAction::Predict { .. })
         })
     }
@@ -236,9 +244,13 @@ impl HandoutContent {
                         .iter_mut()
                         .rev()
                         .find_map(|item| item.question.as_mut());
-                    match last_question.filter(|it| it.reason.is_none() && it.answer_step < step) {
-                        Some(question) => question.reason = Some(line(text)),
-                        None => items.push(HandoutItem {
+                    match last_question {
+                        Some(question)
+                            if question.reason.is_none() && question.answer_step < step =>
+                        {
+                            question.reason = Some(line(text))
+                        }
+                        _ => items.push(HandoutItem {
                             line: line(text),
                             question: None,
                         }),
@@ -263,63 +275,51 @@ impl HandoutContent {
         question_step: usize,
         choices: Vec<PredictionChoice>,
     ) -> AnsweredQuestion {
-        let after = question_step + 1;
-        let steps = self
-            .scenario()
-            .script
-            .iter()
-            .zip(&self.report.step_positions)
-            .enumerate()
-            .skip(after);
-        let mut steps =
-            steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
+        let mut question = AnsweredQuestion {
+            choices,
+            answer: None,
+            answer_step: question_step,
+            event: None,
+            reason: None,
+        };
+        let first_step = question_step + 1;
         let mut run = self.report.timeline.restarted();
         let mut snapshots = SnapshotSeries::default();
-        let found = steps.find_map(|(step, (_, at))| {
+
+        for (index, (step, at)) in self.steps().enumerate().skip(first_step) {
+            if matches!(step.action, StepAction::Predict { .. }) {
+                break;
+            }
             run.replay_to(&self.report.timeline, *at);
             let mut snapshot = snapshots.take(&run, self.scenario().focus);
-            snapshot.script.next = step + 1;
-            snapshot.script.judged = self
-                .report
-                .judged
-                .iter()
-                .find(|(judge, _)| *judge == step)
-                .cloned();
-            outcome(&snapshot, after).map(|answer| (answer, step, *at))
-        });
-        let (answer, answer_step, event) = match found {
-            Some((AnswerState::Known(answer), step, at)) => {
-                // No single event shows what a `judge` step has found.
-                let is_read = matches!(
-                    self.scenario().script[step].action,
-                    StepAction::Request { .. }
-                );
-                let event = self
-                    .events
-                    .iter()
-                    .rev()
-                    .find(|event| is_read && event.at <= at);
-                (Some(answer), step, event.cloned())
+            snapshot.script.next = index + 1;
+            let judged = self.report.judged.iter().find(|(judge, _)| *judge == index);
+            snapshot.script.judged = judged.cloned();
+
+            let Some(state) = outcome(&snapshot, first_step) else {
+                continue;
+            };
+            if let AnswerState::Known(answer) = state {
+                question.answer = Some(answer);
+                question.answer_step = index;
+                // Only a request has a single event that shows its answer. A `judge` step has none.
+                if matches!(step.action, StepAction::Request { .. }) {
+                    question.event = self.events.iter().rfind(|event| event.at <= *at).cloned();
+                }
             }
-            _ => (None, question_step, None),
-        };
-        AnsweredQuestion {
-            choices,
-            answer,
-            answer_step,
-            event,
-            reason: None,
+            break;
         }
+        question
     }
 }
 
-/// A step without a focus of its own keeps the last one.
+/// Returns the key in focus at each step. A step without a key of its own keeps the previous one.
 fn focus_by_step(scenario: &Scenario) -> Vec<KeyId> {
     let mut current = scenario.focus;
-    let focus_of = |step| {
-        let focus = StepFocus::of(scenario, step);
-        current = focus.key.unwrap_or(current);
-        current
-    };
-    (0..scenario.script.len()).map(focus_of).collect()
+    let mut keys = Vec::new();
+    for step in 0..scenario.script.len() {
+        current = StepFocus::of(scenario, step).key.unwrap_or(current);
+        keys.push(current);
+    }
+    keys
 }

@@ -1,5 +1,6 @@
-//! Selects the moments of a run that a page shows: each sentence, question and event, with pictures between them so that
-//! messages visibly move. The longer nothing happens, the fewer pictures.
+//! Selects the moments of a run that a page shows. Each sentence, question and event gets a frame,
+//! and further frames between them let the messages move. Frames become rarer while nothing
+//! happens.
 
 use std::iter;
 
@@ -7,12 +8,13 @@ use laggard_sim::{RunPosition, SharedSort, SimDuration, SimTime};
 
 use super::content::HandoutContent;
 
-/// The gap after a picture is the time since the last event, divided by this.
+/// The gap after a frame is the time since the last event, divided by this.
 const GAP_DIVISOR: u64 = 8;
-/// After this time without an event the divisor is the second number.
-const QUIET_GAP: (SimDuration, u64) = (SimDuration::secs(4), 2);
+/// After this time without an event, `QUIET_GAP_DIVISOR` applies instead.
+const QUIET_AFTER: SimDuration = SimDuration::secs(4);
+const QUIET_GAP_DIVISOR: u64 = 2;
 
-/// In order. Pictures without a sentence or question are at least `min_gap` apart.
+/// Returns the moments in order. Those without a sentence or question are at least `min_gap` apart.
 pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
     let mut marks: Vec<RunPosition> = content.narration().map(|line| line.at).collect();
     let times: Vec<SimTime> = marks.iter().map(|mark| mark.at).collect();
@@ -28,6 +30,7 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
     );
     marks.shared_sort_by_key(|mark| mark.by_time());
     marks.dedup();
+
     let end = marks.last().copied();
     let mut moments: Vec<RunPosition> = Vec::new();
     for mark in marks {
@@ -44,13 +47,14 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
     moments
 }
 
+/// Returns the times of the frames between two events.
 fn between(from: SimTime, to: SimTime, min_gap: SimDuration) -> impl Iterator<Item = SimTime> {
     let next = move |now: &SimTime| {
         let since = now.since(from);
-        let divisor = if since < QUIET_GAP.0 {
+        let divisor = if since < QUIET_AFTER {
             GAP_DIVISOR
         } else {
-            QUIET_GAP.1
+            QUIET_GAP_DIVISOR
         };
         Some(*now + min_gap.max(SimDuration(since.0 / divisor)))
     };
@@ -59,7 +63,8 @@ fn between(from: SimTime, to: SimTime, min_gap: SimDuration) -> impl Iterator<It
         .take_while(move |now| *now + min_gap <= to)
 }
 
-/// The name of each moment in a URL: `6.2s`. Of several moments at the same time all but the last have a number: `6.2s/1`.
+/// Returns the name of each moment for URLs, such as `6.2s`. If several moments have the same time,
+/// all but the last get a number: `6.2s/1`.
 pub(super) fn moment_names(moments: &[RunPosition]) -> Vec<String> {
     let mut names: Vec<String> = moments.iter().map(|moment| name(moment.at)).collect();
     for group in names.chunk_by_mut(|name, next| name == next) {

@@ -3,26 +3,32 @@
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use laggard_sim::RunPosition;
-use ratatui::buffer::Buffer;
+use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::content::{HandoutContent, NarrationLine, PresetReference};
 use crate::tui::plate::Plates;
 
-/// The sheet for the class: each question with its picture and the sentences that lead to it. A story without questions has
-/// all its sentences and pictures.
+/// Returns the sheet for the class, which has each question with its picture and the sentences that
+/// lead to it. If the script has no questions, the sheet has all its sentences and pictures.
 pub fn handout(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.items.iter().map(|item| &item.line));
-    let asks = content.has_questions();
+    let has_questions = content.has_questions();
     let mut text = heading(content, "");
+    if let Some(lesson) = content.lesson() {
+        let _ = writeln!(
+            text,
+            "After it you can predict {}.\n",
+            escape_markdown(&lesson.predict)
+        );
+    }
+
     let mut number = 0;
     let mut last = None;
-    for (_, item) in content
-        .items
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| content.is_before_answers(*index))
-    {
+    for (index, item) in content.items.iter().enumerate() {
+        if !content.is_before_answers(index) {
+            continue;
+        }
         let NarrationLine { text: sentence, at } = &item.line;
         // Writing to a String cannot fail.
         if let Some(question) = &item.question {
@@ -40,18 +46,23 @@ pub fn handout(content: &HandoutContent) -> String {
         } else {
             let _ = writeln!(text, "{}  _{}_\n", escape_markdown(sentence), at.at);
             // If nothing has happened since the last picture, it would be the same.
-            let is_new = !asks && last.replace(*at) != Some(*at);
-            let picture = || is_new.then(|| pictures[at].clone());
-            text.extend(comparison_picture(content, &item.line).or_else(picture));
+            let is_new = !has_questions && last.replace(*at) != Some(*at);
+            if let Some(comparison) = comparison_picture(content, &item.line) {
+                text += &comparison;
+            } else if is_new {
+                text += &pictures[at];
+            }
         }
     }
-    if !asks {
+
+    if !has_questions {
         text += &rule_section(content);
     }
     text + &rerun_section(content)
 }
 
-/// The sheet for the teacher: each answer with the event, the sentences and the pictures that explain it; then the rule.
+/// Returns the sheet for the teacher. It has each answer with the event, the sentences and the
+/// pictures that explain it, and then the lesson's rule.
 pub fn answers(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.narration());
     let mut text = heading(content, ": the answers");
@@ -64,6 +75,7 @@ pub fn answers(content: &HandoutContent) -> String {
             }
             continue;
         };
+
         number += 1;
         text += &question_text(number, &item.line);
         if let Some(answer) = question.lettered_answer() {
@@ -80,10 +92,12 @@ pub fn answers(content: &HandoutContent) -> String {
                 event.text.replace('`', "'")
             );
         }
-        text.extend(question.reason.as_ref().map(|reason| {
-            comparison_picture(content, reason).unwrap_or_else(|| pictures[&reason.at].clone())
-        }));
+        if let Some(reason) = &question.reason {
+            let comparison = comparison_picture(content, reason);
+            text += comparison.as_ref().unwrap_or(&pictures[&reason.at]);
+        }
     }
+
     if number == 0 {
         text += "It asks nothing.\n\n";
     }
@@ -111,13 +125,6 @@ fn heading(content: &HandoutContent, suffix: &str) -> String {
     if !scenario.about.is_empty() {
         let _ = writeln!(text, "{}\n", escape_markdown(scenario.about.trim()));
     }
-    if let Some(lesson) = content.lesson().filter(|_| suffix.is_empty()) {
-        let _ = writeln!(
-            text,
-            "After it you can predict {}.\n",
-            escape_markdown(&lesson.predict)
-        );
-    }
     text
 }
 
@@ -129,7 +136,8 @@ fn question_text(number: u32, question: &NarrationLine) -> String {
 }
 
 fn rerun_section(content: &HandoutContent) -> String {
-    let (PresetReference { page, link, .. }, seed) = (&content.reference, content.seed.0);
+    let PresetReference { page, link, .. } = &content.reference;
+    let seed = content.seed.0;
     let mut text = format!(
         "## Do it yourself\n\n[Play it in your browser](<{page}{link}>). The same seed, {seed}, gives the same run.\n"
     );
@@ -149,7 +157,7 @@ fn rerun_section(content: &HandoutContent) -> String {
     text
 }
 
-/// A picture of the cluster for each line.
+/// Draws the cluster at the position of each line.
 fn pictures<'a>(
     content: &HandoutContent,
     lines: impl Iterator<Item = &'a NarrationLine>,
@@ -163,30 +171,29 @@ fn pictures<'a>(
     pictures
 }
 
-/// Two runs side by side, if the script compares them during this line.
+/// Draws two runs side by side, if the script compares them during `line`.
 fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<String> {
     let snapshot = content.comparison(line)?;
     Some(code_block(&Plates::plain().comparison(&snapshot)))
 }
 
-/// The cells as text, without trailing blanks and without empty rows above and below.
+/// Returns the picture as a Markdown code block, without empty rows above and below.
 fn code_block(picture: &Buffer) -> String {
-    let row = |cells: &[ratatui::buffer::Cell]| {
-        let mut row = String::new();
-        let mut column = 0;
-        while let Some(cell) = cells.get(column) {
-            row += cell.symbol();
-            // A wide letter covers the next cell, too.
-            column += cell.symbol().width().max(1);
-        }
-        row.trim_end().to_owned() + "\n"
-    };
-    let rows: String = picture
-        .content
-        .chunks(usize::from(picture.area.width).max(1))
-        .map(row)
-        .collect();
+    let width = usize::from(picture.area.width).max(1);
+    let rows: String = picture.content.chunks(width).map(row_text).collect();
     format!("```text\n{}\n```\n\n", rows.trim_matches('\n'))
+}
+
+/// Returns the cells as one line of text, without trailing blanks.
+fn row_text(cells: &[Cell]) -> String {
+    let mut row = String::new();
+    let mut column = 0;
+    while let Some(cell) = cells.get(column) {
+        row += cell.symbol();
+        // A wide character also covers the next cell.
+        column += cell.symbol().width().max(1);
+    }
+    row.trim_end().to_owned() + "\n"
 }
 
 fn escape_markdown(text: &str) -> String {

@@ -1,5 +1,5 @@
-//! One HTML file with a slider through the run. It fetches nothing. Without scripts each sentence has its own picture; with
-//! scripts one moving picture stands for all of them.
+//! The handout as one self-contained HTML file, with a slider that moves through the run. Without
+//! JavaScript each sentence has its own picture. With it, one moving picture replaces them.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -20,22 +20,25 @@ use crate::{
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");
-/// Pictures and bytes of a page. A run that needs more gets fewer pictures between its events.
-const SIZE_LIMITS: (usize, usize) = (1_000, 1_000_000);
-/// The shortest time between two pictures, and how often it may double.
-const FRAME_INTERVAL: (SimDuration, u32) = (SimDuration::millis(20), 16);
-/// Rows in the table of events.
+/// The limits of a page. A run that would exceed them gets fewer frames between its events.
+const MAX_FRAMES: usize = 1_000;
+const MAX_BYTES: usize = 1_000_000;
+/// The shortest time between two frames. It doubles until the page is within its limits.
+const MIN_FRAME_INTERVAL: SimDuration = SimDuration::millis(20);
+const MAX_DOUBLINGS: u32 = 16;
+/// The greatest number of rows in the table of events.
 const MAX_EVENTS: usize = 500;
 
+/// Returns the handout as an HTML page.
 pub fn page(content: &HandoutContent) -> String {
     let mut text = String::new();
-    for doubled in 0..FRAME_INTERVAL.1 {
-        let moments = select_moments(content, SimDuration(FRAME_INTERVAL.0.0 << doubled));
-        if moments.len() > SIZE_LIMITS.0 {
+    for doublings in 0..MAX_DOUBLINGS {
+        let moments = select_moments(content, SimDuration(MIN_FRAME_INTERVAL.0 << doublings));
+        if moments.len() > MAX_FRAMES {
             continue;
         }
         text = HandoutPage::of(content, moments).render();
-        if text.len() <= SIZE_LIMITS.1 {
+        if text.len() <= MAX_BYTES {
             break;
         }
     }
@@ -45,7 +48,7 @@ pub fn page(content: &HandoutContent) -> String {
 struct HandoutPage<'a> {
     content: &'a HandoutContent,
     moments: Vec<RunPosition>,
-    /// Of each moment, for URLs.
+    /// The name of each moment in URLs.
     names: Vec<String>,
     frames: FrameSequence,
     /// The picture below each sentence, as HTML.
@@ -67,25 +70,21 @@ impl<'a> HandoutPage<'a> {
             };
             frames.add(&frame);
             if content.is_narrated(moment) {
-                let lines = describe_cluster(snapshot);
-                let lines: Vec<&str> = lines
-                    .iter()
-                    .map(|line| line.trim_end_matches('.'))
-                    .collect();
-                let heard = format!("<p class=\"heard\">{}.</p>", escape_xml(&lines.join(". ")));
+                let description = hidden_description(snapshot);
                 let still = frames.still(&frame, "");
                 let figure =
                     format!("<figure class=\"still\" aria-hidden=\"true\">{still}</figure>");
-                stills.insert(moment, heard + &figure);
+                stills.insert(moment, description + &figure);
             }
         });
-        let figure = |line| {
-            Some((
-                line,
-                comparison_figure(&content.comparison(line)?, &mut frames),
-            ))
-        };
-        let comparisons = content.narration().filter_map(figure).collect();
+
+        let mut comparisons = Vec::new();
+        for line in content.narration() {
+            if let Some(snapshot) = content.comparison(line) {
+                comparisons.push((line, comparison_figure(&snapshot, &mut frames)));
+            }
+        }
+
         Self {
             content,
             names: moment_names(&moments),
@@ -96,7 +95,7 @@ impl<'a> HandoutPage<'a> {
         }
     }
 
-    /// The comparison of a line, or else `still`.
+    /// Returns the comparison that belongs to `line`, or `still` if it has none.
     fn figure<'s>(&'s self, line: &NarrationLine, still: &'s str) -> &'s str {
         let comparison = self
             .comparisons
@@ -111,7 +110,7 @@ impl<'a> HandoutPage<'a> {
         let run = self.frames.render(&format!(
             "The replicas at the time that is chosen below: {title}"
         ));
-        // The same times as everywhere else in the program.
+        // Times are formatted as everywhere else in the program.
         let times: Vec<String> = self
             .moments
             .iter()
@@ -134,7 +133,7 @@ impl<'a> HandoutPage<'a> {
         fill_template(PAGE, &parts)
     }
 
-    /// The first frame that shows this position.
+    /// Returns the index of the first frame that shows this position.
     fn frame_index(&self, at: RunPosition) -> usize {
         let first = self
             .moments
@@ -182,11 +181,12 @@ impl<'a> HandoutPage<'a> {
         for (index, item) in self.content.items.iter().enumerate() {
             let at = item.line.at;
             let frame = self.frame_index(at);
+
             // If nothing has happened since the last picture, it would be the same.
             let mut anchor = String::new();
             let mut still = "";
             if last.replace(at) != Some(at) {
-                // This link leads to its own address, so it works without scripts.
+                // The link points to its own anchor, so it works without JavaScript.
                 let name = &self.names[frame];
                 anchor = format!(
                     "<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>",
@@ -194,6 +194,7 @@ impl<'a> HandoutPage<'a> {
                 );
                 still = &self.stills[&at];
             }
+
             let still = self.figure(&item.line, still);
             let words = escape_xml(&item.line.text);
             let (class, body) = match &item.question {
@@ -240,6 +241,7 @@ impl<'a> HandoutPage<'a> {
             );
         }
         text.extend(["</fieldset>", still]);
+
         let reason_at = question.reason.as_ref().map(|reason| reason.at);
         let Some(at) = reason_at.or(question.event.as_ref().map(|event| event.at)) else {
             return text;
@@ -259,7 +261,8 @@ impl<'a> HandoutPage<'a> {
         text + "</details>"
     }
 
-    /// Marks on the slider. A question covers the sentence before it if both show the same frame.
+    /// Returns the marks on the slider. If a sentence and the question after it share a frame, only
+    /// the question is marked.
     fn marks(&self) -> String {
         let last = self.moments.len().saturating_sub(1).max(1);
         let mut marks = BTreeMap::new();
@@ -336,7 +339,7 @@ impl<'a> HandoutPage<'a> {
             "<h2>Do it yourself</h2><p><a href=\"{link}\">Play it in your browser</a>. The same seed, {seed}, gives the same run.</p>"
         );
         let commands = self.content.commands().into_iter();
-        // `escape_xml` would take the line breaks away.
+        // Each command is escaped by itself, because `escape_xml` removes line breaks.
         let commands: Vec<String> = commands
             .map(|(command, comment)| format!("# {comment}\n{}", escape_xml(&command)))
             .collect();
@@ -347,29 +350,39 @@ impl<'a> HandoutPage<'a> {
     }
 }
 
-/// It is visible with scripts too, because the moving picture shows one run only.
+/// Returns a description of the cluster that only screen readers present.
+fn hidden_description(snapshot: &Snapshot) -> String {
+    let lines = describe_cluster(snapshot);
+    let sentences: Vec<&str> = lines
+        .iter()
+        .map(|line| line.trim_end_matches('.'))
+        .collect();
+    format!(
+        "<p class=\"heard\">{}.</p>",
+        escape_xml(&sentences.join(". "))
+    )
+}
+
+/// Draws two runs side by side. This figure stays visible with JavaScript, because the moving
+/// picture shows only one run.
 fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String {
     let draw = |kind| plates(kind).comparison(snapshot);
     let frame = ThemedFrame {
         light: draw(ThemeKind::Light),
         dark: draw(ThemeKind::Dark),
     };
-    let other = snapshot
-        .comparison
-        .iter()
-        .flat_map(|comparison| describe_cluster(&comparison.other));
-    let words: Vec<String> = describe_cluster(snapshot)
-        .into_iter()
-        .chain(["The other run:".into()])
-        .chain(other)
-        .collect();
+    let mut words = describe_cluster(snapshot);
+    words.push("The other run:".into());
+    if let Some(comparison) = &snapshot.comparison {
+        words.extend(describe_cluster(&comparison.other));
+    }
     format!(
         "<figure class=\"compared\">{}</figure>",
         frames.still(&frame, &words.join(" "))
     )
 }
 
-/// Hides text that tells an answer until the reader opens it.
+/// Hides text that gives away an answer until the reader opens it.
 fn covered(html: &str) -> String {
     format!(
         "<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>"

@@ -7,12 +7,14 @@ use laggard_run::RunReport;
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use ratatui::layout::Size;
 
+use super::export_error;
 use crate::{
     cli::{
         args::{ExportArgs, PictureArgs, ThemeArg},
-        given::{export_error, load_with_seed, parse_time},
+        error::CliResult,
+        given::{load_with_seed, parse_time},
         long_run::with_progress_message,
-        output::{CliResult, write_output},
+        output::write_output,
     },
     terminal::{
         cast::{AsciicastVersion, AsciicastWriter},
@@ -38,10 +40,31 @@ const MAX_SIZE: Size = Size {
 };
 /// The longest part of a run that is recorded.
 const MAX_DURATION: SimDuration = SimDuration::secs(600);
-/// The largest animated picture, in bytes: more is too much for a page.
+/// The size limit of an animated picture. A larger one would be too heavy for a web page.
 const MAX_BYTES: usize = 300_000;
-/// Virtual milliseconds between two frames. The first that keeps the picture below `MAX_BYTES` counts.
+/// The virtual milliseconds between two frames. The first interval that keeps the picture within
+/// `MAX_BYTES` is used.
 const FRAME_INTERVALS: [u64; 5] = [100, 200, 500, 1_000, 5_000];
+
+/// The reason why a picture or a recording is not exported.
+#[derive(Debug, thiserror::Error)]
+enum PictureError {
+    #[error(
+        "--from {from} is later than the end, {end}\nhelp: begin earlier, or say with --at where to end"
+    )]
+    BeginsAfterEnd { from: SimTime, end: SimTime },
+    #[error(
+"this part of the run takes more than {} kB in motion\n\
+         help: a shorter stretch (--from, --at), a smaller --size, or --format cast",
+MAX_BYTES / 1_000
+)]
+    TooLarge,
+    #[error(
+"--size {}: columns and rows are wanted\nhelp: such as 80x24, at most {}x{}",
+quoted(.0), MAX_SIZE.width, MAX_SIZE.height
+)]
+    InvalidSize(String),
+}
 
 /// A run, and the part of it to draw.
 struct PictureExport {
@@ -64,21 +87,21 @@ impl PictureExport {
         let from = time(&args.picture.from, "--from")?;
         let at = time(&args.picture.at, "--at")?;
         let options = render_options(&args.picture)?;
+
         let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
         let report = with_progress_message(&args.preset, &scenario, || {
             laggard_lab::run(&scenario, seed, |_, _| {})
         });
-        let named = |name| {
-            find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name))
+        let focus = match &args.key {
+            Some(name) => find_key(report.timeline.simulation(), name)
+                .map_err(|error| export_error(error, name))?,
+            None => scenario.focus,
         };
-        let focus = args.key.as_deref().map_or(Ok(scenario.focus), named)?;
+
         let from = from.unwrap_or_default();
         let at = at.unwrap_or(report.timeline.end().at);
         if from > at {
-            let help = "begin earlier, or say with --at where to end";
-            return Err(format!(
-                "error: --from {from} is later than the end, {at}\nhelp: {help}"
-            ));
+            return Err(PictureError::BeginsAfterEnd { from, end: at }.into());
         }
         Ok(Self {
             report,
@@ -89,7 +112,7 @@ impl PictureExport {
         })
     }
 
-    /// The frames of the run, one after each interval.
+    /// Returns the selected part of the run as an animation.
     fn animation(&self, frame_interval: SimDuration) -> Animation<'_> {
         let range = (self.from, self.at.min(self.from + MAX_DURATION));
         Animation {
@@ -111,17 +134,13 @@ pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     if !args.animate {
         return write_output(&still_svg(&export), args.output.as_deref());
     }
-    let mut pictures = FRAME_INTERVALS
-        .iter()
-        .map(|ms| animated_svg(&export, SimDuration::millis(*ms)));
-    if let Some(text) = pictures.find(|text| text.len() <= MAX_BYTES) {
-        return write_output(&text, args.output.as_deref());
+    for millis in FRAME_INTERVALS {
+        let text = animated_svg(&export, SimDuration::millis(millis));
+        if text.len() <= MAX_BYTES {
+            return write_output(&text, args.output.as_deref());
+        }
     }
-    let limit = MAX_BYTES / 1_000;
-    let help = "a shorter stretch (--from, --at), a smaller --size, or --format cast";
-    Err(format!(
-        "error: this part of the run takes more than {limit} kB in motion\nhelp: {help}"
-    ))
+    Err(PictureError::TooLarge.into())
 }
 
 fn still_svg(export: &PictureExport) -> String {
@@ -150,7 +169,8 @@ fn still_svg(export: &PictureExport) -> String {
     svg(&buffer, options.theme.kind, &title)
 }
 
-/// The run in motion. Viewers that show no motion see the last moment at which replicas disagreed.
+/// Draws the run in motion. A viewer that cannot animate shows the last moment at which the
+/// replicas disagreed.
 fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     let options = export.options;
     let mut moving = AnimatedSvg::new(
@@ -167,50 +187,37 @@ fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
 }
 
 fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
+    let size = match &args.size {
+        Some(text) => parse_size(text).ok_or_else(|| PictureError::InvalidSize(text.clone()))?,
+        None => DEFAULT_SIZE,
+    };
+    let kind = args
+        .theme
+        .and_then(ThemeArg::kind)
+        .unwrap_or(ThemeKind::Dark);
     Ok(RenderOptions {
-        size: args
-            .size
-            .as_deref()
-            .map(parse_size)
-            .transpose()?
-            .unwrap_or(DEFAULT_SIZE),
-        theme: Theme::new(
-            args.theme
-                .and_then(ThemeArg::kind)
-                .unwrap_or(ThemeKind::Dark),
-            ColourDepth::True,
-        ),
+        size,
+        theme: Theme::new(kind, ColourDepth::True),
         glyphs: &UNICODE,
         view: args.view.unwrap_or(View::Replicas),
-
         big: if args.big { Toggle::On } else { Toggle::Off },
     })
 }
 
-fn parse_size(text: &str) -> CliResult<Size> {
-    let parse = |(width, height): (&str, &str)| {
-        let size = Size {
-            width: width.trim().parse().ok()?,
-            height: height.trim().parse().ok()?,
-        };
-        let fits = (1..=MAX_SIZE.width).contains(&size.width)
-            && (1..=MAX_SIZE.height).contains(&size.height);
-        fits.then_some(size)
+/// Parses a size such as `80x24`. Returns `None` if it is malformed, empty or too large.
+fn parse_size(text: &str) -> Option<Size> {
+    let (width, height) = text.split_once(['x', '×'])?;
+    let size = Size {
+        width: width.trim().parse().ok()?,
+        height: height.trim().parse().ok()?,
     };
-    text.split_once(['x', '×']).and_then(parse).ok_or_else(|| {
-        let help = format!(
-            "such as 80x24, at most {}x{}",
-            MAX_SIZE.width, MAX_SIZE.height
-        );
-        format!(
-            "error: --size {}: columns and rows are wanted\nhelp: {help}",
-            quoted(text)
-        )
-    })
+    let fits =
+        (1..=MAX_SIZE.width).contains(&size.width) && (1..=MAX_SIZE.height).contains(&size.height);
+    fits.then_some(size)
 }
 
-/// Records the run for terminal players: ten frames a second of virtual time, with time to read each
-/// sentence. A frame without changes takes no line.
+/// Records the run for terminal players, at ten frames per virtual second and with time to read
+/// each sentence. Frames without changes are left out.
 pub(super) fn export_cast(args: &ExportArgs, version: AsciicastVersion) -> CliResult {
     let export = PictureExport::of(args)?;
     let size = export.options.size;

@@ -592,7 +592,8 @@ struct ReplacedJson {
 }
 
 impl From<(WriteId, CausalOrder)> for ReplacedJson {
-    fn from((write, relation): (WriteId, CausalOrder)) -> Self {
+    fn from(replaced: (WriteId, CausalOrder)) -> Self {
+        let (write, relation) = replaced;
         Self {
             write: write.to_string(),
             relation: relation.to_string(),

@@ -20,7 +20,7 @@ use laggard_lab::export::json_line;
 const MAX_KEYS: usize = 20;
 /// The number of a witness's operations that the report lists.
 const MAX_OPERATIONS: usize = 12;
-/// Longer values lose their middle.
+/// Longer values are shortened in the middle.
 const MAX_VALUE_LENGTH: usize = 100;
 
 pub(super) struct JudgeReport<'a> {
@@ -66,6 +66,7 @@ impl JudgeReport<'_> {
         let format = self.format.name();
         let counts = format!("{ok} operations ok, {failed} failed, {unknown} of unknown outcome");
         let mut text = format!("{name}: {model}, read as {format}; {counts}");
+
         if self.skipped > 0 {
             let is_etcd = self.format == HistoryFormat::Etcd;
             let which = if is_etcd {
@@ -79,6 +80,7 @@ impl JudgeReport<'_> {
         if let Some(caveat) = self.format.caveat() {
             let _ = writeln!(text, "{caveat}");
         }
+
         let mut listed = 0;
         for (object, verdict) in self.objects() {
             let interesting = matches!(
@@ -102,6 +104,7 @@ impl JudgeReport<'_> {
                 write_witness(&mut text, object, witness);
             }
         }
+
         let _ = writeln!(text, "{}", self.verdict.sentence(self.history));
         text
     }

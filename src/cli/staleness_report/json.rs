@@ -139,22 +139,16 @@ struct QuorumJson {
 
 impl QuorumJson {
     fn new(row: &QuorumRow, chance: Probability) -> Self {
-        let [
-            fresh_after_ms,
-            read_median_ms,
-            read_ms,
-            write_median_ms,
-            write_ms,
-        ] = row.times(chance);
+        let times = row.times(chance);
         Self {
             r: row.sizes.read,
             w: row.sizes.write,
             fresh_at_once: RangedFigure::fresh(&row.readings, SimDuration::ZERO),
-            fresh_after_ms,
-            read_median_ms,
-            read_ms,
-            write_median_ms,
-            write_ms,
+            fresh_after_ms: times.fresh_after,
+            read_median_ms: times.read_median,
+            read_ms: times.read_tail,
+            write_median_ms: times.write_median,
+            write_ms: times.write_tail,
         }
     }
 }

@@ -1,0 +1,88 @@
+//! The error that ends a command, and the one place that formats it for the user.
+//!
+//! Each command has error types of its own, whose messages have no prefix. `?` converts them, and
+//! the errors of the libraries, to [`CliError`].
+
+use std::{
+    env,
+    error::Error,
+    fmt,
+    io::{self, IsTerminal as _},
+};
+
+use laggard_preset::problem::{DocumentErrors, RenderStyle};
+
+use super::output::print_error;
+
+/// The exit status for refused input or arguments.
+pub(super) const EXIT_REFUSED: u8 = 2;
+
+/// The result of a command, which is its exit status unless `T` says otherwise.
+pub(super) type CliResult<T = u8> = Result<T, CliError>;
+
+/// The reason why a command did not run.
+///
+/// It does not implement [`Error`], because that would conflict with its `From` implementation.
+#[derive(Debug)]
+pub(super) enum CliError {
+    /// The arguments or the input were refused.
+    Refused(Box<dyn Error>),
+    /// A YAML document is invalid. The report shows each mistake in its source, under a heading.
+    Document { report: String },
+    /// The screen cannot use the terminal.
+    Terminal(Box<dyn Error>),
+}
+
+impl CliError {
+    pub(super) fn new(error: impl Into<Box<dyn Error>>) -> Self {
+        Self::Refused(error.into())
+    }
+
+    pub(super) fn terminal(error: impl Error + 'static) -> Self {
+        Self::Terminal(Box::new(error))
+    }
+
+    pub(super) fn document(errors: &DocumentErrors) -> Self {
+        Self::Document {
+            report: render(errors),
+        }
+    }
+
+    /// Like [`Self::document`], with a last line of advice.
+    pub(super) fn document_with_advice(errors: &DocumentErrors, advice: &str) -> Self {
+        Self::Document {
+            report: format!("{}\n{advice}", render(errors).trim_end()),
+        }
+    }
+
+    /// Prints the error to standard error.
+    pub(super) fn print(&self) {
+        print_error(&self.to_string());
+    }
+}
+
+impl<E: Error + 'static> From<E> for CliError {
+    fn from(error: E) -> Self {
+        Self::new(error)
+    }
+}
+
+impl fmt::Display for CliError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Refused(error) => write!(f, "error: {error}"),
+            Self::Document { report } => f.write_str(report),
+            Self::Terminal(error) => write!(f, "laggard: {error}"),
+        }
+    }
+}
+
+/// Renders the errors, in colour if standard error is a terminal and `NO_COLOR` is not set.
+fn render(errors: &DocumentErrors) -> String {
+    let allows_colour = env::var_os("NO_COLOR").is_none_or(|value| value.is_empty());
+    if io::stderr().is_terminal() && allows_colour {
+        errors.render(RenderStyle::Styled)
+    } else {
+        errors.render(RenderStyle::Plain)
+    }
+}
