@@ -1,4 +1,4 @@
-//! The thin binary: everything is in the library.
+//! The entry point of the program, whose code is in the library.
 
 fn main() -> std::process::ExitCode {
     laggard::cli::run().into()

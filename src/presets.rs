@@ -10,7 +10,7 @@ use std::{
 };
 
 use laggard_preset::{
-    document::{DocumentPath, DocumentTree},
+    document::DocumentTree,
     problem::{DocumentError, DocumentErrors, quoted},
 };
 use laggard_sim::scenario::Scenario;
@@ -23,7 +23,7 @@ pub use self::find as find_preset;
 
 macro_rules! presets {
     ($($name:literal)*) => {
-        /// Name and text, in the order in which lists show them.
+/// The name and the text of each preset, in the order in which lists show them.
         const PRESETS: &[(&str, &str)] =
             &[$(($name, include_str!(concat!("../presets/", $name, ".yaml")))),*];
     };
@@ -49,7 +49,7 @@ presets! {
     "sixty-four"
 }
 
-/// The built-in presets, by name and title.
+/// Returns the name and the title of each built-in preset.
 pub fn builtin_presets() -> impl Iterator<Item = (&'static str, String)> {
     PRESETS.iter().map(|(name, text)| (*name, title(text)))
 }
@@ -57,7 +57,7 @@ pub fn builtin_presets() -> impl Iterator<Item = (&'static str, String)> {
 /// The preset of the lesson `quorum` is called `lesson-quorum`.
 pub const LESSON_PREFIX: &str = "lesson-";
 
-/// The presets of the lessons of the course, in order.
+/// Returns the preset of each lesson of the course, in order.
 pub fn lesson_names() -> impl Iterator<Item = String> {
     PRESETS
         .iter()
@@ -65,7 +65,7 @@ pub fn lesson_names() -> impl Iterator<Item = String> {
         .filter(|name| name.starts_with(LESSON_PREFIX))
 }
 
-/// The text of a built-in preset.
+/// Returns the YAML text of a built-in preset.
 pub fn builtin_text(name: &str) -> Option<&'static str> {
     PRESETS
         .iter()
@@ -73,28 +73,29 @@ pub fn builtin_text(name: &str) -> Option<&'static str> {
         .map(|(_, text)| *text)
 }
 
-/// All settings of a built-in preset and their values, without sentences and comments.
+/// Returns the keys and the one-word values of a built-in preset, by which it can be searched.
 pub fn builtin_keywords(name: &str) -> BTreeSet<String> {
     let Some(locations) =
         builtin_text(name).and_then(|text| DocumentTree::new(name, text.as_bytes()).ok())
     else {
         return BTreeSet::new();
     };
-    let words = |path: DocumentPath| {
-        let value = locations
-            .scalar_text(&path)
-            .filter(|value| !value.contains(char::is_whitespace));
-        [path.keys().last().map(str::to_owned), value]
-    };
-    locations
-        .paths()
-        .into_iter()
-        .flat_map(words)
-        .flatten()
-        .collect()
+    let mut words = BTreeSet::new();
+    for path in locations.paths() {
+        if let Some(key) = path.keys().last() {
+            words.insert(key.to_owned());
+        }
+        if let Some(value) = locations.scalar_text(&path)
+            && !value.contains(char::is_whitespace)
+        {
+            words.insert(value);
+        }
+    }
+    words
 }
 
-/// The scenario that an argument names: `-` for standard input, a path, or the name of a built-in preset.
+/// Loads the scenario that an argument names: `-` for standard input, a path, or the name of a
+/// built-in preset.
 pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
     let path = FilePath::new(argument);
     if argument == "-" || path.is_file() {
@@ -103,13 +104,15 @@ pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
     if let Some(text) = builtin_text(builtin_name(argument).unwrap_or(argument)) {
         return laggard_preset::parse(argument, text.as_bytes());
     }
-    // A text file may list lessons.
+
+    // `.txt` counts too, because a missing list of lessons should be reported as a missing file.
     let is_file = path
         .extension()
-        .is_some_and(|ending| ["yaml", "yml", "txt"].iter().any(|it| ending == *it));
+        .is_some_and(|ending| ending == "yaml" || ending == "yml" || ending == "txt");
     if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
         return laggard_preset::load(path);
     }
+
     let problem = DocumentError::general(format!("no preset is called {}", quoted(argument)));
     let names = PRESETS.iter().map(|(name, _)| *name);
     Err(DocumentErrors::unreadable(
@@ -118,7 +121,8 @@ pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
     ))
 }
 
-/// The name in `presets/NAME.yaml`, so that paths of the documentation work without the sources.
+/// Extracts the name from `presets/NAME.yaml`, so that the paths in the documentation work without
+/// a copy of the repository.
 fn builtin_name(argument: &str) -> Option<&str> {
     argument
         .trim_start_matches("./")
@@ -154,18 +158,13 @@ mod tests {
     #[test]
     fn no_preset_is_left_out() {
         let folder = FilePath::new(env!("CARGO_MANIFEST_DIR")).join("presets");
-        let mut files: Vec<String> = std::fs::read_dir(folder)
-            .unwrap()
-            .map(|entry| {
-                entry
-                    .unwrap()
-                    .file_name()
-                    .into_string()
-                    .unwrap()
-                    .replace(".yaml", "")
-            })
-            .filter(|name| name != "levels")
-            .collect();
+        let mut files = Vec::new();
+        for entry in std::fs::read_dir(folder).unwrap() {
+            let name = entry.unwrap().file_name().into_string().unwrap();
+            if name != "levels" {
+                files.push(name.replace(".yaml", ""));
+            }
+        }
         files.sort();
         let mut names: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
         names.sort_unstable();
@@ -174,22 +173,23 @@ mod tests {
 
     #[test]
     fn a_misspelt_name_finds_the_nearest() {
-        let told = |argument: &str| find(argument).unwrap_err().render(RenderStyle::Plain);
+        let message = |argument: &str| find(argument).unwrap_err().render(RenderStyle::Plain);
         assert_eq!(
-            told("split_brian"),
+            message("split_brian"),
             "error: no preset is called `split_brian`\n |\n = help: did you mean `split-brain`?\n"
         );
         assert!(
-            told("xyzzy").starts_with("error: no preset is called `xyzzy`"),
+            message("xyzzy").starts_with("error: no preset is called `xyzzy`"),
             "{}",
-            told("xyzzy")
+            message("xyzzy")
         );
         assert!(
-            told("nowhere/split-brain.yaml")
+            message("nowhere/split-brain.yaml")
                 .contains("there is no file `nowhere/split-brain.yaml`")
         );
         assert!(
-            told("presets/split-brian.yaml").contains("did you mean `presets/split-brain.yaml`?")
+            message("presets/split-brian.yaml")
+                .contains("did you mean `presets/split-brain.yaml`?")
         );
     }
 }

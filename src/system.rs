@@ -1,6 +1,8 @@
-//! Everything that differs between Unix, Windows and a web page: the terminal's bytes, threads, signals, other processes, open
-//! files. All three offer the same functions, so no other module asks for the system. `native` has what the first two share,
-//! `not_unix` what the last two share.
+//! Everything that differs between Unix, Windows and the web page: terminal I/O, threads, signals,
+//! other processes and files.
+//!
+//! All three offer the same functions, so no other module needs to know the platform. `native` has
+//! what Unix and Windows share, and `not_unix` has what Windows and the web page share.
 
 #[cfg(not(target_family = "wasm"))]
 mod native;

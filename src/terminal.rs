@@ -1,4 +1,5 @@
-//! The terminal: input events, drawing, colours, SVG pictures and recordings. Knows nothing of replicas.
+//! The terminal: input events, drawing, colours, SVG pictures and recordings. Nothing in this
+//! module depends on the simulation.
 //!
 //! ```text
 //! terminal ──▶ input::InputStream ──▶ input::InputEvent

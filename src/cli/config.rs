@@ -183,14 +183,14 @@ mod tests {
         }
     }
 
-    fn understood(text: &str) -> Result<ScreenConfig, String> {
+    fn parse_text(text: &str) -> Result<ScreenConfig, String> {
         parse("config.yaml", text.as_bytes()).map_err(|problems| problems.to_string())
     }
 
     #[test]
     fn every_setting_has_its_word() {
         let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nbig: true\nremote: on\ncast: v3\n";
-        let config = understood(text).expect("right");
+        let config = parse_text(text).expect("right");
         assert_eq!(config.get("theme"), Some(ThemeArg::HighContrast));
         assert_eq!(config.get("color"), Some(ColorArg::Indexed));
         assert_eq!(config.get("mouse"), Some(Toggle::Off));
@@ -198,7 +198,7 @@ mod tests {
         assert_eq!(config.get("remote"), Some(Toggle::On));
         assert_eq!(config.get("cast"), Some(AsciicastVersion::Three));
         assert_eq!(
-            understood("color: '16'\n").expect("right").get("color"),
+            parse_text("color: '16'\n").expect("right").get("color"),
             Some(ColorArg::Sixteen)
         );
     }
@@ -206,21 +206,21 @@ mod tests {
     #[test]
     fn an_empty_file_chooses_nothing() {
         for text in ["", "\n\n", "# theme: light\n"] {
-            assert_eq!(understood(text), Ok(ScreenConfig::default()));
+            assert_eq!(parse_text(text), Ok(ScreenConfig::default()));
         }
     }
 
     #[test]
-    fn everything_that_is_wrong_is_told_at_once_with_its_place() {
+    fn all_errors_are_reported_at_once_with_their_positions() {
         let message =
-            understood("thme: light\ntheme: lihgt\nmotion: [full]\nbig:\n").expect_err("wrong");
+            parse_text("thme: light\ntheme: lihgt\nmotion: [full]\nbig:\n").expect_err("wrong");
         insta::assert_snapshot!(message);
-        let message = understood("light\n").expect_err("wrong");
+        let message = parse_text("light\n").expect_err("wrong");
         assert!(
             message.contains("config.yaml:1:1") && message.contains("such as `theme: light`"),
             "{message}"
         );
-        let message = understood("theme: dark\ntheme: light\n").expect_err("wrong");
+        let message = parse_text("theme: dark\ntheme: light\n").expect_err("wrong");
         assert!(message.contains("config.yaml:2"), "{message}");
     }
 
@@ -275,7 +275,7 @@ mod tests {
             message.contains("LAGGARD_THEME") && message.contains("did you mean light?"),
             "{message}"
         );
-        let file = understood("color: truecolor\n").expect("right");
+        let file = parse_text("color: truecolor\n").expect("right");
         assert_eq!(
             apply_no_color(file.clone(), |_| Some("1".into())).get::<ColorArg>("color"),
             None

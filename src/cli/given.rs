@@ -197,7 +197,7 @@ pub(super) fn apply_option(
         return Ok(scenario);
     }
     let expanded = edition::expand_changes(option, changes)?;
-    let mut changed = scenario.with_changes(&expanded).map_err(|error| {
+    let mut result = scenario.with_changes(&expanded).map_err(|error| {
         // The message quotes the changes as the user wrote them, without the contents of files.
         let problem = error
             .to_string()
@@ -209,10 +209,10 @@ pub(super) fn apply_option(
     })?;
 
     // The commands of a journal are not in its text, so the changed preset has lost them.
-    if changed.is_saved_session() && changed.script.len() == 1 {
-        changed.script.clone_from(&scenario.script);
+    if result.is_saved_session() && result.script.len() == 1 {
+        result.script.clone_from(&scenario.script);
     }
-    Ok(Arc::new(changed))
+    Ok(Arc::new(result))
 }
 
 /// Parses the value of `option` as a time since the start of the run.

@@ -18,10 +18,12 @@ levels! {
     "pagerduty-2013" "gocardless-2017" "monzo-2019" "cassandra-zombie" "github-2012" "gitlab-2017" "bitcoin-2013"
 }
 
+/// Returns the names of the built-in levels, in the order of the game.
 pub fn builtin_level_names() -> impl Iterator<Item = &'static str> + Clone {
     LEVELS.iter().map(|(name, _)| *name)
 }
 
+/// Loads the built-in level with this name.
 pub fn builtin_level(name: &str) -> Option<NamedLevel> {
     let (name, text) = LEVELS.iter().find(|(known, _)| *known == name)?;
     let scenario = laggard_preset::parse(name, text.as_bytes()).ok()?;

@@ -1,4 +1,4 @@
-//! What Unix and Windows share and a web page lacks: threads that may wait, and crossterm.
+//! What Unix and Windows share and the web page lacks: threads that may block, and crossterm.
 
 use std::{
     fs::File,
@@ -20,7 +20,8 @@ pub(super) fn sync_file(file: &File) -> io::Result<()> {
     file.sync_all()
 }
 
-/// Sends the results of `read` to `sender` from now on, until the terminal or the program ends.
+/// Starts a thread that sends the results of `read` to `sender`, until the terminal or the program
+/// ends.
 pub(crate) fn forward_input(
     read: impl Fn() -> Option<Vec<u8>> + Send + 'static,
     sender: Sender<Vec<u8>>,
@@ -44,7 +45,7 @@ pub(crate) fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Resu
         .block_on(screen))
 }
 
-/// Passes each line of standard input to `on_line`, until that breaks or the input ends.
+/// Passes each line of standard input to `on_line`, until it returns `Break` or the input ends.
 pub(crate) fn for_each_line(
     mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
 ) -> io::Result<()> {

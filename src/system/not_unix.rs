@@ -1,4 +1,5 @@
-//! What Windows and a web page share: they get no signals that matter here, and their terminal always takes bytes.
+//! What Windows and the web page share. They have no signals to handle, and their terminal always
+//! accepts output.
 
 use std::io::{self, Write as _};
 
@@ -6,14 +7,14 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::notice::{SignalEvent, TerminalHooks};
 
-/// No signal ends the program here: the write fails by itself.
+/// Does nothing, because a write beyond the size limit fails here without a signal.
 pub(crate) fn survive_file_size_limit() {}
 
-/// On Windows Ctrl-C ends the program by itself.
+/// Does nothing, because Ctrl-C already ends the program on Windows.
 #[cfg(feature = "native")]
 pub(crate) fn exit_on_termination() {}
 
-/// No shell can stop and continue the program.
+/// Returns false, because there is no job control.
 pub(crate) fn can_suspend() -> bool {
     false
 }
@@ -22,7 +23,8 @@ pub(crate) fn suspend() -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }
 
-/// Sends nothing: Ctrl-C is a key, a new size arrives with the keys, and closing the window ends the program at once.
+/// Returns a channel that stays empty. Ctrl-C arrives as a key, a new size arrives with the keys,
+/// and closing the window ends the program at once.
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on Unix")]
 pub(crate) fn watch_signals(_: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {
     Ok(unbounded_channel().1)

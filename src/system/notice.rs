@@ -1,14 +1,14 @@
 //! The interface between the signal watcher and the code that owns the terminal.
 
-/// Functions by which the signal watcher gives back and retakes the terminal.
+/// The functions with which the signal watcher releases the terminal and takes it again.
 #[derive(Clone, Copy, Debug)]
 #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has signals"))]
 pub(crate) struct TerminalHooks {
-    /// Gives it back for good.
+    /// Releases the terminal for good.
     pub(crate) restore: fn(),
-    /// Gives it back until the process continues.
+    /// Releases the terminal until the process continues.
     pub(crate) release: fn(),
-    /// Takes it again; true if the program now owns it.
+    /// Takes the terminal again. Returns true if the program now owns it.
     pub(crate) retake: fn() -> bool,
 }
 
@@ -16,7 +16,7 @@ pub(crate) struct TerminalHooks {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has signals"))]
 pub(crate) enum SignalEvent {
-    /// Finish now. After a second without an answer the watcher ends the program itself.
+    /// The program must end. If it has not after a second, the watcher ends it.
     Terminate(TerminationSignal),
     /// The process was stopped and continues. It owns the terminal again, but must redraw the screen.
     Continued,
@@ -29,10 +29,10 @@ pub(crate) enum SignalEvent {
 pub struct TerminationSignal(pub(super) i32);
 
 impl TerminationSignal {
-    /// The terminal is gone: SIGHUP, or the device reports it.
+    /// The terminal is gone. This stands for SIGHUP, and for a hang-up that the device reports.
     pub const HANGUP: Self = Self(1);
 
-    /// 128 + the signal's number, as shells report it.
+    /// Returns 128 plus the number of the signal, which is how shells report it.
     pub fn exit_status(self) -> u8 {
         u8::try_from(128 + self.0).unwrap_or(u8::MAX)
     }
@@ -48,7 +48,8 @@ pub enum MouseCapture {
 }
 
 impl MouseCapture {
-    /// Asks for presses, drags and the wheel in SGR coordinates. Bare motion would wake an idle program.
+    /// Returns the sequence that turns mouse reports in SGR format on or off. Motion without a
+    /// pressed button is not requested, because it would wake an idle program.
     #[cfg(not(windows))]
     pub(super) fn escape_sequence(self) -> &'static [u8] {
         match self {

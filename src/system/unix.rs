@@ -1,4 +1,4 @@
-//! The Unix side.
+//! The implementation for Unix.
 
 mod machine;
 mod signals;

@@ -1,5 +1,5 @@
-//! A web page, by WASI: xterm.js is the terminal, and there are no threads, signals or other processes. `crates/laggard-web` has the
-//! page's side.
+//! The implementation for the web page, on WASI. The terminal is xterm.js, and there are no
+//! threads, signals or other processes. The JavaScript side is in `crates/laggard-web`.
 
 pub(crate) mod events;
 mod machine;

@@ -26,7 +26,9 @@ pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::
         WriteMode::New => write_new(path, text),
         WriteMode::Replace => replace(path, text),
         WriteMode::Private => {
-            path.parent().map_or(Ok(()), fs::create_dir_all)?;
+            if let Some(folder) = path.parent() {
+                fs::create_dir_all(folder)?;
+            }
             move_into_place(path, |draft| {
                 create_private(draft)?.write_all(text.as_bytes())
             })
@@ -47,7 +49,7 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
     let old = match fs::metadata(path) {
         Ok(old) => old,
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
-        // A link may lead to a file that is yet to come.
+        // The path may be a symbolic link to a file that does not exist yet.
         Err(_) => {
             return match fs::read_link(path) {
                 Ok(target) => replace(&path.with_file_name(target), text),
@@ -59,7 +61,8 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
         // A device or a pipe has no contents to lose, and must stay what it is.
         return fs::write(path, text);
     }
-    // A rename would also replace a read-only file.
+
+    // Check the permission to write, because a rename would also replace a read-only file.
     OpenOptions::new().write(true).open(path)?;
     let target = if path.is_symlink() {
         fs::canonicalize(path)?
@@ -74,10 +77,10 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
     })
 }
 
-/// Lets `write` make a draft beside `path`, and renames it.
+/// Calls `write` to create a temporary file beside `path`, and then renames that file to `path`.
 fn move_into_place(path: &Path, write: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<()> {
     let draft = path.with_file_name(format!(".laggard-draft-{}", process_id()));
-    // A killed process may have had the same number.
+    // A process that was killed may have had the same id and left its file behind.
     drop(fs::remove_file(&draft));
     write(&draft)
         .and_then(|()| fs::rename(&draft, path))

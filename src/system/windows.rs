@@ -1,4 +1,4 @@
-//! The Windows side: the console reports keys as events, and programs get no signals that matter here.
+//! The implementation for Windows, where the console reports keys as events.
 
 mod machine;
 mod terminal;

@@ -1,11 +1,12 @@
-//! Encodes a console's key, mouse and size events in the bytes that xterm sends (its `ctlseqs`). So one
-//! parser reads the input on all systems.
+//! Encodes the key, mouse and size events of a Windows console as the bytes that xterm sends (see
+//! its `ctlseqs`), so that one parser can read the input on all systems.
 
 use crossterm::event::{
     Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, MouseButton, MouseEvent, MouseEventKind,
 };
 
-/// Empty for events that terminals do not send, such as a released key or a change of focus.
+/// Returns the bytes for an event. They are empty for events that terminals do not send, such as a
+/// released key or a change of focus.
 pub(crate) fn encode_event(event: &Event) -> Vec<u8> {
     let encoded = match event {
         Event::Key(key) if key.kind != KeyEventKind::Release => encode_key(*key),
@@ -17,18 +18,18 @@ pub(crate) fn encode_event(event: &Event) -> Vec<u8> {
     encoded.unwrap_or_default().into_bytes()
 }
 
-fn encode_key(
-    KeyEvent {
+fn encode_key(key: KeyEvent) -> Option<String> {
+    let KeyEvent {
         code, modifiers, ..
-    }: KeyEvent,
-) -> Option<String> {
-    let held = 1 + bits(modifiers, [1, 2, 4]);
+    } = key;
+    let held = 1 + modifier_bits(modifiers);
     let lettered = |letter: char| Some(format!("\x1b[1;{held}{letter}"));
     let numbered = |number: u8| Some(format!("\x1b[{number};{held}~"));
     let character = |c: char| Some(format!("\x1b[{};{held}u", u32::from(c)));
     let alt_gr = KeyModifiers::ALT | KeyModifiers::CONTROL;
     match code {
-        // Consoles report AltGr as both, and the character already includes it.
+        // The console reports `AltGr` as Alt and Control, and has already applied it to the
+        // character.
         KeyCode::Char(c) if modifiers.contains(alt_gr) || !modifiers.intersects(alt_gr) => {
             Some(c.into())
         }
@@ -57,14 +58,13 @@ fn encode_key(
     }
 }
 
-fn encode_mouse(
-    MouseEvent {
+fn encode_mouse(mouse: MouseEvent) -> Option<String> {
+    let MouseEvent {
         kind,
         column,
         row,
         modifiers,
-    }: MouseEvent,
-) -> Option<String> {
+    } = mouse;
     let button = |button| match button {
         MouseButton::Left => 0,
         MouseButton::Middle => 1,
@@ -78,10 +78,10 @@ fn encode_mouse(
         MouseEventKind::ScrollDown => (65, 'M'),
         MouseEventKind::ScrollLeft => (66, 'M'),
         MouseEventKind::ScrollRight => (67, 'M'),
-        // Bare motion would wake an idle program.
+        // Motion without a pressed button would wake an idle program.
         MouseEventKind::Moved => return None,
     };
-    let code = code + bits(modifiers, [4, 8, 16]);
+    let code = code + (modifier_bits(modifiers) << 2);
     Some(format!(
         "\x1b[<{code};{};{}{end}",
         u32::from(column) + 1,
@@ -89,16 +89,17 @@ fn encode_mouse(
     ))
 }
 
-/// The sum of the bits for Shift, Alt and Control, if they are held.
-fn bits(modifiers: KeyModifiers, bits: [u8; 3]) -> u8 {
-    let all = [
-        KeyModifiers::SHIFT,
-        KeyModifiers::ALT,
-        KeyModifiers::CONTROL,
-    ];
-    all.into_iter()
-        .zip(bits)
-        .filter(|(modifier, _)| modifiers.contains(*modifier))
-        .map(|(_, bit)| bit)
-        .sum()
+/// Returns xterm's bit set for the modifiers: 1 for Shift, 2 for Alt and 4 for Control.
+fn modifier_bits(modifiers: KeyModifiers) -> u8 {
+    let mut bits = 0;
+    for (modifier, bit) in [
+        (KeyModifiers::SHIFT, 1),
+        (KeyModifiers::ALT, 2),
+        (KeyModifiers::CONTROL, 4),
+    ] {
+        if modifiers.contains(modifier) {
+            bits |= bit;
+        }
+    }
+    bits
 }

@@ -1,15 +1,18 @@
-//! Asks the terminal whether its background is light or dark, unless the user chose a theme. The question follows the first
-//! picture, and nothing waits for the answer ([`InputStream::ask_background`]). The answer changes the theme until the user
-//! presses the first key. Without an answer the theme stays dark.
+//! Asks the terminal whether its background is light or dark, unless the user has chosen a theme.
+//!
+//! The query is sent after the first frame, by [`InputStream::ask_background`], and nothing waits
+//! for it. An answer changes the theme if it arrives before the first key press. Without an answer,
+//! the theme stays dark.
 
 use crate::terminal::{
     input::{InputEvent, InputStream},
     theme::Theme,
 };
 
+/// The state of the query for the terminal's background colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BackgroundQuery {
-    /// Answered, or an answer no longer counts.
+    /// The theme is settled, so any answer is ignored.
     Known,
     Unasked,
     /// The answer may still come.
@@ -17,7 +20,8 @@ pub enum BackgroundQuery {
 }
 
 impl BackgroundQuery {
-    /// Consoles print the question, so they are not asked.
+    /// Returns the initial state. Simple consoles are not asked, because they would print the
+    /// query.
     pub fn of_terminal(variable: impl Fn(&str) -> Option<String>) -> Self {
         let terminal = variable("TERM").unwrap_or_default();
         let bare =
@@ -25,7 +29,7 @@ impl BackgroundQuery {
         if bare { Self::Known } else { Self::Unasked }
     }
 
-    /// Asks once. Call it after a picture.
+    /// Sends the query unless that has been done. Call it after drawing a frame.
     pub(crate) fn ask(&mut self, input: &mut InputStream) {
         if *self == Self::Unasked {
             *self = Self::Asked;
@@ -33,7 +37,8 @@ impl BackgroundQuery {
         }
     }
 
-    /// The theme after an input event. The terminal's answer counts unless the user has pressed a key before.
+    /// Returns the theme to use after an input event. The terminal's answer applies only if the
+    /// user has not pressed a key yet.
     pub(crate) fn theme_after(&mut self, event: &InputEvent, theme: Theme) -> Theme {
         match event {
             InputEvent::Background(kind) if *self == Self::Asked => {

@@ -1,5 +1,5 @@
-//! Recordings of the screen as asciicast, version 2 or 3: a header, then a line for each picture. Each line is written at
-//! once, so a recording that ends with a crash plays up to there.
+//! Records the screen as asciicast, version 2 or 3, which has a header and then a line for each
+//! frame. Each line is complete in itself, so a recording that a crash cuts short still plays.
 //!
 //! ```text
 //! {"version":2,"width":80,"height":24,…}      version 3: {"version":3,"term":{"cols":80,"rows":24},…}
@@ -35,7 +35,7 @@ impl AsciicastVersion {
     }
 }
 
-/// Returns the lines of one recording.
+/// Formats the lines of one recording.
 #[derive(Debug, Clone)]
 pub struct AsciicastWriter {
     version: AsciicastVersion,
@@ -50,7 +50,8 @@ impl AsciicastWriter {
         }
     }
 
-    /// The first line. The recorded terminal has one row more than the picture, for the cursor at the end.
+    /// Returns the first line. The recorded terminal is one row taller than the screen, which
+    /// leaves room for the cursor at the end.
     pub fn header(&self, size: Size, title: &str) -> String {
         let width = size.width;
         let height = size.height.saturating_add(1);
@@ -66,7 +67,7 @@ impl AsciicastWriter {
         format!("{header}\n")
     }
 
-    /// The last line. It shows the cursor below the picture, where a shell would go on.
+    /// Returns the last line. It shows the cursor below the screen, where a shell would continue.
     pub fn end(&mut self, at: Duration, size: Size) -> String {
         self.output(
             at,
@@ -74,11 +75,12 @@ impl AsciicastWriter {
         )
     }
 
-    /// Bytes written to the terminal, `at` after the start.
+    /// Returns the line for bytes that were written to the terminal at the time `at`.
     pub fn output(&mut self, at: Duration, bytes: &[u8]) -> String {
         self.line(at, "o", &String::from_utf8_lossy(bytes))
     }
 
+    /// Returns the line for a change of the terminal's size.
     pub fn resized(&mut self, at: Duration, size: Size) -> String {
         self.line(
             at,
@@ -87,7 +89,8 @@ impl AsciicastWriter {
         )
     }
 
-    /// A position to which a player can jump. It lies a millisecond after the output, so that rounding cannot put it before.
+    /// Returns the line for a marker, to which a player can jump. It is at least a millisecond
+    /// after the previous output, so that rounding cannot put it before that.
     pub fn marker(&mut self, at: Duration, label: &str) -> String {
         self.line(at.max(self.last + Duration::from_millis(1)), "m", label)
     }
@@ -127,10 +130,9 @@ mod tests {
     #[test]
     fn version_two_counts_from_the_start() {
         let lines = lines(AsciicastVersion::Two);
-        assert_eq!(
-            (&lines[0]["version"], &lines[0]["width"], &lines[0]["title"]),
-            (&2.into(), &80.into(), &"a \"title\"".into())
-        );
+        assert_eq!(lines[0]["version"], 2);
+        assert_eq!(lines[0]["width"], 80);
+        assert_eq!(lines[0]["title"], "a \"title\"");
         assert_eq!(lines[1], serde_json::json!([1.5, "o", "\u{1b}[2Jhello ▲"]));
         assert_eq!(lines[2], serde_json::json!([2.0, "m", "What now?"]));
         assert_eq!(
@@ -143,10 +145,8 @@ mod tests {
     #[test]
     fn version_three_counts_from_the_line_before() {
         let lines = lines(AsciicastVersion::Three);
-        assert_eq!(
-            (&lines[0]["version"], &lines[0]["term"]["cols"]),
-            (&3.into(), &80.into())
-        );
+        assert_eq!(lines[0]["version"], 3);
+        assert_eq!(lines[0]["term"]["cols"], 80);
         let times: Vec<f64> = lines[1..]
             .iter()
             .map(|line| line[0].as_f64().expect("a number"))
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_marker_comes_after_the_picture_that_it_speaks_of() {
+    fn a_marker_comes_after_its_frame() {
         let mut cast = AsciicastWriter::new(AsciicastVersion::Two);
         let picture = cast.output(Duration::from_secs(1), b"a question");
         let marker = cast.marker(Duration::from_secs(1), "a question");

@@ -1,25 +1,27 @@
-//! Text for the user's clipboard, over ssh too: the escape sequence OSC 52 asks the terminal to take it. The terminal does
-//! not answer. Many ask their user first, some refuse.
+//! Copies text to the user's clipboard with the escape sequence OSC 52, which also works over ssh.
+//! The terminal does not confirm it. Many terminals ask their user first, and some refuse.
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 
 /// Terminals cut or drop longer texts.
 const MAX_BYTES: usize = 65_536;
 
-/// The bytes to write to the terminal.
-///
-/// # Errors
-///
-/// A sentence, where the text is empty or too long.
-pub(crate) fn copy_sequence(text: &str) -> Result<Vec<u8>, String> {
+/// The reason why a text is not copied.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum CopyError {
+    #[error("there is nothing to copy")]
+    Empty,
+    #[error("too long for a clipboard: {bytes} bytes, at most {MAX_BYTES}")]
+    TooLong { bytes: usize },
+}
+
+/// Returns the bytes that make the terminal copy `text`.
+pub(crate) fn copy_sequence(text: &str) -> Result<Vec<u8>, CopyError> {
     if text.is_empty() {
-        return Err("there is nothing to copy".into());
+        return Err(CopyError::Empty);
     }
     if text.len() > MAX_BYTES {
-        return Err(format!(
-            "too long for a clipboard: {} bytes, at most {MAX_BYTES}",
-            text.len()
-        ));
+        return Err(CopyError::TooLong { bytes: text.len() });
     }
     Ok([b"\x1b]52;c;", STANDARD.encode(text).as_bytes(), b"\x07"].concat())
 }
@@ -37,7 +39,7 @@ mod tests {
         assert!(copy_sequence("").is_err());
         assert!(copy_sequence(&"x".repeat(MAX_BYTES)).is_ok());
         assert!(copy_sequence(&"x".repeat(MAX_BYTES + 1)).is_err());
-        // Nothing of a text reaches the terminal as it is.
+        // Escape sequences in the text must not reach the terminal.
         assert!(
             !copy_sequence("\x1b[2J")
                 .expect("short")

@@ -127,8 +127,8 @@ impl EventLoop {
         *theme = self.backdrop.theme_after(&event, *theme);
         match event {
             InputEvent::Key(key) if is_control(key, 'z') => {
-                if let Err(why) = guard::suspend() {
-                    application.on_suspend_refused(why);
+                if let Err(error) = guard::suspend() {
+                    application.on_suspend_refused(error.to_string());
                 }
             }
             InputEvent::Key(key) if is_control(key, 'l') => self.screen.repaint(),

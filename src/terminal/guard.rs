@@ -1,9 +1,9 @@
-//! Takes the terminal and gives it back in every case: quit, error, panic in any thread, deadly signal, suspension, lost
-//! terminal.
+//! Takes over the terminal, and restores it in every case: on quitting, an error, a panic in any
+//! thread, a fatal signal or a suspension.
 //!
-//! All bytes for the terminal pass one lock, which also knows whether the terminal is ours. So no frame can land on a
-//! screen that the shell has again. Nothing here may panic or wait for long: the exit must work even when the terminal
-//! takes no more bytes.
+//! All output passes one lock, which also records whether the program owns the terminal. So no
+//! frame can be drawn after the shell has the terminal again. Nothing here may panic or block for
+//! long, because exiting must work even if the terminal accepts no more output.
 
 mod ownership;
 
@@ -15,7 +15,7 @@ pub use crate::system::{MouseCapture, TerminationSignal};
 use crate::system::{SignalEvent, plain_output_reason, watch_signals};
 
 pub(crate) use ownership::write;
-pub use ownership::{EnterError, TerminalGone, restore, set_mouse, suspend};
+pub use ownership::{EnterError, SuspendError, TerminalGone, restore, set_mouse, suspend};
 
 /// Holds the terminal. Dropping it gives the terminal back.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ impl TerminalGuard {
         Ok(guard)
     }
 
-    /// The signals, for the one event loop. The second caller gets `None`.
+    /// Hands the receiver of signals to the event loop. Later calls return `None`.
     pub(crate) fn take_signals(&mut self) -> Option<UnboundedReceiver<SignalEvent>> {
         self.signals.take()
     }

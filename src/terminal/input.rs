@@ -1,14 +1,14 @@
-//! One stream of [`InputEvent`]s: keys, mouse, pastes and answers from the terminal; resizes, termination and resumption from
-//! signals. It does not wake up while nothing happens.
+//! One stream of [`InputEvent`]s. Keys, mouse events, pastes and answers to queries come from the
+//! terminal. Resizes, termination and resumption come from signals. The stream needs no polling.
 //!
 //! ```text
 //! terminal ──▶ a thread that only reads ──▶ parser ──┐
 //! signals  ──▶ guard's signal thread ────────────────┴─▶ InputStream::next
 //! ```
 //!
-//! Bytes come from standard input if that is a terminal, else from the controlling terminal. crossterm does not parse them,
-//! because it waits for the end of every sequence that has begun. After Alt-[ and `<` it takes every key for a part of a
-//! mouse report, and after a paste without an end for pasted text.
+//! Bytes come from standard input if that is a terminal, and otherwise from the controlling
+//! terminal. We do not use crossterm's parser, because it waits for the end of every sequence that
+//! has begun. After Alt-[ and `<`, for example, it takes every key for part of a mouse report.
 
 mod parser;
 mod read;

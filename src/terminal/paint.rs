@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use laggard_lab::text::join;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
-/// A count as a number of cells. No screen is wider than `u16::MAX`.
+/// Converts a count to a number of cells. No screen is wider than `u16::MAX`.
 pub(crate) fn cells(count: usize) -> u16 {
     u16::try_from(count).unwrap_or(u16::MAX)
 }

@@ -1,5 +1,5 @@
-//! Writes pictures to the terminal, each as its difference to the last one. A picture is one write inside synchronized
-//! output. A picture without changes writes nothing.
+//! Writes frames to the terminal, each as its difference from the previous one. A frame is a single
+//! write inside synchronized output, and a frame without changes writes nothing.
 //!
 //! This replaces ratatui's `Terminal`, which hides and shows the cursor around every frame. Its `clear` and `resize` may also
 //! ask the terminal for the cursor's position, and our input thread would swallow the answer.
@@ -20,7 +20,7 @@ const SHOW_CURSOR: &[u8] = b"\x1b[?25h";
 /// Resets the attributes and erases all cells.
 const CLEAR: &[u8] = b"\x1b[0m\x1b[2J";
 
-/// The picture on the terminal and the one being drawn.
+/// The frame that the terminal shows, and the one being drawn.
 #[derive(Debug)]
 pub struct Screen {
     shown: Buffer,
@@ -32,7 +32,7 @@ pub struct Screen {
 }
 
 impl Screen {
-    /// A blank screen. Its first picture repaints everything.
+    /// Creates a blank screen. Its first frame repaints everything.
     pub fn new(size: Size) -> Self {
         let area = Rect::from((Position::ORIGIN, size));
         let shown = Buffer::empty(area);
@@ -50,7 +50,8 @@ impl Screen {
         self.next.area
     }
 
-    /// Returns true if the size is new. Then the next picture repaints everything.
+    /// Sets the size. Returns true if it has changed, in which case the next frame repaints
+    /// everything.
     pub fn resize(&mut self, size: Size) -> bool {
         let area = Rect::from((Position::ORIGIN, size));
         let differs = area != self.next.area;
@@ -62,13 +63,13 @@ impl Screen {
         differs
     }
 
-    /// Makes the next picture repaint everything.
+    /// Makes the next frame repaint everything.
     pub fn repaint(&mut self) {
         self.is_intact = false;
     }
 
-    /// Draws one picture into an empty buffer and returns the bytes that turn the last one into it: none for no change.
-    /// `paint` returns the position of the text cursor, if there is one.
+    /// Draws a frame into an empty buffer, and returns the bytes that turn the previous frame into
+    /// it. `paint` returns the position of the text cursor, if there is one.
     pub fn draw(&mut self, paint: impl FnOnce(&mut Buffer) -> Option<Position>) -> &[u8] {
         self.next.reset();
         let area = self.next.area;
@@ -81,19 +82,20 @@ impl Screen {
         &self.bytes
     }
 
-    /// As [`Self::draw`], and writes the bytes to the terminal that the [`TerminalGuard`](guard::TerminalGuard) holds.
+    /// Like [`Self::draw`], and also writes the bytes to the terminal that the
+    /// [`TerminalGuard`](guard::TerminalGuard) holds.
     pub fn show(
         &mut self,
         paint: impl FnOnce(&mut Buffer) -> Option<Position>,
     ) -> Result<&[u8], TerminalGone> {
         let bytes = self.draw(paint);
-        if bytes.is_empty() {
-            Ok(bytes)
-        } else {
-            guard::write(bytes).map(|()| bytes)
+        if !bytes.is_empty() {
+            guard::write(bytes)?;
         }
+        Ok(bytes)
     }
 
+    /// Fills `self.bytes` with the sequences that turn `shown` into `next`.
     fn compose(&mut self, cursor: Option<Position>) {
         let out = &mut self.bytes;
         if !self.is_intact {
@@ -103,6 +105,7 @@ impl Screen {
         if changes.peek().is_none() && self.is_intact && cursor == self.cursor {
             return;
         }
+
         out.extend(BEGIN_SYNCHRONIZED_OUTPUT);
         if !self.is_intact {
             out.extend([HIDE_CURSOR, CLEAR].concat());
@@ -112,15 +115,11 @@ impl Screen {
         if changes.peek().is_some() {
             ansi::write(out, changes);
         }
+
         match cursor {
             Some(at) => {
-                out.extend(
-                    [
-                        format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes(),
-                        SHOW_CURSOR,
-                    ]
-                    .concat(),
-                );
+                out.extend(format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes());
+                out.extend(SHOW_CURSOR);
             }
             None if self.cursor.is_some() => out.extend(HIDE_CURSOR),
             None => {}
@@ -136,7 +135,7 @@ mod tests {
 
     use super::*;
 
-    /// A screen, and all bytes that it has made.
+    /// A screen, and all bytes that it has produced.
     struct RecordedScreen {
         screen: Screen,
         sent: Vec<u8>,
@@ -172,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unchanged_picture_writes_nothing() {
+    fn an_unchanged_frame_writes_nothing() {
         let mut screen = RecordedScreen::new(20, 3);
         assert!(screen.draw(write("blue")) > 0);
         let sent = screen.sent.len();
@@ -224,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_resize_the_terminal_shows_the_whole_picture() {
+    fn after_a_resize_the_terminal_shows_the_whole_frame() {
         let mut screen = RecordedScreen::new(20, 3);
         screen.draw(write("blue"));
         assert!(screen.screen.resize(Size::new(10, 2)));
@@ -289,7 +288,7 @@ mod tests {
         for round in 0..60 {
             screen.draw(|buffer| {
                 for _ in 0..40 {
-                    // A terminal is bold or dim.
+                    // The first two bits are bold and dim, which a terminal cannot combine.
                     let others = [4, 8, 64].map(|bit| stream.index(2) * bit);
                     let bits = stream.index(3) + others.iter().sum::<usize>();
                     let style = Style::reset()

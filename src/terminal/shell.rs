@@ -1,6 +1,7 @@
-//! Words for a command line that a person pastes into a shell.
+//! Quotes arguments for command lines that the user pastes into a shell.
 
-/// Quotes a file name where a shell, or an option parser, would not take it for one name.
+/// Quotes a file name if a shell would split or expand it, or a program would take it for an
+/// option.
 pub fn shell_quote(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./+:@%,=".contains(c);
     if !word.is_empty() && !word.starts_with('-') && word.chars().all(is_plain) {
@@ -10,7 +11,7 @@ pub fn shell_quote(word: &str) -> String {
     format!("'{prefix}{}'", word.replace('\'', r"'\''"))
 }
 
-/// Changes of a preset, each `PATH=VALUE`, as options: `--set levels=all --set 'a=b c'`.
+/// Formats changes of the form `PATH=VALUE` as options, such as `--set levels=all --set 'a=b c'`.
 pub fn set_options(changes: &[String]) -> String {
     changes
         .iter()

@@ -1,8 +1,7 @@
-//! A picture of the screen as SVG: cells on a grid, in the theme's colours, readable without a terminal. The same
-//! buffer gives the same bytes.
+//! Converts frames to SVG, in the theme's colours. The same frame always gives the same bytes.
 //!
-//! The picture does not depend on a viewer's fonts: each word has the position and the width of its cells, and lines and
-//! shapes are paths. Blanks are left out.
+//! The layout does not depend on the viewer's fonts, because each word has the position and the
+//! width of its cells, and lines and shapes are paths. Blanks are left out.
 
 mod animated_svg;
 mod elements;

@@ -85,7 +85,7 @@ impl Application for App {
         self.size = screen.area().as_size();
         self.is_outdated = false;
         if let Err(why) = self.bookmark.save_if_changed(&self.ui, &self.shown) {
-            self.ui.status.warn(why);
+            self.ui.status.warn(why.to_string());
         }
         let ui = &mut self.ui;
         let snapshot = &self.shown;
@@ -253,14 +253,15 @@ impl App {
                 self.report(result);
             }
             Effect::Copy { what, text } => {
-                guard::write(&clipboard::copy_sequence(&text)?)
-                    .map_err(|error| error.to_string())?;
+                let sequence =
+                    clipboard::copy_sequence(&text).map_err(|error| error.to_string())?;
+                guard::write(&sequence).map_err(|error| error.to_string())?;
                 self.ui
                     .status
                     .show(format!("copied {what}, if the {CLIPBOARD_OWNER} allows it"));
             }
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
-            Effect::Suspend => guard::suspend()?,
+            Effect::Suspend => guard::suspend().map_err(|error| error.to_string())?,
             Effect::Repaint => screen.repaint(),
             // `Ui::on_action` and `on_input` have already handled these.
             Effect::Action(_) | Effect::Quit => {}

@@ -173,10 +173,7 @@ fn still_svg(export: &PictureExport) -> String {
 /// replicas disagreed.
 fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     let options = export.options;
-    let mut moving = AnimatedSvg::new(
-        options.theme.kind,
-        (options.size.width, options.size.height),
-    );
+    let mut moving = AnimatedSvg::new(options.theme.kind, options.size);
     let length = export.animation(frame_interval).play(|frame| {
         moving.add(frame.at, &frame.buffer);
         if !frame.converged {

@@ -1,11 +1,11 @@
-//! Other processes.
+//! Finds out about other processes.
 
 use rustix::{
     io::Errno,
     process::{Pid, test_kill_process},
 };
 
-/// True if no process has this number.
+/// Returns true if no process has this id.
 pub(crate) fn has_exited(process: u32) -> bool {
     i32::try_from(process)
         .ok()

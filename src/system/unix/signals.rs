@@ -1,8 +1,8 @@
 //! The signal watcher: one thread that sleeps until a signal comes or the terminal goes away.
 //!
-//! It has a thread of its own so that the program still ends when the event loop is busy, blocked on a slow
-//! terminal, or spinning. It asks the loop to finish first, and ends the process itself after a second
-//! without an answer.
+//! It has its own thread so that the program still ends when the event loop is busy or blocked on a
+//! slow terminal. It first asks the loop to finish, and ends the process itself if that takes more
+//! than a second.
 
 use std::{
     ffi::c_int,
@@ -30,14 +30,14 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use crate::system::notice::{SignalEvent, TerminalHooks, TerminationSignal};
 
-/// The event loop's time to finish before the watcher ends the program.
+/// The time that the event loop has to finish before the watcher ends the program.
 const GRACE: Timespec = Timespec {
     tv_sec: 1,
     tv_nsec: 0,
 };
 
-/// Signals that end the program. In raw mode Ctrl-C and Ctrl-\ are keys, so these signals come from outside.
-/// An `abort` of the program itself does not wait for the watcher.
+/// The signals that end the program. They come from other processes, because Ctrl-C and Ctrl-\ are
+/// ordinary keys in raw mode. If the program itself aborts, it does not wait for the watcher.
 const TERMINATION_SIGNALS: [c_int; 7] =
     [SIGHUP, SIGINT, SIGQUIT, SIGABRT, SIGUSR1, SIGUSR2, SIGTERM];
 
@@ -63,14 +63,15 @@ enum TerminalStatus {
     Unwatched,
 }
 
-/// From now on a write beyond the size limit fails, also without a watcher. By default its signal ends the program.
+/// Makes a write beyond the file size limit fail with an error. By default, SIGXFSZ would end the
+/// program.
 pub(crate) fn survive_file_size_limit() {
     static HANDLER: Once = Once::new();
     HANDLER.call_once(|| drop(signal_hook::flag::register(SIGXFSZ, Arc::default())));
 }
 
-/// From now on SIGINT and SIGTERM end the program at once, with 130 and 143. By default process 1 of a container ignores
-/// both.
+/// Makes SIGINT and SIGTERM end the program at once, with status 130 and 143. Without a handler,
+/// the first process of a container would ignore both.
 pub(crate) fn exit_on_termination() {
     for signal in [SIGINT, SIGTERM] {
         drop(signal_hook::flag::register_conditional_shutdown(
@@ -81,7 +82,7 @@ pub(crate) fn exit_on_termination() {
     }
 }
 
-/// Registers the handlers. Once this function returns, no signal meets its default action.
+/// Starts the watcher. Once this function returns, none of its signals has the default action.
 pub(crate) fn watch_signals(hooks: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {
     let (read, write) = UnixStream::pair()?;
     let signals = SignalDelivery::with_pipe(
@@ -121,7 +122,8 @@ fn run_watcher(mut signals: Signals, notices: &UnboundedSender<SignalEvent>, hoo
     }
 }
 
-/// Ends the program: the event loop does it if it answers in time, else (or at a second signal) the watcher.
+/// Ends the program. The event loop gets the first chance. The watcher exits by itself after
+/// [`GRACE`], or at a second termination signal.
 fn end(
     how: TerminationSignal,
     signals: &mut Signals,
@@ -129,21 +131,23 @@ fn end(
     hooks: TerminalHooks,
 ) -> ! {
     if notices.send(SignalEvent::Terminate(how)).is_ok() {
-        let is_other = |woken: WakeReason| {
-            !woken.signals.is_empty()
-                && !woken
-                    .signals
-                    .iter()
-                    .any(|it| TERMINATION_SIGNALS.contains(it))
-        };
-        while wait(signals, TerminalStatus::Unwatched, Some(&GRACE)).is_ok_and(is_other) {}
+        while let Ok(woken) = wait(signals, TerminalStatus::Unwatched, Some(&GRACE)) {
+            let is_timeout = woken.signals.is_empty();
+            let is_repeated = woken
+                .signals
+                .iter()
+                .any(|signal| TERMINATION_SIGNALS.contains(signal));
+            if is_timeout || is_repeated {
+                break;
+            }
+        }
     }
     (hooks.restore)();
     process::exit(i32::from(how.exit_status()))
 }
 
-/// Stops this process. SIGTSTP would come back to the watcher, so it sends SIGSTOP. The terminal returns with
-/// SIGCONT.
+/// Releases the terminal and stops this process until SIGCONT. It sends SIGSTOP, because the
+/// watcher would catch SIGTSTP again.
 fn stop(hooks: TerminalHooks) {
     if can_suspend() {
         (hooks.release)();
@@ -156,13 +160,13 @@ pub(crate) fn suspend() -> io::Result<()> {
     Ok(kill_current_process_group(Raised::TSTP)?)
 }
 
-/// True under a shell with job control: it gives each job a group of its own, apart from the session
-/// leader's.
+/// Returns true under a shell with job control. Such a shell puts each job in a process group other
+/// than the session leader's.
 pub(crate) fn can_suspend() -> bool {
     getsid(None).is_ok_and(|session| session != getpgrp())
 }
 
-/// Sleeps until a signal or a hang-up, or for `limit`; then it reports no signals.
+/// Sleeps until a signal arrives, the terminal hangs up, or `limit` has passed.
 fn wait(
     signals: &mut Signals,
     terminal: TerminalStatus,
@@ -170,7 +174,7 @@ fn wait(
 ) -> io::Result<WakeReason> {
     let mut sources = vec![PollFd::new(signals.get_read(), PollFlags::IN)];
     if terminal != TerminalStatus::Unwatched {
-        // The empty set: poll always reports a hang-up.
+        // No events are requested, because `poll` always reports a hang-up.
         sources.push(PollFd::from_borrowed_fd(stdout(), PollFlags::empty()));
     }
     match poll(&mut sources, limit) {

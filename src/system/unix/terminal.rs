@@ -1,4 +1,4 @@
-//! Bytes from the keyboard and to the screen.
+//! Reads from and writes to the terminal on Unix.
 
 use std::{env, fs::File, io, os::fd::OwnedFd};
 
@@ -24,7 +24,8 @@ impl TerminalReader {
         Ok(Self(keyboard))
     }
 
-    /// Waits for input and returns at most `max_len` bytes; `None` once the terminal is gone.
+    /// Waits for input and returns at most `max_len` bytes. Returns `None` once the terminal is
+    /// gone.
     pub(crate) fn read(&self, max_len: usize) -> Option<Vec<u8>> {
         let mut chunk = vec![0; max_len];
         loop {
@@ -43,22 +44,17 @@ impl TerminalReader {
     }
 }
 
-/// Why the screen cannot be drawn on this terminal; `None` if it can. A terminal that names itself by another
-/// variable than `TERM` can draw.
+/// Returns the reason why the screen cannot be drawn on this terminal, or `None` if it can.
 pub(crate) fn plain_output_reason() -> Option<String> {
-    let named = |name: &str| env::var(name).ok().filter(|value| !value.is_empty());
-    match named("TERM") {
-        Some(bare) if ["dumb", "unknown"].contains(&&*bare) => Some(format!(
-            "this terminal cannot move its cursor (TERM={bare})"
+    let variable = |name: &str| env::var(name).unwrap_or_default();
+    // Some terminals identify themselves only by these variables.
+    let has_other_name = !variable("COLORTERM").is_empty() || !variable("TERM_PROGRAM").is_empty();
+    match variable("TERM").as_str() {
+        name @ ("dumb" | "unknown") => Some(format!(
+            "this terminal cannot move its cursor (TERM={name})"
         )),
-        Some(_) => None,
-        None if ["COLORTERM", "TERM_PROGRAM"]
-            .into_iter()
-            .any(|name| named(name).is_some()) =>
-        {
-            None
-        }
-        None => Some("TERM does not say which terminal this is".into()),
+        "" if !has_other_name => Some("TERM does not say which terminal this is".into()),
+        _ => None,
     }
 }
 
@@ -66,7 +62,7 @@ pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
     write_to_terminal(mouse.escape_sequence())
 }
 
-/// True if the terminal takes bytes within 200 ms.
+/// Returns true if the terminal is ready for output within 200 ms.
 pub(crate) fn is_writable() -> bool {
     let limit = Timespec {
         tv_sec: 0,
@@ -76,7 +72,7 @@ pub(crate) fn is_writable() -> bool {
     poll(&mut terminal, Some(&limit)).is_ok_and(|ready| ready > 0)
 }
 
-/// Makes one `write` call, and more only if the kernel takes fewer bytes.
+/// Writes all bytes, in a single system call unless the kernel accepts only some of them.
 pub(crate) fn write_to_terminal(mut bytes: &[u8]) -> io::Result<()> {
     while !bytes.is_empty() {
         match rustix::io::write(stdout(), bytes) {

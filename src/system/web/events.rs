@@ -1,4 +1,5 @@
-//! Keys and clicks in the shape of crossterm's types, as far as the program uses them. crossterm 0.29 does not compile for WASI.
+//! Types for keys and clicks that mirror crossterm's, as far as the program uses them. They are
+//! needed because crossterm 0.29 does not compile for WASI.
 
 use std::ops::BitOr;
 
@@ -91,6 +92,10 @@ impl KeyModifiers {
         self.0 & other.0 == other.0
     }
 
+    pub fn union(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
     pub fn remove(&mut self, other: Self) {
         self.0 &= !other.0;
     }
@@ -100,6 +105,6 @@ impl BitOr for KeyModifiers {
     type Output = Self;
 
     fn bitor(self, other: Self) -> Self {
-        Self(self.0 | other.0)
+        self.union(other)
     }
 }

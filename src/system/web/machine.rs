@@ -1,4 +1,4 @@
-//! A page is the only process of its machine.
+//! Processes, files and the clipboard in the web page, where this program is the only process.
 
 use std::{fs::File, io};
 
@@ -11,7 +11,7 @@ pub(crate) fn sync_file(_: &File) -> io::Result<()> {
     Ok(())
 }
 
-/// The standard library's function panics under WASI.
+/// Returns a fixed id, because `std::process::id` panics under WASI.
 pub(crate) fn process_id() -> u32 {
     1
 }

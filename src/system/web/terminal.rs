@@ -1,4 +1,4 @@
-//! Bytes from the keyboard and to the screen. The page connects both to standard input and output.
+//! Reads from and writes to the page's terminal, which is connected to standard input and output.
 
 #![expect(
     clippy::unnecessary_wraps,
@@ -20,7 +20,7 @@ impl TerminalReader {
         Ok(Self)
     }
 
-    /// Returns at most `max_len` bytes without waiting; `None` if nothing has been typed.
+    /// Returns at most `max_len` bytes without waiting, or `None` if nothing has been typed.
     #[expect(clippy::unused_self, reason = "it is a file on other systems")]
     pub(crate) fn read(&self, max_len: usize) -> Option<Vec<u8>> {
         let mut chunk = vec![0; max_len];
@@ -42,7 +42,7 @@ pub(crate) fn disable_raw_mode() -> io::Result<()> {
     Ok(())
 }
 
-/// Columns and rows at the start.
+/// Returns the columns and rows that the terminal had at the start.
 pub(crate) fn terminal_size() -> io::Result<(u16, u16)> {
     let number = |name| env::var(name).ok()?.parse().ok();
     number("COLUMNS")

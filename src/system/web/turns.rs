@@ -1,5 +1,5 @@
-//! Nothing may wait in a page. So the event loop runs in turns: the page calls [`run_turn`] after each key and for each frame,
-//! and the turn ends as soon as all tasks wait.
+//! Runs the event loop in turns, because a web page must not block. The page calls [`run_turn`]
+//! after each key and for each frame, and the turn ends as soon as all tasks are waiting.
 
 use std::{
     cell::{Cell, RefCell},
@@ -13,7 +13,7 @@ use std::{
 
 use tokio::{runtime::Runtime, sync::mpsc::Sender};
 
-/// After this time a turn ends although work is left, so that the page can draw and take keys.
+/// A turn ends after this time even if work is left, so that the page can draw and handle keys.
 const MAX_TURN: Duration = Duration::from_millis(12);
 
 struct RunningScreen {
@@ -21,7 +21,8 @@ struct RunningScreen {
     screen: Pin<Box<dyn Future<Output = u8>>>,
 }
 
-/// Takes the input that has arrived since the last turn. `Break` ends the program.
+/// A function that handles the input that has arrived since the last turn. `Break` ends the
+/// program.
 type InputHandler = Box<dyn FnMut() -> ControlFlow<()>>;
 
 thread_local! {
@@ -50,7 +51,8 @@ pub(crate) fn forward_input(
     Ok(())
 }
 
-/// Passes each line of standard input to `on_line` in later turns, until that breaks. The page sends only whole lines.
+/// Passes each line of standard input to `on_line` in later turns, until it returns `Break`. The
+/// page sends only whole lines.
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on other systems")]
 pub(crate) fn for_each_line(
     mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
@@ -70,7 +72,9 @@ pub(crate) fn for_each_line(
 pub(crate) fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
     let on_idle = || {
         IS_IDLE.set(true);
-        TURN_WAKER.take().into_iter().for_each(Waker::wake);
+        if let Some(waker) = TURN_WAKER.take() {
+            waker.wake();
+        }
     };
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
@@ -86,7 +90,7 @@ pub(crate) fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Resu
 /// Does all work that is due. Returns the exit status once the program has ended.
 #[expect(
     clippy::disallowed_methods,
-    reason = "how long the page waits; it never reaches the simulation"
+    reason = "the length of a turn does not affect the simulation"
 )]
 pub fn run_turn() -> Option<u8> {
     let takes_input = ON_INPUT
@@ -96,11 +100,12 @@ pub fn run_turn() -> Option<u8> {
         mut screen,
     }) = SCREEN.take()
     else {
-        return (!takes_input).then_some(0);
+        return if takes_input { None } else { Some(0) };
     };
+
     let deadline = Instant::now() + MAX_TURN;
     let status = runtime.block_on(async {
-        // The runtime fires the timers that are due.
+        // Yielding lets the runtime fire the timers that are due.
         tokio::task::yield_now().await;
         IS_IDLE.set(false);
         poll_fn(|context| match screen.as_mut().poll(context) {

@@ -1,9 +1,9 @@
-//! Other processes.
+//! Finds out about other processes.
 
 use std::process::Command;
 
-/// True if no process has this number. The program `tasklist` knows; if it fails, the process counts as
-/// running.
+/// Returns true if `tasklist` finds no process with this id. If `tasklist` fails, the process
+/// counts as running.
 pub(crate) fn has_exited(process: u32) -> bool {
     let filter = format!("PID eq {process}");
     let output = Command::new("tasklist")

@@ -1,4 +1,4 @@
-//! Bytes from the keyboard and to the screen.
+//! Reads from the Windows console and configures it.
 
 use std::io::{self, stdout};
 
@@ -15,14 +15,14 @@ use crate::system::{notice::MouseCapture, xterm_events::encode_event};
 pub(crate) struct TerminalReader;
 
 impl TerminalReader {
-    #[expect(clippy::unnecessary_wraps, reason = "elsewhere there may be none")]
+    #[expect(clippy::unnecessary_wraps, reason = "it can fail on Unix")]
     pub(crate) fn open() -> io::Result<Self> {
         Ok(Self)
     }
 
-    /// Waits for the next event and returns it in the bytes that other terminals send; `None` once the
-    /// console is gone.
-    #[expect(clippy::unused_self, reason = "elsewhere it is a file")]
+    /// Waits for the next event and returns the bytes that xterm would send for it. Returns `None`
+    /// once the console is gone.
+    #[expect(clippy::unused_self, reason = "it is a file on Unix")]
     pub(crate) fn read(&self, _: usize) -> Option<Vec<u8>> {
         loop {
             let bytes = encode_event(&crossterm::event::read().ok()?);
@@ -33,7 +33,7 @@ impl TerminalReader {
     }
 }
 
-/// Why the screen cannot be drawn on this console; `None` if it can. Also turns escape sequences on.
+/// Turns escape sequences on. Returns the reason why the screen cannot be drawn if that fails.
 pub(crate) fn plain_output_reason() -> Option<String> {
     (!supports_ansi())
         .then(|| "this console knows no escape sequences (Windows 10 and later do)".into())

@@ -1,4 +1,4 @@
-//! Who owns the terminal, and how it changes hands.
+//! Tracks whether the program or the shell owns the terminal, and hands it over between them.
 
 use std::{
     io, panic, process,
@@ -17,14 +17,14 @@ use crate::system::{
 /// The standard library's exit status after a panic.
 const PANIC_EXIT_CODE: i32 = 101;
 
-/// Alternate screen, hidden cursor, bracketed paste.
+/// Switches to the alternate screen, hides the cursor and turns on bracketed paste.
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[?2004h";
 
-/// Ends synchronized output, paste, focus reports, attributes and the alternate screen, and shows the cursor. Sent in full
-/// every time, because it is harmless to end a mode that is off.
+/// Ends synchronized output, bracketed paste, focus reports, attributes and the alternate screen,
+/// and shows the cursor. It is always sent in full, because ending a mode that is off does no harm.
 const LEAVE: &[u8] = b"\x1b[?2026l\x1b[?2004l\x1b[?1004l\x1b[0m\x1b[?1049l\x1b[?25h";
 
-/// For the thread that watches signals.
+/// The functions that the signal watcher calls.
 pub(super) const TERMINAL_HOOKS: TerminalHooks = TerminalHooks {
     restore,
     release: lend,
@@ -45,6 +45,7 @@ pub(super) enum TerminalOwnership {
     Panicked,
 }
 
+/// The reason why the program cannot take over the terminal.
 #[derive(Debug, Error)]
 pub enum EnterError {
     /// Standard output is not a terminal.
@@ -53,9 +54,20 @@ pub enum EnterError {
     /// The terminal cannot move its cursor, or `TERM` does not name it.
     #[error("{0}, so no screen can be drawn; `laggard --linear [PRESET]` works in plain lines")]
     Unsupported(String),
-    /// The terminal refused.
+    /// Switching the terminal's modes failed.
     #[error("the terminal could not be prepared: {0}; `laggard run PRESET` works without it")]
     Refused(#[from] io::Error),
+}
+
+/// The reason why the program cannot be suspended.
+#[derive(Debug, Error)]
+pub enum SuspendError {
+    /// No shell could continue the program once it is stopped.
+    #[error("no shell to return to: laggard was started without job control")]
+    NoJobControl,
+    /// The stop signal could not be sent.
+    #[error("could not suspend: {0}")]
+    Failed(#[from] io::Error),
 }
 
 /// The terminal went away, or the shell has it again.
@@ -78,19 +90,20 @@ pub fn set_mouse(mouse: MouseCapture) -> Result<(), TerminalGone> {
     Ok(())
 }
 
-/// Stops the whole job, as Ctrl-Z does in other programs, so that a pipeline or `cargo run` around us stops too. Returns at
-/// once: the thread that watches signals restores the terminal and stops the process. After `fg` the input reports
-/// [`Resumed`](crate::terminal::input::InputEvent::Resumed).
-pub fn suspend() -> Result<(), String> {
-    // Our process group is the session leader's: no shell could continue it once it is stopped.
+/// Stops the whole job, as Ctrl-Z does in other programs, so that a surrounding pipeline or
+/// `cargo run` stops too.
+///
+/// Returns at once. The signal watcher then restores the terminal and stops the process. After
+/// `fg`, the input stream reports [`Resumed`](crate::terminal::input::InputEvent::Resumed).
+pub fn suspend() -> Result<(), SuspendError> {
     if !can_suspend() {
-        return Err("no shell to return to: laggard was started without job control".into());
+        return Err(SuspendError::NoJobControl);
     }
-    system::suspend().map_err(|error| format!("could not suspend: {error}"))
+    Ok(system::suspend()?)
 }
 
-/// Sends bytes if the terminal is ours. Drops them while the shell has it for a while, because the resumed program repaints
-/// everything, and while a panic is printed.
+/// Writes bytes to the terminal if the program owns it. They are dropped while a panic is being
+/// printed, and during a suspension, after which everything is repainted anyway.
 pub(crate) fn write(bytes: &[u8]) -> Result<(), TerminalGone> {
     match *lock() {
         TerminalOwnership::Ours(_) => write_to_terminal(bytes).map_err(|_| TerminalGone),
@@ -115,13 +128,14 @@ fn retake() -> bool {
     let (TerminalOwnership::Ours(mouse) | TerminalOwnership::Lent(mouse)) = *ownership else {
         return false;
     };
-    // SIGSTOP gives no chance to leave: crossterm believes that raw mode is on, but the shell has switched it off.
+    // After a SIGSTOP from outside, crossterm still believes that raw mode is on, but the shell has
+    // switched it off.
     let _ = disable_raw_mode();
     acquire(&mut ownership, mouse).is_ok()
 }
 
 pub(super) fn acquire(ownership: &mut TerminalOwnership, mouse: MouseCapture) -> io::Result<()> {
-    // Raw mode first: a process in the background is stopped here, before it writes a byte.
+    // Raw mode comes first, because it stops a background process before that has written anything.
     enable_raw_mode()?;
     *ownership = TerminalOwnership::Ours(mouse);
     write_to_terminal(ENTER)?;
@@ -131,8 +145,11 @@ pub(super) fn acquire(ownership: &mut TerminalOwnership, mouse: MouseCapture) ->
     Ok(())
 }
 
-/// Returns true if the terminal was ours. If the lock does not come free, a writer waits for a terminal that takes no bytes:
-/// then only raw mode ends.
+/// Restores the terminal and changes the ownership to the result of `next`. Returns true if the
+/// program owned the terminal or had lent it.
+///
+/// If the lock stays held, a writer is blocked on a terminal that accepts no output. In that case,
+/// only raw mode is ended.
 fn release(next: impl FnOnce(TerminalOwnership) -> TerminalOwnership) -> bool {
     let Some(mut ownership) = lock_with_timeout() else {
         let _ = disable_raw_mode();
@@ -150,8 +167,8 @@ fn release(next: impl FnOnce(TerminalOwnership) -> TerminalOwnership) -> bool {
     matches!(was, TerminalOwnership::Ours(_) | TerminalOwnership::Lent(_))
 }
 
-/// A panic in any thread or task ends the program while the terminal is ours. A program that goes on half dead in a restored
-/// terminal would be worse.
+/// Installs a panic hook that restores the terminal and ends the program, whichever thread or task
+/// has panicked. Otherwise the rest of the program would keep running without a screen.
 pub(super) fn restore_before_panics_are_printed() {
     let print = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {

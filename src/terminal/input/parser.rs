@@ -1,7 +1,8 @@
 //! Parses the bytes of a terminal into keys, mouse events, pastes, and the answer about its background.
 //!
-//! Many sequences begin alike. The parser holds back an incomplete one until a byte comes that cannot belong to it, or until
-//! a pause. Then the bytes were single keys, or the torn rest of a sequence, which is dropped.
+//! Many sequences begin alike, so the parser holds back an incomplete one until a timeout, or until
+//! a byte arrives that cannot belong to it. It then treats the bytes as single keys, or drops them
+//! if they are clearly a truncated sequence.
 //!
 //! ```text
 //! ESC [ A                     Up
@@ -23,15 +24,15 @@ use super::{
 
 const PASTE: &[u8] = b"\x1b[200~";
 const PASTE_END: &[u8] = b"\x1b[201~";
-/// In bytes; the rest of a longer paste is dropped.
+/// The size limit of a paste, in bytes. The rest of a longer paste is dropped.
 const MAX_PASTE: usize = 1 << 20;
 
-/// The rest of a sequence comes faster than this, the next key of a person does not.
+/// The rest of a sequence arrives within this time, but a person's next key does not.
 pub(super) const SEQUENCE_TIMEOUT: Duration = Duration::from_millis(100);
-/// The rest of a paste or of an answer may take this long over a slow line.
+/// The time that the rest of a paste or of an answer may take over a slow connection.
 const LONG_SEQUENCE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// `Open`: the terminal has not answered our question yet.
+/// Whether the terminal still owes an answer to the query for its background colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum QueryState {
     /// An Esc may be the start of the answer.
@@ -46,7 +47,7 @@ pub(super) struct InputParser {
     /// The paste that is coming in.
     paste: Option<Vec<u8>>,
     pub(super) query: QueryState,
-    /// Oldest first.
+    /// The parsed events, oldest first.
     pub(super) events: VecDeque<InputEvent>,
 }
 
@@ -57,12 +58,13 @@ impl InputParser {
         }
     }
 
-    /// How long the next byte may take before [`Self::on_timeout`]; `None` if no byte is held back.
+    /// Returns how long to wait for the next byte before calling [`Self::on_timeout`], or `None` if
+    /// no byte is held back.
     pub(super) fn timeout(&self) -> Option<Duration> {
         match self.pending[..] {
             _ if self.paste.is_some() => Some(LONG_SEQUENCE_TIMEOUT),
             [] => None,
-            // The bytes of one key come together: an Esc alone is the Esc key.
+            // The bytes of one key arrive together, so an Esc by itself is the Esc key.
             [ESC] | [ESC, ESC] if self.query == QueryState::None => Some(Duration::ZERO),
             [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => {
                 Some(LONG_SEQUENCE_TIMEOUT)
@@ -71,7 +73,7 @@ impl InputParser {
         }
     }
 
-    /// The rest of the sequence did not come: parses the pending bytes without it.
+    /// Parses the pending bytes as they are, because the rest of their sequence has not arrived.
     pub(super) fn on_timeout(&mut self) {
         if let Some(text) = self.paste.take() {
             self.events.push_back(InputEvent::Paste(
@@ -82,11 +84,10 @@ impl InputParser {
         let pending = mem::take(&mut self.pending);
         match pending[..] {
             [ESC] | [ESC, ESC] => {
-                self.events.extend(
-                    pending
-                        .iter()
-                        .map(|_| key_event(KeyCode::Esc, KeyModifiers::NONE)),
-                );
+                for _ in &pending {
+                    self.events
+                        .push_back(key_event(KeyCode::Esc, KeyModifiers::NONE));
+                }
             }
             [ESC, b'[', ref rest @ ..] if rest.iter().any(u8::is_ascii_digit) => {}
             [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => {}
@@ -98,7 +99,7 @@ impl InputParser {
                     .map(|byte| char_event(char::from(*byte), KeyModifiers::NONE));
                 self.events.extend(keys);
             }
-            // Half a character.
+            // An incomplete UTF-8 character is dropped.
             _ => {}
         }
     }
@@ -114,12 +115,14 @@ impl InputParser {
             }
             return;
         }
+
         self.pending.push(byte);
         if self.pending == PASTE {
             self.pending.clear();
             self.paste = Some(Vec::new());
             return;
         }
+
         match parse(&self.pending) {
             ParseStatus::Incomplete => {}
             ParseStatus::Complete(event) => {
@@ -132,8 +135,8 @@ impl InputParser {
             ParseStatus::Invalid => {
                 self.pending.pop();
                 let mut next = vec![byte];
-                // The last of several Esc bytes, or one that did not end an answer, may begin a new sequence. Before a letter
-                // it does not: Esc, Esc and w, typed while the program was busy, are three keys.
+                // A trailing Esc may begin a new sequence, but not if a letter follows it. Esc, Esc
+                // and w are three keys, even if they were typed while the program was busy.
                 if self.pending.len() > 1
                     && self.pending.ends_with(&[ESC])
                     && b"\x1b[]O".contains(&byte)
@@ -163,7 +166,7 @@ fn parse(bytes: &[u8]) -> ParseStatus {
     }
 }
 
-/// A character in UTF-8.
+/// Parses one UTF-8 character.
 fn parse_char(bytes: &[u8], modifiers: KeyModifiers) -> ParseStatus {
     match str::from_utf8(bytes) {
         Ok(text) => ParseStatus::Complete(text.chars().next().map(|c| char_event(c, modifiers))),

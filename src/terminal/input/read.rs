@@ -18,20 +18,21 @@ use super::{
     sequence::{BACKGROUND_QUERY, InputEvent},
 };
 
-/// Bytes of one read, and reads ahead of the event loop. A longer paste waits in the kernel.
+/// The greatest number of bytes in one read.
 const CHUNK: usize = 4_096;
+/// The number of reads that may wait for the event loop. A longer paste waits in the kernel.
 const READ_AHEAD: usize = 16;
 
-/// For a terminal that does not know its size.
+/// The size to assume if the terminal does not report one.
 const UNKNOWN_SIZE: Size = Size::new(80, 24);
 
-/// An answer that takes longer will not come.
+/// After this time, an answer to a query is no longer expected.
 const MAX_ANSWER_DELAY: Duration = Duration::from_secs(2);
 
 /// How long [`InputStream::await_answer`] waits.
 const GRACE: Duration = Duration::from_millis(150);
 
-/// One for each [`TerminalGuard`].
+/// The input events of the terminal that a [`TerminalGuard`] holds.
 #[derive(Debug)]
 pub struct InputStream {
     bytes: Receiver<Vec<u8>>,
@@ -39,7 +40,7 @@ pub struct InputStream {
     parser: InputParser,
     /// When to call [`InputParser::on_timeout`].
     deadline: Option<Instant>,
-    /// The time of the last question to the terminal.
+    /// The time of the last query to the terminal.
     asked_at: Option<Instant>,
 }
 
@@ -68,8 +69,8 @@ impl InputStream {
         }
     }
 
-    /// Waits a moment for the answer to a recent question. Call it before the shell gets the terminal back, which would take
-    /// the answer for typed text.
+    /// Waits briefly for the answer to a recent query. Call it before the shell gets the terminal
+    /// back, because the shell would take the answer for typed text.
     pub async fn await_answer(&mut self) {
         if self
             .asked_at
@@ -111,7 +112,7 @@ impl InputStream {
 
     fn feed(&mut self, bytes: &[u8]) {
         self.parser.feed(bytes);
-        // After a full read more bytes follow, even if the last sequence looks complete.
+        // A full buffer means that more bytes follow, so a trailing Esc is not yet the Esc key.
         let min = if bytes.len() == CHUNK {
             SEQUENCE_TIMEOUT
         } else {
@@ -124,7 +125,7 @@ impl InputStream {
     }
 }
 
-/// The terminal's size; 80×24 if the terminal does not know.
+/// Returns the terminal's size, or 80×24 if the terminal does not report one.
 pub fn size() -> Size {
     match terminal_size() {
         Ok((width, height)) if width > 0 && height > 0 => Size::new(width, height),
@@ -132,7 +133,8 @@ pub fn size() -> Size {
     }
 }
 
-/// The next signal. Several resizes in a row become one, because the event loop asks for the size itself.
+/// Waits for the next signal. Several resizes in a row become one, because only the last size
+/// matters.
 async fn next_signal(signals: &mut Option<UnboundedReceiver<SignalEvent>>) -> SignalEvent {
     if let Some(receiver) = signals
         && let Some(mut signal) = receiver.recv().await
@@ -147,7 +149,7 @@ async fn next_signal(signals: &mut Option<UnboundedReceiver<SignalEvent>>) -> Si
     std::future::pending().await
 }
 
-/// Waits for ever if there is no `instant`.
+/// Sleeps until `instant`, or for ever if it is `None`.
 pub(crate) async fn sleep_until(instant: Option<Instant>) {
     match instant {
         Some(instant) => tokio::time::sleep_until(instant).await,
@@ -155,8 +157,11 @@ pub(crate) async fn sleep_until(instant: Option<Instant>) {
     }
 }
 
-/// For the delays of the terminal, and the pace of pictures and recordings.
-#[expect(clippy::disallowed_methods, reason = "it never reaches the simulation")]
+/// Returns the wall-clock time, for input timeouts, frame pacing and recordings.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "it does not affect the simulation"
+)]
 pub(crate) fn now() -> Instant {
     Instant::now()
 }

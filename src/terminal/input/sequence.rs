@@ -1,8 +1,8 @@
-//! Input events and their escape sequences: named keys and the mouse, as xterm and its followers send them (xterm's
-//! `ctlseqs`; ECMA-48 §5.4 for the syntax).
+//! Input events and their escape sequences, as xterm and compatible terminals send them. The
+//! sources are xterm's `ctlseqs`, and ECMA-48 §5.4 for the syntax.
 //!
-//! The terminal's answer to our question for its background colour (xterm's OSC 11) is a sequence too. No part of it may
-//! pass for a key, however late it comes over a slow line and in however many pieces.
+//! The terminal's answer to the query for its background colour (OSC 11) is a sequence too. No part
+//! of it may be taken for a key, even if it arrives late and in pieces.
 //!
 //! ```text
 //! ESC ]          1 1 ;          r g b : f f f f / f f f f / f f f f     BEL, or ESC \
@@ -49,15 +49,15 @@ pub(super) fn parse_csi(rest: &[u8]) -> ParseStatus {
             KeyModifiers::NONE,
         ))),
         [b'[', ..] => Invalid,
-        // Not a report after all: a report begins with numbers.
+        // A report would continue with a digit, so these bytes are keys.
         [b'<' | b'=' | b'>' | b'?', next] if !next.is_ascii_digit() => Invalid,
         [b'<', numbers @ .., end @ (b'M' | b'm')] => Complete(parse_mouse(numbers, *end)),
         [b'<', .., last] if !last.is_ascii_digit() && *last != b';' => Invalid,
         // Mouse reports of old terminals: three bytes, each with 32 added.
-        [b'M', button, x, y] => Complete(mouse_event(
-            [button, x, y].map(|byte| byte.saturating_sub(32).into()),
-            b'M',
-        )),
+        [b'M', button, x, y] => {
+            let number = |byte: &u8| u16::from(byte.saturating_sub(32));
+            Complete(mouse_event(number(button), number(x), number(y), b'M'))
+        }
         [b'M', ..] => Incomplete,
         [parameters @ .., end @ b'@'..=b'~'] => Complete(parse_key(parameters, *end)),
         [.., b' '..=b'?'] if rest.len() < MAX_LENGTH => Incomplete,
@@ -65,17 +65,17 @@ pub(super) fn parse_csi(rest: &[u8]) -> ParseStatus {
     }
 }
 
-/// `None` for an unknown key.
+/// Parses a control sequence for a key or a resize. Returns `None` if it is unknown.
 fn parse_key(parameters: &[u8], end: u8) -> Option<InputEvent> {
     let mut parameters = str::from_utf8(parameters).ok()?.split(';');
     let first = parse_number(parameters.next()?.split(':').next()?)?;
-    let mut about = parameters.next().unwrap_or_default().split(':');
-    let second = parse_number(about.next()?)?;
-    let held = second.saturating_sub(1);
-    if about.next().and_then(parse_number) == Some(RELEASED) {
+    let mut details = parameters.next().unwrap_or_default().split(':');
+    let second = parse_number(details.next()?)?;
+    if details.next().and_then(parse_number) == Some(RELEASED) {
         return None;
     }
-    let modifiers = modifiers([1, 2, 4].map(|bit| held & bit != 0));
+
+    let modifiers = modifiers(second.saturating_sub(1));
     match end {
         b'u' => char::from_u32(first.into()).map(|c| char_event(c, modifiers)),
         b'Z' => Some(key_event(KeyCode::BackTab, modifiers | KeyModifiers::SHIFT)),
@@ -91,7 +91,7 @@ fn parse_key(parameters: &[u8], end: u8) -> Option<InputEvent> {
     }
 }
 
-/// A missing parameter is 1.
+/// Parses a parameter. A missing one counts as 1.
 fn parse_number(text: &str) -> Option<u16> {
     if text.is_empty() {
         Some(1)
@@ -114,7 +114,7 @@ fn key_of_letter(letter: u8) -> Option<KeyCode> {
 }
 
 fn key_of_number(number: u16) -> Option<KeyCode> {
-    // The gaps are those between the keys of a VT220.
+    // The numbers skip where a VT220 has gaps between its function keys.
     const FUNCTIONS: [u16; 20] = [
         11, 12, 13, 14, 15, 17, 18, 19, 20, 21, 23, 24, 25, 26, 28, 29, 31, 32, 33, 34,
     ];
@@ -132,16 +132,20 @@ fn key_of_number(number: u16) -> Option<KeyCode> {
     })
 }
 
-/// `0;12;7`: button, column and row, counted from 1.
+/// Parses the button, the column and the row of a mouse report, such as `0;12;7`.
 fn parse_mouse(numbers: &[u8], end: u8) -> Option<InputEvent> {
-    let mut numbers = str::from_utf8(numbers)
-        .ok()?
-        .split(';')
-        .map(|number| number.parse().ok());
-    mouse_event([numbers.next()??, numbers.next()??, numbers.next()??], end)
+    let mut numbers = str::from_utf8(numbers).ok()?.split(';');
+    let code = numbers.next()?.parse().ok()?;
+    let x = numbers.next()?.parse().ok()?;
+    let y = numbers.next()?.parse().ok()?;
+    mouse_event(code, x, y, end)
 }
 
-fn mouse_event([code, x, y]: [u16; 3], end: u8) -> Option<InputEvent> {
+/// Decodes a mouse report, whose coordinates count from 1.
+///
+/// Bits 0 and 1 of `code` are the button, bits 2 to 4 the modifiers, bit 5 marks motion and bit 6
+/// the wheel.
+fn mouse_event(code: u16, x: u16, y: u16, end: u8) -> Option<InputEvent> {
     let button = match code & 3 {
         0 => MouseButton::Left,
         1 => MouseButton::Middle,
@@ -161,7 +165,7 @@ fn mouse_event([code, x, y]: [u16; 3], end: u8) -> Option<InputEvent> {
         67 => MouseEventKind::ScrollRight,
         _ => return None,
     };
-    let modifiers = modifiers([4, 8, 16].map(|bit| code & bit != 0));
+    let modifiers = modifiers(code >> 2);
     Some(InputEvent::Mouse(MouseEvent {
         kind,
         column: x.checked_sub(1)?,
@@ -170,15 +174,19 @@ fn mouse_event([code, x, y]: [u16; 3], end: u8) -> Option<InputEvent> {
     }))
 }
 
-fn modifiers([shift, alt, control]: [bool; 3]) -> KeyModifiers {
-    let held = [
-        (shift, KeyModifiers::SHIFT),
-        (alt, KeyModifiers::ALT),
-        (control, KeyModifiers::CONTROL),
-    ];
-    held.into_iter()
-        .filter(|(held, _)| *held)
-        .fold(KeyModifiers::NONE, |all, (_, modifier)| all | modifier)
+/// Decodes xterm's bit set for the modifiers: 1 for Shift, 2 for Alt and 4 for Control.
+fn modifiers(bits: u16) -> KeyModifiers {
+    let mut held = KeyModifiers::NONE;
+    for (bit, modifier) in [
+        (1, KeyModifiers::SHIFT),
+        (2, KeyModifiers::ALT),
+        (4, KeyModifiers::CONTROL),
+    ] {
+        if bits & bit != 0 {
+            held = held.union(modifier);
+        }
+    }
+    held
 }
 
 pub(super) const ESC: u8 = 0x1B;
@@ -189,11 +197,11 @@ pub(super) enum ParseStatus {
     Incomplete,
     /// The last byte does not belong to those before it.
     Invalid,
-    /// `None` for a sequence without an event.
+    /// The sequence is complete. It has no event if it is unknown.
     Complete(Option<InputEvent>),
 }
 
-/// The key that sends a character.
+/// Returns the event of the key that sends `character`.
 pub(super) fn char_event(character: char, modifiers: KeyModifiers) -> InputEvent {
     let control = |first: char, offset: u8| {
         let letter = char::from(offset + u8::try_from(first).unwrap_or(0));
@@ -216,13 +224,14 @@ pub(super) fn key_event(code: KeyCode, modifiers: KeyModifiers) -> InputEvent {
     InputEvent::Key(KeyEvent::new(code, modifiers))
 }
 
-/// Ends with BEL, because the answer ends as the question does and a single byte cannot be torn apart.
+/// The query ends with BEL, because the answer ends in the same way, and a single byte cannot be
+/// split.
 pub(super) const BACKGROUND_QUERY: &[u8] = b"\x1b]11;?\x07";
 
 const BEL: u8 = 0x07;
 const ANSWER_PREFIX: &[u8] = b"11;";
 
-/// True if the bytes after `ESC ]` cannot be keys.
+/// Returns true if the bytes after `ESC ]` can only be an answer, and not keys.
 pub(super) fn is_surely_an_answer(rest: &[u8]) -> bool {
     rest.starts_with(ANSWER_PREFIX)
 }
@@ -250,7 +259,8 @@ pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
     }
 }
 
-/// `rgb:RRRR/GGGG/BBBB` with one to four digits each, perhaps `rgba:` with a fourth; or `#RRGGBB`.
+/// Parses a colour and decides whether it is light or dark. The forms are `#RRGGBB`, and
+/// `rgb:R/G/B` or `rgba:R/G/B/A` with one to four hex digits for each channel.
 fn parse_background(text: &str) -> Option<ThemeKind> {
     let channels: Vec<&str> = match text.split_once(':') {
         Some(("rgb" | "rgba", channels)) => channels.split('/').collect(),
@@ -266,10 +276,13 @@ fn parse_background(text: &str) -> Option<ThemeKind> {
         return None;
     };
     let share = |digits: &str| {
-        let max = matches!(digits.len(), 1..=4).then(|| (1_u32 << (4 * digits.len())) - 1)?;
+        if !(1..=4).contains(&digits.len()) {
+            return None;
+        }
+        let max = (1_u32 << (4 * digits.len())) - 1;
         Some(u32::from_str_radix(digits, 16).ok()? * 1_000 / max)
     };
-    // The luma of Rec. 709.
+    // This is the luma of Rec. 709, in thousandths.
     let brightness = (2_126 * share(red)? + 7_152 * share(green)? + 722 * share(blue)?) / 10_000;
     Some(if brightness > 500 {
         ThemeKind::Light
@@ -289,8 +302,9 @@ pub enum InputEvent {
     Resize(Size),
     /// The program continues after a suspension. The screen's contents are lost, and its size may be new.
     Resumed(Size),
-    /// The terminal's answer to our question: the theme that suits its background, dark or light.
+    /// The terminal has reported its background colour, which this theme suits.
     Background(ThemeKind),
-    /// Finish now, with the exit status of this signal. After a second the program is killed.
+    /// The program must end with the exit status of this signal. After a second it is ended by
+    /// force.
     End(TerminationSignal),
 }

@@ -1,6 +1,8 @@
-//! Cells as escape sequences. The cursor moves within a row to a column (ECMA-48 `CHA`), never by a distance: so the next
-//! move corrects a terminal that draws a glyph wider than we think. Colours and attributes (`SGR`) are sent only where they
-//! change, and reset at the end.
+//! Writes cells as escape sequences.
+//!
+//! Within a row, the cursor moves to a column (ECMA-48 `CHA`) and never by a distance. So if the
+//! terminal draws a glyph wider than expected, the next move corrects that. Colours and attributes
+//! (`SGR`) are sent only where they change, and are reset at the end.
 
 use ratatui::{
     buffer::Cell,
@@ -100,7 +102,7 @@ fn write_style_change(out: &mut Vec<u8>, from: AnsiStyle, to: AnsiStyle) {
         out.push(b'm');
         return;
     }
-    // One parameter ends both bold and dim. So to remove a modifier, reset all and start again.
+    // The same parameter ends both bold and dim, so removing a modifier needs a full reset.
     let mut kept = from;
     if !to.modifier.contains(from.modifier) {
         write_parameters(out, &[0]);
@@ -144,7 +146,7 @@ fn write_sequence(out: &mut Vec<u8>, parameters: &[u16], command: u8) {
     end_sequence(out, command);
 }
 
-/// Writes each parameter with a semicolon behind it.
+/// Writes each parameter, followed by a semicolon.
 fn write_parameters(out: &mut Vec<u8>, parameters: &[u16]) {
     for parameter in parameters {
         write_number(out, *parameter);
@@ -152,7 +154,7 @@ fn write_parameters(out: &mut Vec<u8>, parameters: &[u16]) {
     }
 }
 
-/// Puts the letter of the command in the place of the last semicolon.
+/// Replaces the last semicolon by the letter of the command.
 fn end_sequence(out: &mut Vec<u8>, command: u8) {
     out.pop_if(|byte| *byte == b';');
     out.push(command);

@@ -1,9 +1,10 @@
-//! An animation in one file, which repeats for ever. A style sheet shows each element from one moment to another, without a
-//! script. Viewers without animations, and readers who want no motion, see one of the pictures.
+//! An SVG animation that repeats for ever. A style sheet shows each element from one moment to
+//! another, without a script. Viewers that cannot animate, and readers who have turned motion off,
+//! see one still frame.
 
 use std::{collections::BTreeSet, fmt::Write, time::Duration};
 
-use ratatui::buffer::Buffer;
+use ratatui::{buffer::Buffer, layout::Size};
 
 use super::{
     elements::{ZOrder, document, svg_elements},
@@ -11,17 +12,19 @@ use super::{
 };
 use crate::terminal::theme::ThemeKind;
 
+/// An animation to which frames are added in order.
 #[derive(Debug)]
 pub struct AnimatedSvg {
     kind: ThemeKind,
-    size: (u16, u16),
-    /// Times are milliseconds.
+    size: Size,
+    /// The elements, with their times in milliseconds.
     shown: VisibleElements,
+    /// The time of the still frame, in milliseconds.
     still_at: u64,
 }
 
 impl AnimatedSvg {
-    pub fn new(kind: ThemeKind, size: (u16, u16)) -> Self {
+    pub fn new(kind: ThemeKind, size: Size) -> Self {
         Self {
             kind,
             size,
@@ -30,18 +33,18 @@ impl AnimatedSvg {
         }
     }
 
-    /// Adds the picture that appears at `at`.
-    pub fn add(&mut self, at: Duration, picture: &Buffer) {
+    /// Adds the frame that appears at the time `at`.
+    pub fn add(&mut self, at: Duration, frame: &Buffer) {
         self.shown
-            .update(millis(at), svg_elements(picture, self.kind));
+            .update(millis(at), svg_elements(frame, self.kind));
     }
 
-    /// Chooses the picture for viewers without animations.
+    /// Chooses the frame for viewers that cannot animate.
     pub fn set_still_frame(&mut self, at: Duration) {
         self.still_at = millis(at);
     }
 
-    /// The file. The animation begins again after `length`.
+    /// Returns the SVG file. The animation starts again after `length`.
     pub fn render(mut self, length: Duration, title: &str) -> String {
         let length = millis(length).max(1);
         self.shown.update(length, Vec::new());
@@ -51,6 +54,7 @@ impl AnimatedSvg {
             .keys()
             .map(|(from, to)| to - from)
             .collect();
+
         let mut drawn = style_sheet(&durations, length);
         // Backgrounds come before letters, however long they are visible.
         let layers = [ZOrder::Behind, ZOrder::InFront].into_iter();
@@ -64,7 +68,9 @@ impl AnimatedSvg {
                 drawn.push_str(&groups);
                 continue;
             }
-            // Not `visibility`: Inkscape, which plays no animations, shows hidden elements.
+
+            // This uses `opacity`, because Inkscape ignores `visibility` and would show all frames
+            // at once.
             let hidden = if (*from..*to).contains(&self.still_at) {
                 ""
             } else {
@@ -87,12 +93,13 @@ fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// An animation for each duration: it shows an element for that long from the start, then hides it.
+/// Returns a style sheet with an animation for each duration, which shows an element for that long
+/// and then hides it.
 fn style_sheet(durations: &BTreeSet<u64>, length: u64) -> String {
     let mut text = String::from("<style>\n");
     let _ = writeln!(text, "[class]{{animation:{length}ms step-end infinite}}");
     for lasts in durations.iter().filter(|lasts| **lasts < length) {
-        // In thousandths of a percent.
+        // `end` is in thousandths of a percent.
         let end = u128::from(*lasts) * 100_000 / u128::from(length);
         let percent = end / 1_000;
         let rest = end % 1_000;

@@ -1,36 +1,32 @@
-//! The cells of a picture as SVG elements. Lines, blocks and shapes are paths in a cell of 9 by 18 pixels, because fonts
-//! draw them differently and leave gaps between them.
+//! Converts the cells of a frame to SVG elements. Lines, blocks and shapes become paths in a cell
+//! of 9 by 18 pixels, because fonts draw them differently and leave gaps between them.
 
 use std::{collections::BTreeMap, fmt::Write};
 
 use laggard_lab::text::escape_xml;
 use ratatui::{
     buffer::{Buffer, Cell},
-    layout::Rect,
+    layout::{Rect, Size},
     style::{Color, Modifier},
 };
 use unicode_width::UnicodeWidthStr;
 
 use crate::terminal::theme::{Rgb, ThemeKind, ansi_index, visible_modifier};
 
-/// Width and height of a cell in pixels.
-pub(super) const CELL: (u32, u32) = (9, 18);
+/// The size of a cell, in pixels.
+pub(super) const CELL_WIDTH: u32 = 9;
+pub(super) const CELL_HEIGHT: u32 = 18;
 /// Pixels around the cells.
 pub(super) const MARGIN: u32 = 12;
 /// Pixels from the top of a cell to the baseline of its letter.
 const BASELINE: u32 = 14;
 
-/// A picture as an SVG file. Screen readers read out `title`.
+/// Returns a frame as an SVG file. Screen readers read out `title`.
 pub fn svg(buffer: &Buffer, kind: ThemeKind, title: &str) -> String {
-    document(
-        (buffer.area.width, buffer.area.height),
-        kind,
-        title,
-        &svg_body(buffer, kind),
-    )
+    document(buffer.area.as_size(), kind, title, &svg_body(buffer, kind))
 }
 
-/// All elements of a picture, without a file around them.
+/// Returns all elements of a frame, without a document around them.
 pub(super) fn svg_body(buffer: &Buffer, kind: ThemeKind) -> String {
     let mut groups = SvgGroups::default();
     for element in &svg_elements(buffer, kind) {
@@ -39,17 +35,10 @@ pub(super) fn svg_body(buffer: &Buffer, kind: ThemeKind) -> String {
     groups.render(kind)
 }
 
-/// An SVG file around drawn elements.
-pub(super) fn document(
-    (width, height): (u16, u16),
-    kind: ThemeKind,
-    title: &str,
-    drawn: &str,
-) -> String {
-    let (width, height) = (
-        u32::from(width) * CELL.0 + 2 * MARGIN,
-        u32::from(height) * CELL.1 + 2 * MARGIN,
-    );
+/// Wraps the `drawn` elements in an SVG document for `size` cells.
+pub(super) fn document(size: Size, kind: ThemeKind, title: &str, drawn: &str) -> String {
+    let width = u32::from(size.width) * CELL_WIDTH + 2 * MARGIN;
+    let height = u32::from(size.height) * CELL_HEIGHT + 2 * MARGIN;
     let DefaultColours {
         foreground,
         background,
@@ -64,6 +53,23 @@ pub(super) fn document(
         height - 1,
         title = escape_xml(title),
     )
+}
+
+/// A position in pixels.
+#[derive(Clone, Copy)]
+struct Point {
+    x: u32,
+    y: u32,
+}
+
+impl Point {
+    /// Returns the upper left corner of a cell.
+    fn of_cell(column: u16, row: u16) -> Self {
+        Self {
+            x: MARGIN + u32::from(column) * CELL_WIDTH,
+            y: MARGIN + u32::from(row) * CELL_HEIGHT,
+        }
+    }
 }
 
 /// A word, a line, a shape or the background of some cells.
@@ -92,7 +98,7 @@ enum SvgPrimitive {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct SvgStyle {
-    /// `None`: the foreground colour.
+    /// The colour, or `None` for the default foreground.
     colour: Option<String>,
     /// Attributes for bold, italic and dim.
     attributes: String,
@@ -121,20 +127,28 @@ impl SvgStyle {
     }
 }
 
-/// The elements of each style as one group: its filled paths, its stroked paths and its texts.
+/// Elements, grouped by layer and style.
 #[derive(Debug, Default)]
-pub(super) struct SvgGroups(BTreeMap<(ZOrder, SvgStyle), [String; 3]>);
+pub(super) struct SvgGroups(BTreeMap<(ZOrder, SvgStyle), SvgGroup>);
+
+/// The primitives of one style, joined by kind.
+#[derive(Debug, Default)]
+struct SvgGroup {
+    filled: String,
+    stroked: String,
+    texts: String,
+}
 
 impl SvgGroups {
     pub(super) fn add(&mut self, element: &SvgElement) {
-        let [filled, stroked, texts] = self
+        let group = self
             .0
             .entry((element.z_order, element.style.clone()))
             .or_default();
         match &element.primitive {
-            SvgPrimitive::Filled(path) => filled.push_str(path),
-            SvgPrimitive::Stroked(path) => stroked.push_str(path),
-            SvgPrimitive::Text(text) => texts.push_str(text),
+            SvgPrimitive::Filled(path) => group.filled.push_str(path),
+            SvgPrimitive::Stroked(path) => group.stroked.push_str(path),
+            SvgPrimitive::Text(text) => group.texts.push_str(text),
         }
     }
 
@@ -146,8 +160,12 @@ impl SvgGroups {
         let mut out = String::new();
         let colours = DefaultColours::of(kind);
         let groups = self.0.iter().filter(|((z_order, _), _)| *z_order == layer);
-        for ((_, SvgStyle { colour, attributes }), [filled, stroked, texts]) in groups {
-            // Writing to a String cannot fail.
+        for ((_, SvgStyle { colour, attributes }), group) in groups {
+            let SvgGroup {
+                filled,
+                stroked,
+                texts,
+            } = group;
             let fill = colour
                 .as_ref()
                 .map(|colour| format!(" fill=\"{colour}\""))
@@ -176,13 +194,7 @@ pub(super) fn svg_elements(buffer: &Buffer, kind: ThemeKind) -> Vec<SvgElement> 
         while x < buffer.area.width {
             let cells =
                 (x..buffer.area.width).map(|x| &buffer[(buffer.area.x + x, buffer.area.y + y)]);
-            let run = CellRun::at(
-                (
-                    MARGIN + u32::from(x) * CELL.0,
-                    MARGIN + u32::from(y) * CELL.1,
-                ),
-                cells,
-            );
+            let run = CellRun::at(Point::of_cell(x, y), cells);
             x += run.cells;
             run.draw(&DefaultColours::of(kind), &mut elements);
         }
@@ -194,6 +206,19 @@ pub(super) fn svg_elements(buffer: &Buffer, kind: ThemeKind) -> Vec<SvgElement> 
 struct Patch {
     colour: String,
     area: Rect,
+}
+
+impl Patch {
+    fn into_element(self) -> SvgElement {
+        let corner = Point::of_cell(self.area.x, self.area.y);
+        let width = u32::from(self.area.width) * CELL_WIDTH;
+        let height = u32::from(self.area.height) * CELL_HEIGHT * 10;
+        SvgElement {
+            z_order: ZOrder::Behind,
+            style: SvgStyle::new(Some(self.colour), Modifier::empty()).crisp(),
+            primitive: SvgPrimitive::Filled(bar(corner, width, 0, height)),
+        }
+    }
 }
 
 /// Returns the backgrounds as rectangles that are as large as possible, so that a card has no seams.
@@ -221,23 +246,7 @@ fn backgrounds(buffer: &Buffer, colours: &DefaultColours) -> Vec<SvgElement> {
             }
         }
     }
-    let element = |Patch { colour, area }| {
-        let corner = (
-            MARGIN + u32::from(area.x) * CELL.0,
-            MARGIN + u32::from(area.y) * CELL.1,
-        );
-        let height = u32::from(area.height) * CELL.1 * 10;
-        SvgElement {
-            z_order: ZOrder::Behind,
-            style: SvgStyle::new(Some(colour), Modifier::empty()).crisp(),
-            primitive: SvgPrimitive::Filled(bar(
-                corner,
-                u32::from(area.width) * CELL.0,
-                (0, height),
-            )),
-        }
-    };
-    patches.into_iter().map(element).collect()
+    patches.into_iter().map(Patch::into_element).collect()
 }
 
 /// Returns the background of each cell of a row. A wide character gives its own to the cell that it covers.
@@ -256,8 +265,7 @@ fn row_backgrounds(cells: &[Cell], colours: &DefaultColours) -> Vec<Option<Strin
 
 /// Neighbouring cells that are drawn as one: a word, a line, blanks.
 struct CellRun<'a> {
-    /// Position in pixels.
-    at: (u32, u32),
+    at: Point,
     cells: u16,
     first: &'a Cell,
     text: String,
@@ -291,7 +299,8 @@ impl<'a> RunKind<'a> {
 }
 
 impl<'a> CellRun<'a> {
-    fn at(at: (u32, u32), mut cells: impl Iterator<Item = &'a Cell>) -> Self {
+    /// Returns the run that begins with the first of `cells`, which is drawn at `at`.
+    fn at(at: Point, mut cells: impl Iterator<Item = &'a Cell>) -> Self {
         let first = cells.next().unwrap_or(&Cell::EMPTY);
         let wide = u16::try_from(first.symbol().width().max(1)).unwrap_or(1);
         let mut run = Self {
@@ -317,7 +326,8 @@ impl<'a> CellRun<'a> {
         let style = self.first.style();
         let has = |modifier| style.add_modifier.contains(modifier);
         let (foreground, _) = colours.of_cell(self.first);
-        let ((x, y), width) = (self.at, u32::from(self.cells) * CELL.0);
+        let Point { x, y } = self.at;
+        let width = u32::from(self.cells) * CELL_WIDTH;
         let is_block = matches!(self.first.symbol(), "█" | "▀" | "▄");
         let mut add = |modifier, primitive| {
             let style = SvgStyle::new(foreground.clone(), modifier);
@@ -327,37 +337,42 @@ impl<'a> CellRun<'a> {
                 primitive,
             });
         };
+
         let modifier = visible_modifier(style.add_modifier);
         // Only letters are bold or italic.
         let dim = modifier & Modifier::DIM;
         if has(Modifier::UNDERLINED) {
-            add(dim, SvgPrimitive::Filled(bar(self.at, width, (160, 10))));
+            add(dim, SvgPrimitive::Filled(bar(self.at, width, 160, 10)));
         }
         if has(Modifier::CROSSED_OUT) {
-            add(dim, SvgPrimitive::Filled(bar(self.at, width, (90, 12))));
+            add(dim, SvgPrimitive::Filled(bar(self.at, width, 90, 12)));
         }
-        let (modifier, primitive) = match glyph_outline(self.first.symbol()) {
-            Some(Bars(bars)) => (
-                dim,
-                SvgPrimitive::Filled(bars.iter().map(|span| bar(self.at, width, *span)).collect()),
-            ),
+
+        match glyph_outline(self.first.symbol()) {
+            Some(Bars(bars)) => {
+                let paths = bars
+                    .iter()
+                    .map(|&(top, height)| bar(self.at, width, top, height));
+                add(dim, SvgPrimitive::Filled(paths.collect()));
+            }
             Some(GlyphOutline::Filled(path)) => {
-                (dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")))
+                add(dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")))
             }
             Some(GlyphOutline::Stroked(path)) => {
-                (dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")))
+                add(dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")))
             }
-            None if self.text.trim().is_empty() => return,
-            None => (modifier, SvgPrimitive::Text(self.text_element())),
-        };
-        add(modifier, primitive);
+            None if self.text.trim().is_empty() => {}
+            None => add(modifier, SvgPrimitive::Text(self.text_element())),
+        }
     }
 
-    /// A word takes the width of its cells; a single character is centred in its own.
+    /// Returns the `<text>` element. A word is stretched to the width of its cells, and a single
+    /// character is centred.
     fn text_element(&self) -> String {
-        let ((x, y), text) = (self.at, escape_xml(&self.text));
+        let Point { x, y } = self.at;
+        let text = escape_xml(&self.text);
         let base = y + BASELINE;
-        let width = u32::from(self.cells) * CELL.0;
+        let width = u32::from(self.cells) * CELL_WIDTH;
         if self.text.chars().count() > 1 {
             format!("<text x=\"{x}\" y=\"{base}\" textLength=\"{width}\">{text}</text>")
         } else {
@@ -367,7 +382,7 @@ impl<'a> CellRun<'a> {
     }
 }
 
-/// The colours of cells that name none.
+/// The colours of cells that have none of their own.
 pub(super) struct DefaultColours {
     pub(super) foreground: &'static str,
     pub(super) background: &'static str,
@@ -401,7 +416,7 @@ impl DefaultColours {
     }
 }
 
-/// `#rrggbb`; `None` for the terminal's default colour.
+/// Returns a colour as `#rrggbb`, or `None` for the terminal's default colour.
 pub(super) fn svg_colour(colour: Color) -> Option<String> {
     /// The sixteen ANSI colours of xterm.
     const SIXTEEN: [&str; 16] = [
@@ -413,11 +428,10 @@ pub(super) fn svg_colour(colour: Color) -> Option<String> {
         Color::Indexed(index) => index,
         own => ansi_index(own)?,
     };
-    Some(
-        SIXTEEN
-            .get(usize::from(index))
-            .map_or_else(|| hex(Rgb::of_index(index)), |own| (*own).to_owned()),
-    )
+    match SIXTEEN.get(usize::from(index)) {
+        Some(&named) => Some(named.to_owned()),
+        None => Some(hex(Rgb::of_index(index))),
+    }
 }
 
 fn hex(Rgb(red, green, blue): Rgb) -> String {
@@ -433,7 +447,7 @@ enum GlyphOutline {
     Stroked(&'static str),
 }
 
-/// `None`: every font has the character.
+/// Returns the outline of a character, or `None` if it can be left to the font.
 fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
     use GlyphOutline::{Bars, Filled, Stroked};
     Some(match symbol {
@@ -482,7 +496,7 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
     })
 }
 
-/// The blocks of narrow large letters.
+/// Returns the outline of a quadrant block, of which the narrow large letters are made.
 fn quadrants(symbol: &str) -> Option<GlyphOutline> {
     Some(GlyphOutline::Filled(match symbol {
         "▘" => "m0 0h4.5v9h-4.5z",
@@ -501,8 +515,10 @@ fn quadrants(symbol: &str) -> Option<GlyphOutline> {
     }))
 }
 
-/// A bar from `x` and `y` on. Its top and its height are tenths of a pixel.
-fn bar((x, y): (u32, u32), width: u32, (top, height): (u32, u32)) -> String {
+/// Returns the path of a horizontal bar. Its offset `top` from `corner` and its `height` are in
+/// tenths of a pixel.
+fn bar(corner: Point, width: u32, top: u32, height: u32) -> String {
+    let Point { x, y } = corner;
     format!(
         "M{x} {}h{width}v{}h-{width}z",
         tenths(y * 10 + top),
@@ -523,7 +539,7 @@ mod tests {
 
     use ratatui::{
         buffer::Buffer,
-        layout::Rect,
+        layout::{Rect, Size},
         style::{Color, Modifier, Style},
     };
 
@@ -616,7 +632,7 @@ mod tests {
 
     #[test]
     fn in_motion_a_new_background_stays_behind_an_old_word() {
-        let mut moving = AnimatedSvg::new(ThemeKind::Dark, (16, 2));
+        let mut moving = AnimatedSvg::new(ThemeKind::Dark, Size::new(16, 2));
         let mut frame = buffer("word");
         moving.add(Duration::ZERO, &frame);
         frame.set_style(Rect::new(0, 0, 4, 1), Style::new().bg(Color::Rgb(1, 2, 3)));
@@ -647,8 +663,8 @@ mod tests {
     }
 
     #[test]
-    fn in_motion_each_thing_is_told_once_for_as_long_as_it_is_there() {
-        let mut moving = AnimatedSvg::new(ThemeKind::Dark, (16, 2));
+    fn an_animation_writes_an_unchanged_element_once() {
+        let mut moving = AnimatedSvg::new(ThemeKind::Dark, Size::new(16, 2));
         for (second, words) in ["all one", "all two", "all two", "all one"]
             .into_iter()
             .enumerate()
@@ -681,7 +697,7 @@ mod tests {
         assert_eq!(
             text.matches(">all</text>").count(),
             1,
-            "what stays is told once\n{text}"
+            "an unchanged word is written once\n{text}"
         );
     }
 }

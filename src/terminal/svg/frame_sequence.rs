@@ -1,5 +1,6 @@
-//! Pictures that the reader of a page steps through. An element that several of them share is written once. The colours are
-//! those of a light terminal; the style sheet of a dark page replaces them.
+//! Frames that the reader of a web page steps through. An element that several frames share is
+//! written once. The colours are those of the light theme, and a style sheet replaces them on a
+//! dark page.
 
 use std::{
     collections::BTreeMap,
@@ -7,48 +8,52 @@ use std::{
 };
 
 use laggard_lab::text::escape_xml;
-use ratatui::{buffer::Buffer, style::Color};
+use ratatui::{buffer::Buffer, layout::Size, style::Color};
 
 use super::{
-    elements::{CELL, DefaultColours, MARGIN, ZOrder, svg_body, svg_colour, svg_elements},
+    elements::{
+        CELL_HEIGHT, CELL_WIDTH, DefaultColours, MARGIN, ZOrder, svg_body, svg_colour, svg_elements,
+    },
     visible_elements::VisibleElements,
 };
 use crate::terminal::theme::ThemeKind;
 
-/// One picture, on a light and on a dark terminal.
+/// One frame, in the light and in the dark theme.
 #[derive(Debug, Clone)]
 pub struct ThemedFrame {
     pub light: Buffer,
     pub dark: Buffer,
 }
 
+/// A sequence to which frames are added in order.
 #[derive(Debug, Default)]
 pub struct FrameSequence {
-    size: (u16, u16),
-    /// Times are numbers of pictures.
+    size: Size,
+    /// The elements, with frame numbers as their times.
     shown: VisibleElements,
     count: u64,
-    /// From each colour of the light terminal to the one of the dark terminal.
+    /// The dark colour that replaces each light one.
     dark: BTreeMap<String, String>,
 }
 
 impl FrameSequence {
     pub fn add(&mut self, frame: &ThemedFrame) {
-        self.size = (frame.light.area.width, frame.light.area.height);
+        self.size = frame.light.area.as_size();
         let light = self.record_colours(frame);
         self.shown
             .update(self.count, svg_elements(&light, ThemeKind::Light));
         self.count += 1;
     }
 
-    /// A picture outside the sequence, in the same colours.
+    /// Returns a single frame that is not part of the sequence, but shares its style sheet.
     pub fn still(&mut self, frame: &ThemedFrame, title: &str) -> String {
         let light = self.record_colours(frame);
-        let size = (frame.light.area.width, frame.light.area.height);
+        let size = frame.light.area.as_size();
         svg_element(size, title, svg_body(&light, ThemeKind::Light))
     }
 
-    /// Notes the dark colour of each light one. Returns the light picture in colours that name one dark colour each.
+    /// Records the dark colour for each light one. Returns the light frame, adjusted so that each
+    /// of its colours maps to exactly one dark colour.
     fn record_colours(&mut self, frame: &ThemedFrame) -> Buffer {
         let mut picture = frame.light.clone();
         for (light, dark) in picture.content.iter_mut().zip(&frame.dark.content) {
@@ -58,8 +63,10 @@ impl FrameSequence {
         picture
     }
 
-    /// White text may stay white on one dark fill and turn black on another. Then the second white
-    /// changes invisibly, so that the style sheet can tell the two apart.
+    /// Records one pair of colours, and returns the light colour to use.
+    ///
+    /// White text may stay white on one fill of the dark theme and turn black on another. The
+    /// second white is then changed imperceptibly, so that the style sheet can tell the two apart.
     fn record_colour(&mut self, light: Color, dark: Color) -> Color {
         let (Color::Rgb(red, green, blue), Some(dark)) = (light, svg_colour(dark)) else {
             return light;
@@ -74,7 +81,8 @@ impl FrameSequence {
         light
     }
 
-    /// All pictures in one drawing. The attribute `data-s="3 17"` says that a part is visible from picture 3 to 16.
+    /// Returns all frames as one SVG element. The attribute `data-s="3 17"` says that a group is
+    /// visible in frames 3 to 16.
     pub fn render(&mut self, title: &str) -> String {
         self.shown.update(self.count, Vec::new());
         let mut parts = String::new();
@@ -91,7 +99,7 @@ impl FrameSequence {
         svg_element(self.size, title, parts)
     }
 
-    /// The colours of a dark page.
+    /// Returns the CSS rules that switch to the dark colours.
     pub fn dark_style_sheet(&self) -> String {
         let light = DefaultColours::of(ThemeKind::Light);
         let dark = DefaultColours::of(ThemeKind::Dark);
@@ -109,9 +117,9 @@ impl FrameSequence {
     }
 }
 
-fn svg_element((width, height): (u16, u16), title: &str, drawn: impl Display) -> String {
-    let width = u32::from(width) * CELL.0;
-    let height = u32::from(height) * CELL.1;
+fn svg_element(size: Size, title: &str, drawn: impl Display) -> String {
+    let width = u32::from(size.width) * CELL_WIDTH;
+    let height = u32::from(size.height) * CELL_HEIGHT;
     format!(
         "<svg class=\"cells\" viewBox=\"{MARGIN} {MARGIN} {width} {height}\" role=\"img\" aria-label=\"{}\">\
          <g fill=\"{}\">{drawn}</g></svg>",

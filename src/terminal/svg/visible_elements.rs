@@ -1,22 +1,23 @@
-//! For how long each element of a sequence of pictures is visible. An element that stays the same is written once.
+//! Tracks how long each element of a sequence of frames is visible, so that an element that stays
+//! the same is written only once.
 
 use std::collections::BTreeMap;
 
 use super::elements::{SvgElement, SvgGroups};
 
-/// Start and end; the end is excluded.
+/// The start of an interval, and its exclusive end.
 type VisibleInterval = (u64, u64);
 
 #[derive(Debug, Default)]
 pub(super) struct VisibleElements {
-    /// The elements of the last picture, each with the time of its first appearance.
+    /// The elements of the last frame, each with the time at which it appeared.
     shown: BTreeMap<SvgElement, u64>,
     /// The elements that are no longer there.
     pub(super) ended: BTreeMap<VisibleInterval, SvgGroups>,
 }
 
 impl VisibleElements {
-    /// Takes the picture that appears at `at`.
+    /// Records the elements of the frame that appears at the time `at`.
     pub(super) fn update(&mut self, at: u64, elements: Vec<SvgElement>) {
         let mut before = std::mem::take(&mut self.shown);
         for element in elements {

@@ -1,4 +1,4 @@
-//! Colours at each colour depth, and the short text of a value.
+//! Colours at each colour depth, and their contrast.
 
 use std::sync::LazyLock;
 
@@ -18,15 +18,16 @@ pub enum ColourDepth {
 }
 
 impl ColourDepth {
-    /// From the environment: `NO_COLOR` (if not empty) over `COLORTERM` over `TERM`.
+    /// Detects the depth from the environment. `NO_COLOR` overrides `COLORTERM`, which overrides
+    /// `TERM`.
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Self {
         let read = |name| variable(name).unwrap_or_default().to_ascii_lowercase();
         let terminal = read("TERM");
         let colours = read("COLORTERM");
         let is_modern = ["kitty", "alacritty", "ghostty", "foot", "wezterm"]
             .iter()
-            .any(|it| terminal.contains(it));
-        // Windows Terminal sets nothing else.
+            .any(|name| terminal.contains(name));
+        // Windows Terminal identifies itself only by this variable.
         let is_windows_terminal = terminal.is_empty() && !read("WT_SESSION").is_empty();
         match &*colours {
             _ if !read("NO_COLOR").is_empty() || terminal == "dumb" => Self::None,
@@ -39,7 +40,7 @@ impl ColourDepth {
     }
 }
 
-/// The number of an ANSI colour, from 0 to 15.
+/// Returns the number of an ANSI colour, from 0 to 15.
 pub(crate) fn ansi_index(colour: Color) -> Option<u8> {
     use Color::{
         Black, Blue, Cyan, DarkGray, Gray, Green, LightBlue, LightCyan, LightGreen, LightMagenta,
@@ -92,7 +93,8 @@ impl ColourByDepth {
     }
 }
 
-/// The linear brightness of each sRGB channel value. Computed once, because every value of every picture needs it.
+/// The linear brightness of each sRGB channel value. It is computed once, because every frame needs
+/// it.
 static LINEAR: LazyLock<[f64; 256]> = LazyLock::new(|| {
     let mut linear = [0.0; 256];
     for (channel, linear) in (0..=u8::MAX).zip(&mut linear) {
@@ -123,13 +125,13 @@ impl Rgb {
     pub(super) const BLACK: Self = Self(0, 0, 0);
     pub(super) const WHITE: Self = Self(255, 255, 255);
 
-    /// Relative luminance from 0 to 1 (WCAG 2.2).
+    /// Returns the relative luminance, from 0 to 1 (WCAG 2.2).
     fn luminance(self) -> f64 {
         let linear = |channel: u8| LINEAR[usize::from(channel)];
         0.2126 * linear(self.0) + 0.7152 * linear(self.1) + 0.0722 * linear(self.2)
     }
 
-    /// Contrast ratio from 1 to 21 (WCAG 2.2).
+    /// Returns the contrast ratio, from 1 to 21 (WCAG 2.2).
     pub(super) fn contrast(self, other: Self) -> f64 {
         let one = self.luminance();
         let two = other.luminance();
@@ -149,7 +151,8 @@ impl Rgb {
         )
     }
 
-    /// The colour of a palette index from 16 on: a cube with six steps a side, then 24 greys.
+    /// Returns the colour of a palette index of 16 or more. These form a 6×6×6 cube, followed by 24
+    /// greys.
     pub(crate) fn of_index(index: u8) -> Self {
         let step = |position: u8| if position == 0 { 0 } else { 55 + 40 * position };
         if index >= 232 {

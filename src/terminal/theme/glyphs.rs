@@ -4,7 +4,7 @@
 /// What `--glyphs` chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum GlyphChoice {
-    // Shapes if the locale is UTF-8 and the terminal no bare console.
+    // Unicode if the locale is UTF-8 and the terminal is not a simple console.
     Auto,
     // Shapes and box lines.
     Unicode,
@@ -13,7 +13,8 @@ pub enum GlyphChoice {
 }
 
 impl GlyphChoice {
-    /// The locale is the first of `LC_ALL`, `LC_CTYPE` and `LANG` that is not empty.
+    /// Returns the glyphs to use. `Auto` goes by the locale, which is the first of `LC_ALL`,
+    /// `LC_CTYPE` and `LANG` that is not empty.
     pub fn resolve(self, variable: impl Fn(&str) -> Option<String>) -> &'static Glyphs {
         let read = |name| variable(name).filter(|text| !text.is_empty());
         let locale = ["LC_ALL", "LC_CTYPE", "LANG"]

@@ -207,7 +207,10 @@ impl ValueColours {
 
     /// Gives "red" the colour red, unless another visible value, such as "Red", has that name too.
     fn claim_own_colour(&mut self, value: &str) {
-        let Some(index) = PALETTE.iter().position(|it| names_colour(value, it)) else {
+        let Some(index) = PALETTE
+            .iter()
+            .position(|swatch| names_colour(value, swatch))
+        else {
             return;
         };
         let is_taken = self.owners[index].as_ref().is_some_and(|owner| {
@@ -226,7 +229,8 @@ impl ValueColours {
     }
 
     fn take_free_colour(&mut self, value: String) {
-        let last_seen = |owner: &Option<ColourOwner>| owner.as_ref().map_or(0, |it| it.last_seen);
+        let last_seen =
+            |owner: &Option<ColourOwner>| owner.as_ref().map_or(0, |owner| owner.last_seen);
         let oldest = self.owners.iter_mut().min_by_key(|owner| last_seen(owner));
         if let Some(owner) = oldest {
             *owner = Some(ColourOwner {
@@ -242,7 +246,7 @@ fn find_swatch(swatches: &'static [Swatch], value: &str) -> Option<&'static Swat
     let word = text.trim();
     swatches
         .iter()
-        .find(|it| it.name.eq_ignore_ascii_case(word))
+        .find(|swatch| swatch.name.eq_ignore_ascii_case(word))
 }
 
 fn names_colour(value: &str, swatch: &Swatch) -> bool {

@@ -34,14 +34,11 @@ impl ThemeKind {
         Self::VARIANTS[(self as usize + 1) % Self::VARIANTS.len()]
     }
 
-    /// Some terminals name their colours in the variable `COLORFGBG`, as `foreground;background`.
+    /// Detects the theme from `COLORFGBG`, which some terminals set to `foreground;background`.
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let colours = variable("COLORFGBG")?;
-        match colours
-            .rsplit(';')
-            .next()
-            .and_then(|background| background.parse::<u8>().ok())?
-        {
+        let background: u8 = colours.rsplit(';').next()?.parse().ok()?;
+        match background {
             7 | 9..=15 => Some(Self::Light),
             0..=6 | 8 => Some(Self::Dark),
             16.. => None,
@@ -105,7 +102,8 @@ const fn by_depth(full: Rgb, indexed: u8, sixteen: Color) -> ColourByDepth {
     }
 }
 
-/// Bold wins over dim. Terminals and players differ in how they show both together.
+/// Removes dim from a bold style, because terminals and players differ in how they show both
+/// together.
 pub(crate) fn visible_modifier(modifier: Modifier) -> Modifier {
     if modifier.contains(Modifier::BOLD) {
         modifier - Modifier::DIM
@@ -122,12 +120,12 @@ pub struct Theme {
 }
 
 impl Theme {
-    /// With `ColourDepth::None` (from `NO_COLOR` or `--color never`) every theme keeps bold and reverse.
+    /// Creates a theme. With [`ColourDepth::None`] it still uses bold and reverse video.
     pub fn new(kind: ThemeKind, depth: ColourDepth) -> Self {
         Self { kind, depth }
     }
 
-    /// The theme the key switches to.
+    /// Returns the next theme, at the same depth.
     #[must_use]
     pub fn next(self) -> Self {
         Self {
@@ -136,7 +134,7 @@ impl Theme {
         }
     }
 
-    /// The look of a role.
+    /// Returns the style of a role.
     pub fn style(&self, role: ColourRole) -> Style {
         let bold = Style::new().add_modifier(Modifier::BOLD);
         match role {
@@ -189,8 +187,9 @@ impl Theme {
         }
     }
 
-    /// A cell of two pixels, which are black and white in every theme so that cameras can read them. Without colours it uses
-    /// the terminal's foreground and background.
+    /// Returns the symbol and the style of a cell with two pixels. They are black and white in
+    /// every theme, so that a camera can read a QR code. Without colours, the terminal's foreground
+    /// and background are used.
     pub(crate) fn half_block(
         self,
         upper: ColourByDepth,
@@ -208,25 +207,22 @@ impl Theme {
         } else {
             ("▀", upper == paper)
         };
-        let style = Style {
+        let mut style = Style {
             fg: self.colour(ink),
             bg: self.colour(paper),
             ..Style::new()
         };
-        (
-            symbol,
-            if is_reversed {
-                style.add_modifier(Modifier::REVERSED)
-            } else {
-                style
-            },
-        )
+        if is_reversed {
+            style = style.add_modifier(Modifier::REVERSED);
+        }
+        (symbol, style)
     }
 
-    /// `None` where there are no colours.
+    /// Returns the colour at this theme's depth, or `None` if the theme has no colours.
     fn colour(self, colour: ColourByDepth) -> Option<Color> {
-        colour
-            .at(self.depth)
-            .filter(|_| self.kind != ThemeKind::Mono)
+        if self.kind == ThemeKind::Mono {
+            return None;
+        }
+        colour.at(self.depth)
     }
 }

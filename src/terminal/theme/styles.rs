@@ -71,7 +71,11 @@ impl Styles<'_> {
     /// Returns `label` on the fill of `value`, two columns wider than the label.
     pub(crate) fn chip(self, value: &str, label: impl AsRef<str>) -> Span<'static> {
         let style = self.fill(value).add_modifier(Modifier::BOLD);
-        chip(label.as_ref(), style, self.is_filled(value))
+        if self.is_filled(value) {
+            filled_chip(label.as_ref(), style)
+        } else {
+            outlined_chip(label.as_ref(), style)
+        }
     }
 
     /// Returns the chip of an outdated answer, which has only a trace of its colour.
@@ -86,15 +90,15 @@ impl Styles<'_> {
         };
         let trace = self.fill_of(value).rgb.mixed_with(background, 78);
         let style = self.style(ColourRole::Dim).bg(trace.into());
-        chip(label.as_ref(), style, true)
+        filled_chip(label.as_ref(), style)
     }
 
     /// Returns a chip for an absent value, or for a value of another key.
     pub(crate) fn grey_chip(self, label: impl AsRef<str>) -> Span<'static> {
         if self.has_fills() {
-            chip(label.as_ref(), self.fill_style(self.shade(&GREY)), true)
+            filled_chip(label.as_ref(), self.fill_style(self.shade(&GREY)))
         } else {
-            chip(label.as_ref(), self.style(ColourRole::Dim), false)
+            outlined_chip(label.as_ref(), self.style(ColourRole::Dim))
         }
     }
 
@@ -119,10 +123,10 @@ impl Styles<'_> {
     }
 }
 
-fn chip(label: &str, style: Style, is_filled: bool) -> Span<'static> {
-    if is_filled {
-        Span::styled(format!(" {label} "), style)
-    } else {
-        Span::styled(format!("[{label}]"), style)
-    }
+fn filled_chip(label: &str, style: Style) -> Span<'static> {
+    Span::styled(format!(" {label} "), style)
+}
+
+fn outlined_chip(label: &str, style: Style) -> Span<'static> {
+    Span::styled(format!("[{label}]"), style)
 }

@@ -114,12 +114,12 @@ fn values_take_the_colours_in_order_and_a_named_one_takes_its_own() {
     let mut colours = ValueColours::default();
     assign(&mut colours, &["tea", "jam", "fig"]);
     assert_eq!(
-        ["tea", "jam", "fig"].map(|it| colour_name(&colours, it)),
+        ["tea", "jam", "fig"].map(|value| colour_name(&colours, value)),
         ["blue", "green", "lilac"]
     );
     let green = r#"{"favorite_color":"Green"}"#;
     assign(&mut colours, &[green, "jam", "tea", "teal"]);
-    let names = [green, "jam", "tea", "teal"].map(|it| colour_name(&colours, it));
+    let names = [green, "jam", "tea", "teal"].map(|value| colour_name(&colours, value));
     assert_eq!(names, ["green", "ice", "blue", "teal"]);
 }
 
@@ -130,7 +130,7 @@ fn the_seventh_value_takes_the_colour_that_was_off_the_screen_longest() {
     assign(&mut colours, &["a", "b", "d", "e", "f"]);
     assign(&mut colours, &["g", "a"]);
     assert_eq!(
-        ["g", "c", "b"].map(|it| colour_name(&colours, it)),
+        ["g", "c", "b"].map(|value| colour_name(&colours, value)),
         ["lilac", "grey", "green"]
     );
 }
@@ -146,7 +146,7 @@ proptest! {
             let values: Vec<&str> = round.into_iter().map(|index| VALUES[index]).collect();
             assign(&mut colours, &values);
             let first: BTreeSet<&str> = values.into_iter().take(PALETTE.len()).collect();
-            let names: BTreeSet<&str> = first.iter().map(|it| colour_name(&colours, it)).collect();
+            let names: BTreeSet<&str> = first.iter().map(|value| colour_name(&colours, value)).collect();
             prop_assert!(names.len() == first.len() && !names.contains("grey"), "{first:?}: {names:?}");
         }
     }

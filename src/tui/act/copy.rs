@@ -39,7 +39,8 @@ impl Ui {
 
     /// In a page, copies the link to this moment. In a terminal, offers it beside the command line.
     pub(super) fn copy_run(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let link = RunLink::to_moment(snapshot).map_err(Refusal::NotRepeatable)?;
+        let link = RunLink::to_moment(snapshot)
+            .map_err(|error| Refusal::NotRepeatable(error.to_string()))?;
         let address = format!("{}{link}", self.options.page);
         if cfg!(not(feature = "native")) {
             return Ok(vec![Effect::Copy {

@@ -245,7 +245,7 @@ const FIRST_MINUTE: [(&str, u16); 6] = [
 fn first_minute() -> String {
     let Size { width, height } = PROJECTOR;
     let mut stage = stage("favorite-color");
-    let mut film = AnimatedSvg::new(ThemeKind::Dark, (width, height + 2));
+    let mut film = AnimatedSvg::new(ThemeKind::Dark, (width, height + 2).into());
     let mut tenths = 0;
     for (pressed, (key, lasts)) in FIRST_MINUTE.into_iter().enumerate() {
         stage.keys(key);

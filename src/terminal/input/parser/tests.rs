@@ -1,23 +1,25 @@
-//! Bytes in, happenings out. A pause is written `…`.
+//! Tests of the input parser. In the input, `…` stands for a pause.
 
 use crossterm::event::{Event, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Size;
 
 use crate::{system::xterm_events::encode_event, terminal::input::parser::*};
 
-/// What comes of bytes, whole and one by one: it must not matter how they are torn.
-fn heard(bytes: &str, question: QueryState) -> Vec<String> {
+/// Parses `bytes` and describes the events. Checks that the result is the same if the bytes arrive
+/// one by one.
+fn parse_events(bytes: &str, query: QueryState) -> Vec<String> {
     let read = |torn: bool| {
         let mut parser = InputParser {
-            query: question,
+            query,
             ..InputParser::default()
         };
         for part in bytes.split_inclusive('…') {
-            let (now, pause) = part
-                .strip_suffix('…')
-                .map_or((part, false), |part| (part, true));
+            let now = part.trim_end_matches('…');
+            let pause = part.ends_with('…');
             if torn {
-                now.bytes().for_each(|byte| parser.feed(&[byte]));
+                for byte in now.bytes() {
+                    parser.feed(&[byte]);
+                }
             } else {
                 parser.feed(now.as_bytes());
             }
@@ -30,15 +32,15 @@ fn heard(bytes: &str, question: QueryState) -> Vec<String> {
                 parser.pending
             );
         }
-        parser.events.iter().map(told).collect::<Vec<_>>()
+        parser.events.iter().map(describe).collect::<Vec<_>>()
     };
     let whole = read(false);
     assert_eq!(whole, read(true), "{bytes:?} torn");
     whole
 }
 
-fn told(happening: &InputEvent) -> String {
-    match happening {
+fn describe(event: &InputEvent) -> String {
+    match event {
         InputEvent::Key(key) if key.modifiers.is_empty() => key.code.to_string(),
         InputEvent::Key(key) => format!("{}-{}", key.modifiers, key.code),
         InputEvent::Mouse(mouse) => format!("{:?} {},{}", mouse.kind, mouse.column, mouse.row),
@@ -49,11 +51,11 @@ fn told(happening: &InputEvent) -> String {
 
 #[track_caller]
 fn check(bytes: &str, expected: &[&str]) {
-    assert_eq!(heard(bytes, QueryState::None), expected, "{bytes:?}");
+    assert_eq!(parse_events(bytes, QueryState::None), expected, "{bytes:?}");
 }
 
 #[test]
-fn keys_are_what_terminals_send_for_them() {
+fn key_sequences_are_parsed() {
     check("aÉ1 é界", &["a", "Shift-É", "1", "Space", "é", "界"]);
     check(
         "\r\t\x7f\x1b[Z\x1b…",
@@ -86,12 +88,12 @@ fn keys_are_what_terminals_send_for_them() {
         "\x1b[1;5C\x1b[5;2~\x1b[1;8P",
         &["Control-Right", "Shift-Page Up", "Shift+Control+Alt-F1"],
     );
-    // The kitty keyboard protocol, which a program before us may have left on; a release is no key.
+    // An earlier program may have left the kitty keyboard protocol on. Key releases are ignored.
     check("\x1b[113u\x1b[99;5u\x1b[113;1:3u", &["q", "Control-c"]);
 }
 
 #[test]
-fn the_mouse_is_read_in_both_ways_and_never_stands_before_the_first_cell() {
+fn both_mouse_formats_are_parsed_and_coordinate_zero_is_dropped() {
     check(
         "\x1b[<0;12;7M\x1b[<0;12;7m",
         &["Down(Left) 11,6", "Up(Left) 11,6"],
@@ -117,7 +119,7 @@ fn the_mouse_is_read_in_both_ways_and_never_stands_before_the_first_cell() {
 }
 
 #[test]
-fn what_only_looks_like_a_beginning_is_the_keys_it_was() {
+fn a_false_start_of_a_sequence_is_parsed_as_keys() {
     check("\x1b[<wr", &["Alt-[", "<", "w", "r"]);
     check("\x1b[?wr", &["Alt-[", "?", "w", "r"]);
     check("\x1b[…wr", &["Alt-[", "w", "r"]);
@@ -135,7 +137,7 @@ fn what_only_looks_like_a_beginning_is_the_keys_it_was() {
 }
 
 #[test]
-fn what_is_torn_or_unknown_is_dropped_and_the_next_key_counts() {
+fn a_truncated_or_unknown_sequence_is_dropped_and_the_next_key_counts() {
     check("\x1b[<0;12…w", &["w"]);
     check("\x1b[<0;12w", &["w"]);
     check("\x1b[12\x1b[A", &["Up"]);
@@ -153,7 +155,7 @@ fn what_is_torn_or_unknown_is_dropped_and_the_next_key_counts() {
     parser.on_timeout();
     parser.feed(b"r");
     assert_eq!(
-        parser.events.iter().map(told).collect::<Vec<_>>(),
+        parser.events.iter().map(describe).collect::<Vec<_>>(),
         ["w", "r"]
     );
 }
@@ -169,7 +171,7 @@ fn a_paste_is_whole_and_one_without_an_end_ends_with_a_pause() {
 }
 
 #[test]
-fn a_paste_beyond_all_measure_is_cut_and_still_ends() {
+fn an_oversized_paste_is_cut_and_still_ends() {
     let mut parser = InputParser::default();
     parser.feed(PASTE);
     parser.feed(&vec![b'x'; MAX_PASTE + 5_000]);
@@ -193,14 +195,11 @@ fn an_answer_is_read_and_nothing_of_it_is_a_key() {
         ("\x1b]11;rgb:fffff/0/0\x07", None),
         ("\x1b]11;\x07", None),
     ] {
-        for question in [QueryState::Open, QueryState::None] {
-            assert_eq!(
-                heard(&format!("w{bytes}r"), question),
-                [Some("w"), expected, Some("r")]
-                    .into_iter()
-                    .flatten()
-                    .collect::<Vec<_>>()
-            );
+        for query in [QueryState::Open, QueryState::None] {
+            let mut events = vec!["w"];
+            events.extend(expected);
+            events.push("r");
+            assert_eq!(parse_events(&format!("w{bytes}r"), query), events);
         }
     }
 }
@@ -235,12 +234,12 @@ fn a_torn_answer_is_dropped_and_the_next_key_counts() {
     assert_eq!(
         parser.timeout(),
         Some(LONG_SEQUENCE_TIMEOUT),
-        "the rest may hang in the line"
+        "the rest may be delayed by a slow connection"
     );
 }
 
 #[test]
-fn whatever_comes_a_pause_ends_it() {
+fn a_pause_resets_the_parser_after_any_input() {
     let alphabet = b"\x1b\x1b\x1b[[]O<?M~;:0123456789uAR \x07\\w\xe7\x95\x8c";
     let mut state = 24_u64;
     let mut parser = InputParser::default();
@@ -255,15 +254,18 @@ fn whatever_comes_a_pause_ends_it() {
             parser.events.clear();
             assert_eq!(parser.timeout(), None);
             parser.feed(b"w");
-            assert_eq!(parser.events.iter().map(told).collect::<Vec<_>>(), ["w"]);
+            assert_eq!(
+                parser.events.iter().map(describe).collect::<Vec<_>>(),
+                ["w"]
+            );
             parser.events.clear();
         }
     }
 }
 
-/// What a console reports as an event comes out as it went in.
+/// The events of a Windows console are encoded as bytes, and must be parsed back unchanged.
 #[test]
-fn events_survive_being_spelled() {
+fn console_events_survive_encoding_and_parsing() {
     use KeyCode::{
         BackTab, Backspace, Char, Delete, Down, End, Enter, Esc, F, Home, Insert, Left, PageUp, Tab,
     };
@@ -306,7 +308,7 @@ fn events_survive_being_spelled() {
         let key = KeyEvent::new(code, modifiers);
         assert_eq!(back(&Event::Key(key)), [InputEvent::Key(key)]);
     }
-    // Alt Gr, with which many keyboards write it.
+    // Many keyboards type `@` with `AltGr`.
     let at = KeyEvent::new(Char('@'), KeyModifiers::CONTROL | KeyModifiers::ALT);
     assert_eq!(back(&Event::Key(at)), [key_event(Char('@'), none)]);
     let left = MouseButton::Left;
