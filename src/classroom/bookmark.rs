@@ -53,7 +53,8 @@ pub enum BookmarkError {
 impl Bookmark {
     fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
         let scenario = &snapshot.scenario;
-        if scenario.lesson.is_none() {
+        let is_lesson = scenario.lesson.is_some();
+        if !is_lesson {
             return None;
         }
         let step = snapshot.script.next;

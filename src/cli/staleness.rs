@@ -306,7 +306,8 @@ fn from_preset(
 ) -> Result<StalenessReport, StalenessError> {
     let seed = args.seed.map_or(scenario.seed, Seed);
     let key = scenario.focus;
-    let model = preset_model(Arc::clone(scenario), seed)?;
+    let simulation = Simulation::new(Arc::clone(scenario), seed);
+    let model = CoordinatorModel::of(&simulation, key).map_err(StalenessError::unsuitable)?;
     let plan = TrialPlan {
         seed,
         count: args
@@ -358,13 +359,6 @@ fn per_replica(budget: u32, replicas: usize) -> u32 {
     budget / u32::try_from(replicas).unwrap_or(u32::MAX)
 }
 
-/// Builds the model for the key that the preset has in focus.
-fn preset_model(scenario: Arc<Scenario>, seed: Seed) -> Result<CoordinatorModel, StalenessError> {
-    let key = scenario.focus;
-    let simulation = Simulation::new(scenario, seed);
-    CoordinatorModel::of(&simulation, key).map_err(StalenessError::unsuitable)
-}
-
 /// Runs the model of the preset with other quorum sizes.
 fn preset_row(
     scenario: &Scenario,
@@ -376,7 +370,9 @@ fn preset_row(
     changed.settings.read_level = level(sizes.read);
     changed.settings.write_level = level(sizes.write);
 
-    let model = preset_model(Arc::new(changed), plan.seed)?;
+    let simulation = Simulation::new(Arc::new(changed), plan.seed);
+    let model =
+        CoordinatorModel::of(&simulation, scenario.focus).map_err(StalenessError::unsuitable)?;
     Ok(QuorumRow {
         sizes,
         readings: vec![plan.run_coordinators(&model)?],

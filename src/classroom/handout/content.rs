@@ -248,7 +248,7 @@ impl HandoutContent {
                         Some(question)
                             if question.reason.is_none() && question.answer_step < step =>
                         {
-                            question.reason = Some(line(text))
+                            question.reason = Some(line(text));
                         }
                         _ => items.push(HandoutItem {
                             line: line(text),

@@ -356,10 +356,10 @@ impl<'a> CellRun<'a> {
                 add(dim, SvgPrimitive::Filled(paths.collect()));
             }
             Some(GlyphOutline::Filled(path)) => {
-                add(dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")))
+                add(dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")));
             }
             Some(GlyphOutline::Stroked(path)) => {
-                add(dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")))
+                add(dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")));
             }
             None if self.text.trim().is_empty() => {}
             None => add(modifier, SvgPrimitive::Text(self.text_element())),
