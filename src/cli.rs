@@ -99,8 +99,8 @@ use crate::link::RunLink;
 #[derive(Debug, thiserror::Error)]
 enum UsageError {
     #[error(
-        "options before a command are for the screen, which takes a preset and no command\n\
-         a command's own come behind it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
+        "options before a command apply only to the screen, which takes a preset and no command\n\
+         put a command's options after it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
     )]
     OptionBeforeCommand,
     #[error("no command is called {}\n{}", quoted(.0), hint(.0))]

@@ -149,7 +149,7 @@ fn bookmark_path() -> Option<PathBuf> {
 
 /// The bookmark file could not be written.
 #[derive(Debug, thiserror::Error)]
-#[error("this lesson will not go on where it stood: {} ({})", describe_io_error(.source), .path.display())]
+#[error("this lesson will not resume where you left it: {} ({})", describe_io_error(.source), .path.display())]
 pub(crate) struct SaveError {
     path: PathBuf,
     source: io::Error,

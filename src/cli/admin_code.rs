@@ -37,10 +37,10 @@ pub(super) fn startup_text(server: &ServerInfo) -> String {
     let port = server.addresses[0].rsplit(':').next().unwrap_or_default();
     match write_code(&codes.admin, port) {
         Ok(path) => format!(
-            "{links}\nthe admin code, for faults, is in {}",
+            "{links}\nthe admin code, needed to inject faults, is in {}",
             path.display()
         ),
-        Err(error) => format!("{links}\nno file has the admin code: {error}"),
+        Err(error) => format!("{links}\nthe admin code could not be saved: {error}"),
     }
 }
 

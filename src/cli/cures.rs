@@ -9,9 +9,10 @@ use laggard_lab::{
 use laggard_sim::scenario::{PresetChange, Scenario};
 
 use super::{
+    error::CliResult,
     figure_tables::{NamedRow, heading_text, runs_text, table_text},
     given::{apply_changes, load},
-    output::{CliResult, print},
+    output::print,
     sweep::play_all,
     sweep_args::CuresArgs,
 };
@@ -20,17 +21,22 @@ use crate::terminal::shell::{set_options, shell_quote};
 /// Fewer runs give no useful intervals.
 const MIN_RUNS: u64 = 16;
 
+/// The preset has neither a script nor a workload, so no fix could change anything.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "nobody reads or writes in this preset\n\
+     help: give it a script, or random clients: laggard cures {} --set 'workload={{}}'",
+    shell_quote(.preset)
+)]
+struct NoOperations {
+    preset: String,
+}
+
 pub(super) fn cures(args: &CuresArgs) -> CliResult {
     let scenario = apply_changes(load(&args.preset)?, &args.set)?;
     if scenario.script.is_empty() && scenario.workload.is_none() {
-        let command = format!(
-            "laggard cures {} --set 'workload={{}}'",
-            shell_quote(&args.preset)
-        );
-        let help = format!("give it a script, or random clients: {command}");
-        return Err(format!(
-            "error: nobody reads or writes in this preset\nhelp: {help}"
-        ));
+        let preset = args.preset.clone();
+        return Err(NoOperations { preset }.into());
     }
     // A preset refuses a change that its script contradicts. Another change may be in force already.
     let contents = |it: &Scenario| {

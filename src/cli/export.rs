@@ -24,11 +24,11 @@ enum ExportRefusal {
          help: --format svg or cast, or leave them out"
     )]
     PictureOptions,
-    #[error("{format} has every event, and --key picks operations\nhelp: leave --key out")]
+    #[error("{format} contains every event, so --key does not apply\nhelp: leave --key out")]
     KeyOption { format: &'static str },
     #[error("this run has no key {}\nhelp: {}", quoted(.key), key_help(.key, .known))]
     NoSuchKey { key: String, known: Vec<String> },
-    #[error("this run has no EDN: {0}\nhelp: {help}", help = edn_help(.0))]
+    #[error("this run cannot be written as EDN: {0}\nhelp: {help}", help = edn_help(.0))]
     Unmodelled(Unmodelled),
     #[error("{reason}\nhelp: export a shorter run")]
     TooLong { reason: String },
@@ -47,10 +47,10 @@ fn edn_help(reason: &Unmodelled) -> &'static str {
             "--key picks one key; --format json and csv take them all"
         }
         Unmodelled::Siblings { .. } => {
-            "--key picks another key; --format json and csv show every sibling"
+            "choose another key with --key, or use --format json or csv, which show every sibling"
         }
         Unmodelled::Nothing => {
-            "a history needs operations: is there a script or a workload, and the right --key?"
+            "a history needs operations; check that the preset has a script or a workload, and that --key is right"
         }
     }
 }

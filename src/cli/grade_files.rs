@@ -14,7 +14,7 @@ use super::{given::is_journal, grade_args::NameSource};
 /// The reason why a submission cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum SubmissionError {
-    #[error("this is no file that can be read")]
+    #[error("this is not a readable file")]
     NotAFile,
     #[error("a journal cannot be graded; hand in the steps as YAML")]
     Journal,

@@ -11,9 +11,10 @@ use laggard_run::{
 use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
 
 use super::{
+    error::{CliError, EXIT_REFUSED},
     given::load_with_seed,
     long_run::with_progress_message,
-    output::{EXIT_REFUSED, print, print_error},
+    output::print,
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
 use crate::{
@@ -175,8 +176,7 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     let mut worst = 0;
     let mut course = Vec::new();
     for preset in presets {
-        let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(|why| print_error(why))
-        else {
+        let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(CliError::print) else {
             worst = EXIT_REFUSED;
             continue;
         };

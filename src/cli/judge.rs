@@ -28,9 +28,9 @@ enum JudgeError {
         name: String,
         error: HistoryParseError,
     },
-    #[error("a set starts as its members, and --initial is {}\nhelp: write --initial '#{{1 2}}'", quoted(.0))]
+    #[error("the initial value of a set is a list of its members, and --initial is {}\nhelp: write --initial '#{{1 2}}'", quoted(.0))]
     InitialSet(String),
-    #[error("a counter starts as a whole number, and --initial is {}\nhelp: write --initial 0", quoted(.0))]
+    #[error("the initial value of a counter is a whole number, and --initial is {}\nhelp: write --initial 0", quoted(.0))]
     InitialCounter(String),
 }
 

@@ -15,7 +15,9 @@ use super::{
 
 #[derive(Debug, thiserror::Error)]
 enum InputError {
-    #[error("with --linear standard input has the commands\nhelp: name the preset or its file")]
+    #[error(
+        "with --linear, standard input is needed for the commands\nhelp: name the preset or its file"
+    )]
     PresetOnStandardInput,
     #[error("standard input cannot be read: {0}")]
     Unreadable(std::io::Error),

@@ -10,7 +10,7 @@ const LIST_ALL: &str = "`laggard list` shows every preset";
 /// The reason why no preset matches.
 #[derive(Debug, thiserror::Error)]
 enum NoMatch {
-    #[error("no preset has to do with {}\n{}{LIST_ALL}", quoted(.0), suggestion(.0))]
+    #[error("no preset matches {}\n{}{LIST_ALL}", quoted(.0), suggestion(.0))]
     UnknownWord(String),
     /// Each word matches some preset. The words are already quoted.
     #[error("no preset has all of {}\ntry fewer words; {LIST_ALL}", .0.join(", "))]

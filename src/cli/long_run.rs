@@ -39,10 +39,7 @@ pub(super) fn with_progress_message<T>(
     thread::scope(|scope| {
         scope.spawn(move || {
             if finished.recv_timeout(PROGRESS_DELAY) == Err(mpsc::RecvTimeoutError::Timeout) {
-                let _ = writeln!(
-                    io::stderr(),
-                    "{name} takes long and goes on; Ctrl-C ends it."
-                );
+                let _ = writeln!(io::stderr(), "{name} is still running; Ctrl-C ends it.");
             }
         });
         let result = work();

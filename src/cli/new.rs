@@ -34,7 +34,7 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
         match source.kind() {
             ErrorKind::AlreadyExists => FileError::Exists {
                 path,
-                help: "`laggard new NAME` takes another name",
+                help: "`laggard new NAME` writes to another file",
             },
             _ => FileError::Write { path, source },
         }

@@ -20,7 +20,7 @@ use crate::system::{WriteMode, write_whole_file};
 pub(super) enum FileError {
     #[error("{} cannot be written: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
     Write { path: PathBuf, source: io::Error },
-    #[error("there is a file {} already\nhelp: {help}", quoted(&.path.to_string_lossy()))]
+    #[error("the file {} already exists\nhelp: {help}", quoted(&.path.to_string_lossy()))]
     Exists { path: PathBuf, help: &'static str },
 }
 

@@ -31,9 +31,9 @@ use crate::{
 /// The reason why the game cannot start.
 #[derive(Debug, thiserror::Error)]
 enum PlayError {
-    #[error("{} is no level\nhelp: it is a challenge: open it without `play`, and save your answer with :save", quoted(.0))]
+    #[error("{} is not a level\nhelp: it is a challenge: open it without `play`, and save your answer with :save", quoted(.0))]
     Challenge(String),
-    #[error("{} is no level\nhelp: a level has a `play` section with `allow`: docs/play.md", quoted(.0))]
+    #[error("{} is not a level\nhelp: a level has a `play` section with `allow`: docs/play.md", quoted(.0))]
     NotALevel(String),
     #[error("there is no terminal to draw on; `laggard play --linear` needs none")]
     NoTerminal,

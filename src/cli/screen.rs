@@ -37,7 +37,9 @@ use crate::{
 pub(super) const DEFAULT_PRESET: &str = "favorite-color";
 
 #[derive(Debug, thiserror::Error)]
-#[error("this file lists no lesson\nhelp: a line each, such as `quorum` or `my-lesson.yaml`")]
+#[error(
+    "this file lists no lesson\nhelp: write one lesson per line, such as `quorum` or `my-lesson.yaml`"
+)]
 struct EmptyLessonList;
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {

@@ -329,7 +329,7 @@ fn from_preset(
     ));
     report.notes.extend([
         "Writer and reader ask random replicas, which reach themselves in no time.".into(),
-        "The model knows no loss, timeouts, clocks or repair.".into(),
+        "The model ignores loss, timeouts, clocks and repair.".into(),
     ]);
 
     let default_runs =

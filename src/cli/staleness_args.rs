@@ -89,7 +89,7 @@ enum ShareError {
     Malformed(#[from] UnitError),
     #[error("a share is at most 100%")]
     TooLarge,
-    #[error("a chance lies above 0% and below 100%")]
+    #[error("a chance must be above 0% and below 100%")]
     Certain,
 }
 

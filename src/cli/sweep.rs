@@ -48,7 +48,7 @@ enum SweepError {
         group_digits(SweepPlan::MAX_VARIANTS)
     )]
     TooManyVariants,
-    #[error("{0}\nhelp: the same command goes on where it was")]
+    #[error("{0}\nhelp: run the same command again to resume")]
     ShardNotWritten(FileError),
 }
 
@@ -138,7 +138,7 @@ impl SweepPrinter {
 fn variant_name(settings: &VariantSettings) -> String {
     let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
     if values.is_empty() {
-        "as it is".into()
+        "no change".into()
     } else {
         values.join(", ")
     }

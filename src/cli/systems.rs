@@ -10,10 +10,8 @@ use laggard_preset::{
 };
 use serde::Serialize;
 
-use super::{
-    figure_tables::align_left,
-    output::{CliResult, write_output},
-};
+use super::{error::CliResult, figure_tables::align_left, output::write_output};
+use crate::terminal::paint::{cells, wrap};
 
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";
@@ -23,7 +21,7 @@ const UNDOCUMENTED: &str = "*";
 pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
     let wanted: Vec<&SystemProfile> = match name {
         None => PROFILES.iter().collect(),
-        Some(name) => vec![find_profile(name).ok_or_else(|| unknown_system(name))?],
+        Some(name) => vec![find_profile(name).ok_or_else(|| UnknownSystem(name.to_owned()))?],
     };
     let text = if as_json {
         let systems: Vec<SystemJson> = wanted.into_iter().map(SystemJson::new).collect();
@@ -46,18 +44,17 @@ pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
     write_output(&text, None)
 }
 
-fn unknown_system(name: &str) -> String {
-    let names = || PROFILES.iter().map(|profile| profile.name);
-    let all = || {
-        format!(
-            "the systems are {}",
-            names().map(quoted).collect::<Vec<_>>().join(", ")
-        )
-    };
-    let help = nearest(name, names()).map_or_else(all, |near| {
-        format!("did you mean `laggard systems {near}`?")
-    });
-    format!("error: no system is called {}\n{help}", quoted(name))
+#[derive(Debug, thiserror::Error)]
+#[error("no system is called {}\n{}", quoted(.0), name_help(.0))]
+struct UnknownSystem(String);
+
+fn name_help(name: &str) -> String {
+    let names = PROFILES.iter().map(|profile| profile.name);
+    if let Some(near) = nearest(name, names.clone()) {
+        return format!("did you mean `laggard systems {near}`?");
+    }
+    let all: Vec<String> = names.map(quoted).collect();
+    format!("the systems are {}", all.join(", "))
 }
 
 /// The columns of the terminal, or those in `COLUMNS`; a file or a pipe has no limit.

@@ -15,13 +15,13 @@ const HELP: &str =
 /// The reason why there is no file to watch.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum WatchError {
-    #[error("{NEEDS_FILE}, and a link is none\n{HELP}")]
+    #[error("{NEEDS_FILE}, and a link is not a file\n{HELP}")]
     Link,
-    #[error("{NEEDS_FILE}, and standard input is none\n{HELP}")]
+    #[error("{NEEDS_FILE}, and standard input is not a file\n{HELP}")]
     StandardInput,
     #[error("{NEEDS_FILE}, and {} is a journal\n{HELP}", quoted(.0))]
     Journal(String),
-    #[error("{NEEDS_FILE}, and {} is no regular file\n{HELP}", quoted(.0))]
+    #[error("{NEEDS_FILE}, and {} is not a regular file\n{HELP}", quoted(.0))]
     NotRegular(String),
     #[error("{NEEDS_FILE}, and {} is built in\n{HELP}", quoted(.0))]
     BuiltIn(String),

@@ -50,17 +50,17 @@ const FRAME_INTERVALS: [u64; 5] = [100, 200, 500, 1_000, 5_000];
 #[derive(Debug, thiserror::Error)]
 enum PictureError {
     #[error(
-        "--from {from} is later than the end, {end}\nhelp: begin earlier, or say with --at where to end"
+        "--from {from} is later than the end, {end}\nhelp: choose an earlier --from, or a later --at"
     )]
     BeginsAfterEnd { from: SimTime, end: SimTime },
     #[error(
-"this part of the run takes more than {} kB in motion\n\
-         help: a shorter stretch (--from, --at), a smaller --size, or --format cast",
+"an animation of this part of the run would exceed {} kB\n\
+         help: choose a shorter part (--from, --at), a smaller --size, or --format cast",
 MAX_BYTES / 1_000
 )]
     TooLarge,
     #[error(
-"--size {}: columns and rows are wanted\nhelp: such as 80x24, at most {}x{}",
+"--size {}: expected columns and rows\nhelp: such as 80x24, at most {}x{}",
 quoted(.0), MAX_SIZE.width, MAX_SIZE.height
 )]
     InvalidSize(String),
