@@ -53,7 +53,7 @@ pub enum MomentError {
     Pruned(#[from] CannotTravel),
     /// The run cannot be written as a saved session.
     #[error(transparent)]
-    Unsavable(Box<dyn std::error::Error>),
+    Unsavable(#[from] saved::EncodeSessionError),
 }
 
 impl RunLink {
@@ -123,8 +123,7 @@ impl RunLink {
     pub fn to_moment(snapshot: &Snapshot) -> Result<Self, MomentError> {
         let scenario = &snapshot.scenario;
         let log = snapshot.commands_so_far()?;
-        let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)
-            .map_err(|error| MomentError::Unsavable(error.into()))?;
+        let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
 
         let (world, steps) = session.split_at(saved::session_world(&scenario.text).len());
         let moment = steps

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     admin_code::startup_text,
     args::ServeArgs,
-    error::{CliError, CliResult},
+    error::CliResult,
     given::load,
     output::{failure, flush, print, print_error},
 };
@@ -191,8 +191,7 @@ impl Server {
         join_code: Option<&str>,
         hosts: &[String],
     ) -> CliResult<Self> {
-        let (listener, info) =
-            laggard_http::listen(address, join_code, hosts).map_err(CliError::new)?;
+        let (listener, info) = laggard_http::listen(address, join_code, hosts)?;
         Ok(Self {
             listener,
             info: Arc::new(info),
@@ -226,7 +225,7 @@ impl Server {
 
     /// Answers requests until the program ends.
     async fn answer(self, handle: ActorHandle, class: Arc<Classroom>) -> io::Result<()> {
-        laggard_http::run((self.listener, self.info), handle, class).await
+        laggard_http::run(self.listener, self.info, handle, class).await
     }
 }
 

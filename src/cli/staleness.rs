@@ -37,7 +37,7 @@ const MAX_WAITS: usize = 100;
 
 /// The reason why staleness is not estimated.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum StalenessError {
+enum StalenessError {
     #[error("--after takes at most {MAX_WAITS} times")]
     TooManyWaits,
     #[error("give a preset, --file or --fit")]
@@ -45,18 +45,10 @@ pub(super) enum StalenessError {
     #[error("R and W cannot exceed N, which is {replicas}\nhelp: -n sets N")]
     QuorumTooLarge { replicas: usize },
     #[error(
-        "the model of staleness does not fit this preset: {reason}\n\
+        "the model of staleness does not fit this preset: {0}\n\
          help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
     )]
-    UnsuitablePreset { reason: String },
-}
-
-impl StalenessError {
-    pub(super) fn unsuitable(reason: impl std::fmt::Display) -> Self {
-        Self::UnsuitablePreset {
-            reason: reason.to_string(),
-        }
-    }
+    UnsuitablePreset(#[from] ForecastError),
 }
 
 pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
@@ -307,7 +299,7 @@ fn from_preset(
     let seed = args.seed.map_or(scenario.seed, Seed);
     let key = scenario.focus;
     let simulation = Simulation::new(Arc::clone(scenario), seed);
-    let model = CoordinatorModel::of(&simulation, key).map_err(StalenessError::unsuitable)?;
+    let model = CoordinatorModel::of(&simulation, key)?;
     let plan = TrialPlan {
         seed,
         count: args
@@ -371,8 +363,7 @@ fn preset_row(
     changed.settings.write_level = level(sizes.write);
 
     let simulation = Simulation::new(Arc::new(changed), plan.seed);
-    let model =
-        CoordinatorModel::of(&simulation, scenario.focus).map_err(StalenessError::unsuitable)?;
+    let model = CoordinatorModel::of(&simulation, scenario.focus)?;
     Ok(QuorumRow {
         sizes,
         readings: vec![plan.run_coordinators(&model)?],

@@ -10,8 +10,6 @@ use laggard_run::check::{
 };
 use laggard_sim::{Seed, SimDuration};
 
-use super::staleness::StalenessError;
-
 /// The number of runs that first find out which waits are too long to simulate.
 const PILOT_RUNS: u32 = 8;
 
@@ -82,7 +80,7 @@ impl TrialPlan {
     pub(super) fn run_coordinators(
         self,
         model: &CoordinatorModel,
-    ) -> Result<QuorumHistograms, StalenessError> {
+    ) -> Result<QuorumHistograms, ForecastError> {
         let empty = || Ok(QuorumHistograms::default());
         let parts = threads::fold(
             self.count.into(),
@@ -102,7 +100,6 @@ impl TrialPlan {
             .into_iter()
             .collect::<Result<Vec<_>, _>>()
             .map(|parts| merged(parts.into_iter()))
-            .map_err(StalenessError::unsuitable)
     }
 
     /// Runs the simulation with the same coordinators as the model, and returns the counts for each
@@ -148,7 +145,8 @@ impl TrialPlan {
         let zeros = || vec![ProbeCounts::default(); waits.len()];
         let parts = threads::fold(self.count.into(), self.threads, zeros, |part, run| {
             let seed = Seed(self.seed.0.wrapping_add(run));
-            let outcomes = probe.run(seed, model.coordinators(self.seed, run), waits);
+            let (writer, reader) = model.coordinators(self.seed, run);
+            let outcomes = probe.run(seed, writer, reader, waits);
             for (counts, outcome) in part.iter_mut().zip(outcomes) {
                 counts.record(outcome);
             }
