@@ -3,7 +3,6 @@
 //! Standard output carries only results, and a closed pipe ends the program quietly.
 
 mod admin_code;
-mod appearance_args;
 mod args;
 mod config;
 mod error;
@@ -13,15 +12,12 @@ mod export;
     expect(dead_code, reason = "most tables show many runs")
 )]
 mod figure_tables;
-mod find_args;
 mod given;
-mod grade_args;
 mod handout;
 mod headless;
 mod help;
 mod json;
 mod judge;
-mod judge_args;
 mod linear;
 mod link;
 mod list;
@@ -30,12 +26,9 @@ mod manual;
 mod new;
 mod output;
 mod play;
-mod play_args;
 mod repeated_lines;
 mod screen;
 mod settings;
-mod staleness_args;
-mod sweep_args;
 mod systems;
 mod threads;
 mod why;
@@ -47,10 +40,6 @@ mod find;
 #[cfg(feature = "native")]
 mod grade;
 #[cfg(feature = "native")]
-mod grade_files;
-#[cfg(feature = "native")]
-mod grade_table;
-#[cfg(feature = "native")]
 mod log_file;
 #[cfg(feature = "native")]
 mod measured;
@@ -59,15 +48,9 @@ mod native;
 #[cfg(feature = "native")]
 mod notes;
 #[cfg(feature = "native")]
-mod progress;
-#[cfg(feature = "native")]
 mod serve;
 #[cfg(feature = "native")]
 mod staleness;
-#[cfg(feature = "native")]
-mod staleness_report;
-#[cfg(feature = "native")]
-mod staleness_trials;
 #[cfg(feature = "native")]
 mod sweep;
 #[cfg(feature = "native")]

@@ -1,5 +1,13 @@
 //! The arguments of the command line.
 
+mod appearance;
+mod find;
+mod grade;
+mod judge;
+mod play;
+mod staleness;
+mod sweep;
+
 use std::{net::SocketAddr, path::PathBuf};
 
 use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
@@ -7,16 +15,26 @@ use clap_complete::Shell;
 use laggard_lab::sweep::SeedRange;
 use strum::VariantArray;
 
-pub(super) use super::{
-    appearance_args::{AppearanceArgs, ColorArg, ThemeArg},
-    judge_args::JudgeArgs,
+pub(super) use self::{
+    appearance::{AppearanceArgs, ColorArg, ThemeArg},
+    find::FindArgs,
+    grade::GradeArgs,
+    judge::JudgeArgs,
+    play::PlayArgs,
+    staleness::StalenessArgs,
+    sweep::{CuresArgs, MergeArgs, SweepArgs},
 };
-use super::{
-    edition,
-    help::CommandGroup,
-    judge_args::JUDGE_HELP,
-    sweep_args::{CURES_HELP, CuresArgs, MergeArgs, SWEEP_HELP, SweepArgs},
+#[cfg(feature = "native")]
+pub(super) use self::{
+    find::DEFAULT_RUNS,
+    grade::{GradeFormat, NameSource},
+    sweep::{SweepFormatArg, SweepOutputArgs},
 };
+use self::{
+    judge::JUDGE_HELP,
+    sweep::{CURES_HELP, SWEEP_HELP},
+};
+use super::{edition, help::CommandGroup};
 use crate::{
     terminal::cast::AsciicastVersion,
     tui::ui::{Motion, Toggle, View},
@@ -164,7 +182,7 @@ pub(super) enum CliCommand {
     ///
     /// See docs/play.md.
     #[command(display_order = CommandGroup::Explore.order())]
-    Play(super::play_args::PlayArgs),
+    Play(PlayArgs),
 
     /// Run a preset in real time and answer HTTP, without a screen
     ///
@@ -234,13 +252,13 @@ pub(super) enum CliCommand {
     ///
     /// See docs/writing-lessons.md.
     #[command(display_order = CommandGroup::Teach.order())]
-    Grade(super::grade_args::GradeArgs),
+    Grade(GradeArgs),
 
     /// Search for a short script in which something goes wrong
     ///
     /// The script is saved as a preset. See docs/find.md.
     #[command(display_order = CommandGroup::Analyse.order())]
-    Find(super::find_args::FindArgs),
+    Find(FindArgs),
 
     /// Try each fix over many seeds, and show its effect and its cost
     #[command(display_order = CommandGroup::Analyse.order(), after_help = CURES_HELP)]
@@ -262,7 +280,7 @@ pub(super) enum CliCommand {
     ///
     /// The latencies come from a preset, a file of measurements, or a published fit.
     #[command(display_order = CommandGroup::Analyse.order())]
-    Staleness(super::staleness_args::StalenessArgs),
+    Staleness(StalenessArgs),
 
     /// Check the consistency of a history that was recorded elsewhere
     ///

@@ -9,12 +9,12 @@ use laggard_lab::{
 use laggard_sim::scenario::{PresetChange, Scenario};
 
 use super::{
+    args::CuresArgs,
     error::CliResult,
     figure_tables::{NamedRow, heading_text, runs_text, table_text},
     given::{apply_changes, load},
     output::print,
     sweep::play_all,
-    sweep_args::CuresArgs,
 };
 use crate::terminal::shell::{set_options, shell_quote};
 

@@ -18,8 +18,8 @@ use laggard_sim::Seed;
 use strum::VariantArray;
 
 use super::{
+    args::{DEFAULT_RUNS, FindArgs},
     error::{CliError, CliResult},
-    find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
     output::{FileError, print, print_error, write_output},
     threads::thread_count,

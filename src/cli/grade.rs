@@ -1,5 +1,8 @@
 //! `laggard grade`: grades submissions on all cores, or prints the seeds of students.
 
+mod files;
+mod table;
+
 use std::{
     collections::BTreeMap,
     num::NonZeroUsize,
@@ -12,12 +15,14 @@ use laggard_run::check::Verdict;
 use laggard_sim::Seed;
 use strum::VariantArray;
 
+use self::{
+    files::{SubmissionFiles, read_submission, student_name},
+    table::{format_rows, printable},
+};
 use super::{
+    args::{GradeArgs, GradeFormat, NameSource},
     error::CliResult,
     given::load,
-    grade_args::{GradeArgs, GradeFormat, NameSource},
-    grade_files::{SubmissionFiles, read_submission, student_name},
-    grade_table::{format_rows, printable},
     output::{print, print_error},
     threads::thread_count,
 };

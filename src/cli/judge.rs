@@ -1,15 +1,15 @@
 //! `laggard judge`: checks a history that was recorded elsewhere, and prints the verdict with its
 //! evidence. The crate `laggard-history` does the parsing and the checking.
 
-mod judge_report;
+mod report;
 
-use judge_report::JudgeReport;
 use laggard_history::{
     HistoryValue, InitialState, ObjectModel,
     formats::{HistoryParseError, MAX_BYTES},
     linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
 };
 use laggard_preset::{io::read_input, problem::quoted};
+use report::JudgeReport;
 
 use super::{
     args::JudgeArgs,

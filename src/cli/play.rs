@@ -11,12 +11,12 @@ use laggard_preset::problem::{nearest, quoted};
 use laggard_sim::{Seed, scenario::Scenario};
 
 use super::{
+    args::PlayArgs,
     edition::Server,
     error::{CliError, CliResult},
     given::{is_name, load, unknown_name_error},
     linear::answer_lines,
     output::{flush, print, write_output},
-    play_args::PlayArgs,
     screen::{resolve_appearance, run_screen},
 };
 use crate::{

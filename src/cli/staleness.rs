@@ -1,5 +1,8 @@
 //! `laggard staleness`: chooses the model for a preset, a file or a fit, and runs it.
 
+mod report;
+mod trials;
+
 use std::{path::Path, sync::Arc};
 
 use laggard_lab::statistics::PUBLISHED_FITS;
@@ -17,13 +20,15 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
+use self::{
+    report::{QuorumRow, StalenessReport},
+    trials::TrialPlan,
+};
 use super::{
+    args::StalenessArgs,
     error::{CliError, CliResult},
     given::{apply_changes, load},
     output::write_output,
-    staleness_args::StalenessArgs,
-    staleness_report::{QuorumRow, StalenessReport},
-    staleness_trials::TrialPlan,
     threads::thread_count,
 };
 

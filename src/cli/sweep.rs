@@ -1,5 +1,7 @@
 //! `laggard sweep`, `merge` and `run --seeds`.
 
+mod progress;
+
 use std::{
     collections::BTreeSet,
     convert::Infallible,
@@ -18,15 +20,14 @@ use laggard_lab::{
 use laggard_sim::{scenario::Scenario, units::group_digits};
 use serde_yaml::{Mapping, Value as Yaml};
 
+use self::progress::ProgressLine;
 use super::{
-    args::RunArgs,
+    args::{MergeArgs, RunArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     error::{CliError, CliResult},
     figure_tables::{NamedRow, heading_text, output_width, paragraph, runs_text, table_text},
     given::{apply_changes, apply_option, load},
     headless::expectation_text,
     output::{FileError, flush, print, print_error, set_failed_write_status},
-    progress::ProgressLine,
-    sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     threads::thread_count,
 };
 use crate::system::{exit_on_termination, survive_file_size_limit};

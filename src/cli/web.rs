@@ -16,12 +16,11 @@ use laggard_lab::{
 use laggard_sim::{Seed, scenario::Scenario};
 
 use super::{
-    args::{AppearanceArgs, Args, RunArgs, ServeArgs},
+    args::{
+        AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, MergeArgs, RunArgs, ServeArgs,
+        StalenessArgs, SweepArgs,
+    },
     error::CliResult,
-    find_args::FindArgs,
-    grade_args::GradeArgs,
-    staleness_args::StalenessArgs,
-    sweep_args::{CuresArgs, MergeArgs, SweepArgs},
 };
 pub(super) use crate::presets::find_preset;
 use crate::tui::watch::PresetWatcher;

@@ -3,7 +3,7 @@
 use laggard_lab::{export::csv_field, text::clip};
 use unicode_width::UnicodeWidthChar as _;
 
-use super::{figure_tables::align_left, grade_args::GradeFormat};
+use crate::cli::{args::GradeFormat, figure_tables::align_left};
 
 /// A cell that is wider than this does not widen its column, but shifts the rest of its row.
 const MAX_COLUMN_WIDTH: usize = 48;

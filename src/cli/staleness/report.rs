@@ -13,7 +13,7 @@ use laggard_sim::{Probability, SimDuration, units::group_digits};
 use serde::Serialize;
 use textwrap::{core::Word, wrap_algorithms::wrap_first_fit};
 
-use super::staleness_trials::ProbeCounts;
+use super::trials::ProbeCounts;
 
 const WIDTH: u16 = 80;
 /// The values of k for which k-staleness is shown.

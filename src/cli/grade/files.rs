@@ -9,7 +9,7 @@ use std::{
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_sim::SharedSort;
 
-use super::{given::is_journal, grade_args::NameSource};
+use crate::cli::{args::NameSource, given::is_journal};
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, thiserror::Error)]

@@ -10,7 +10,7 @@ use laggard_sim::{
     units::{UnitError, parse_duration, parse_share},
 };
 
-use super::threads::threads_parser;
+use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
 The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a store without a leader sends each write
@@ -22,64 +22,64 @@ to N replicas and waits for W; a read waits for R. docs/staleness.md lists the f
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP, group = ArgGroup::new("latencies").required(true))]
-pub(super) struct StalenessArgs {
+pub(crate) struct StalenessArgs {
     /// Take links, N and levels from a preset, and show its simulation beside the model
     #[arg(group = "latencies", conflicts_with_all = ["replicas", "read", "write"])]
-    pub(super) preset: Option<String>,
+    pub(crate) preset: Option<String>,
     /// Take round trips from the file of a tool such as ping, pgbench or Prometheus; - is standard input
     #[arg(long, group = "latencies")]
-    pub(super) file: Option<PathBuf>,
-    /// Take the latencies of the paper
+    pub(crate) file: Option<PathBuf>,
+    /// Take the latencies from a fit that Bailis et al. published
     #[arg(long, group = "latencies", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
-    pub(super) fit: Option<String>,
+    pub(crate) fit: Option<String>,
 
     /// The unit of a file that names none: ns, us, ms or s
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_parser = parse_unit)]
-    pub(super) unit: Option<LatencyUnit>,
-    /// The series of a file that has several: its name, or a part of it
+    pub(crate) unit: Option<LatencyUnit>,
+    /// The series to use if the file has several, by its name or a part of it
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "NAME")]
-    pub(super) series: Option<String>,
+    pub(crate) series: Option<String>,
     /// The share of a round trip that the way to the replica takes [default: 50%, with the range for 20% to 80%]
     #[arg(long, conflicts_with_all = ["preset", "fit", "back"], value_name = "SHARE", value_parser = share)]
-    pub(super) there: Option<Probability>,
+    pub(crate) there: Option<Probability>,
     /// One-way times from the replica; --file then has one-way times to it, and may be the same file
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "FILE")]
-    pub(super) back: Option<PathBuf>,
+    pub(crate) back: Option<PathBuf>,
 
     /// N: the replicas of a key
     #[arg(short = 'n', long, value_name = "N", default_value_t = 3, value_parser = value_parser!(u8).range(1..=16))]
-    pub(super) replicas: u8,
+    pub(crate) replicas: u8,
     /// R: the replicas that a read waits for
     #[arg(short, long, value_name = "R", default_value_t = 1, value_parser = value_parser!(u8).range(1..=16))]
-    pub(super) read: u8,
+    pub(crate) read: u8,
     /// W: the replicas that a write waits for
     #[arg(short, long, value_name = "W", default_value_t = 1, value_parser = value_parser!(u8).range(1..=16))]
-    pub(super) write: u8,
-    /// Change the preset first, such as levels=one; as often as wanted
+    pub(crate) write: u8,
+    /// Change the preset first, such as levels=one; may be repeated
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    pub(crate) set: Vec<String>,
 
     /// When reads begin after a write is acknowledged, such as 0s,10ms [default: up to the wanted chance]
     #[arg(long, value_name = "TIMES", value_delimiter = ',', value_parser = |text: &str| parse_duration(text).map(SimDuration))]
-    pub(super) after: Vec<SimDuration>,
+    pub(crate) after: Vec<SimDuration>,
     /// The wanted chance of a fresh read; also the percentile of the latencies
     #[arg(long, value_name = "SHARE", default_value = "99.9%", value_parser = chance)]
-    pub(super) chance: Probability,
+    pub(crate) chance: Probability,
     /// Trials of the model [default: 10,000,000; for a preset 300,000 / N]
     #[arg(long, value_name = "COUNT", value_parser = value_parser!(u32).range(1_000..=2_000_000_000))]
-    pub(super) trials: Option<u32>,
+    pub(crate) trials: Option<u32>,
     /// Runs of a preset's simulation; 0: none [default: 10,000; fewer for more than 5 replicas]
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "COUNT")]
-    pub(super) runs: Option<u32>,
+    pub(crate) runs: Option<u32>,
     /// Draw with this seed [default: the preset's, else 0]
     #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
-    /// The result is the same for any number [default: one for each core]
+    pub(crate) seed: Option<u64>,
+    /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "COUNT", value_parser = threads_parser())]
-    pub(super) threads: Option<u16>,
+    pub(crate) threads: Option<u16>,
     /// One JSON object; times in milliseconds, chances from 0 to 1
     #[arg(long)]
-    pub(super) json: bool,
+    pub(crate) json: bool,
 }
 
 /// The reason why a percentage is refused.

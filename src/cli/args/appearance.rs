@@ -9,31 +9,31 @@ use crate::{
 
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]
-pub(super) struct AppearanceArgs {
-    /// Colours of the screen [default: auto, what the terminal seems to want]
+pub(crate) struct AppearanceArgs {
+    /// Colours of the screen [default: auto]
     #[arg(long, value_enum)]
-    pub(super) theme: Option<ThemeArg>,
+    pub(crate) theme: Option<ThemeArg>,
 
     /// How many colours the screen may use [default: auto, what the terminal says; `NO_COLOR` is honoured]
     #[arg(long, value_enum)]
-    pub(super) color: Option<ColorArg>,
+    pub(crate) color: Option<ColorArg>,
 
     /// Which glyphs the screen may use [default: auto]
     #[arg(long, value_enum)]
-    pub(super) glyphs: Option<GlyphChoice>,
+    pub(crate) glyphs: Option<GlyphChoice>,
 
     /// Leave the mouse to the terminal
     #[arg(long, conflicts_with = "mouse")]
-    pub(super) no_mouse: bool,
+    pub(crate) no_mouse: bool,
 
     /// Use the mouse, or not [default: on]
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
-    pub(super) mouse: Option<Toggle>,
+    pub(crate) mouse: Option<Toggle>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum ThemeArg {
-    /// What the terminal seems to want
+pub(crate) enum ThemeArg {
+    /// Match the background of the terminal
     Auto,
     Dark,
     Light,
@@ -42,8 +42,8 @@ pub(super) enum ThemeArg {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum ColorArg {
-    /// What the terminal says
+pub(crate) enum ColorArg {
+    /// As many as the terminal supports
     Auto,
     /// No colour at all
     Never,
@@ -59,7 +59,7 @@ pub(super) enum ColorArg {
 
 impl ThemeArg {
     /// Returns the theme, or `None` if the terminal decides.
-    pub(super) fn kind(self) -> Option<ThemeKind> {
+    pub(crate) fn kind(self) -> Option<ThemeKind> {
         match self {
             Self::Auto => None,
             Self::Dark => Some(ThemeKind::Dark),
@@ -72,7 +72,7 @@ impl ThemeArg {
 
 impl ColorArg {
     /// Returns the colour depth, or `None` if the terminal decides.
-    pub(super) fn depth(self) -> Option<ColourDepth> {
+    pub(crate) fn depth(self) -> Option<ColourDepth> {
         match self {
             Self::Auto => None,
             Self::Never => Some(ColourDepth::None),

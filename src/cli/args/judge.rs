@@ -3,7 +3,7 @@
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use laggard_history::{ObjectModel, formats::HistoryFormat, linear::ConsistencyCheck};
 
-pub(super) const JUDGE_HELP: &str = "\
+pub(crate) const JUDGE_HELP: &str = "\
 Linearizable, key by key: every operation takes effect at one moment between its invocation and its return; an
 operation whose outcome is unknown (:info, or no return) may do so at any later moment, or never; one that failed did
 not happen. Keys are a :key field, or Jepsen's independent tuples [key value]. Every key starts as nil (register,
@@ -19,38 +19,38 @@ events.
 Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 it could not be told.";
 
 #[derive(Debug, clap::Args)]
-pub(super) struct JudgeArgs {
+pub(crate) struct JudgeArgs {
     /// A file, or - for standard input
-    pub(super) history: String,
+    pub(crate) history: String,
 
     /// What the operations act on
     #[arg(long, value_parser = one_of(&MODELS))]
-    pub(super) model: ObjectModel,
+    pub(crate) model: ObjectModel,
 
     /// What the order of the operations must keep
     #[arg(long, value_parser = one_of(&CONSISTENCIES), default_value = "linearizable")]
-    pub(super) consistency: ConsistencyCheck,
+    pub(crate) consistency: ConsistencyCheck,
 
     /// How the file is written
     #[arg(long, value_parser = one_of(&FORMATS), default_value = "auto")]
-    pub(super) format: FormatChoice,
+    pub(crate) format: FormatChoice,
 
     /// What every key holds at first, as EDN (3, "tea", #{1 2}); `any` lets each key begin with a value of its own
     /// [default: nil, "", #{} or 0, by model]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
-    pub(super) initial: Option<String>,
+    pub(crate) initial: Option<String>,
 
     /// Steps that the search of one key may take
     #[arg(long, value_name = "N", default_value_t = 100_000_000)]
-    pub(super) steps: u64,
+    pub(crate) steps: u64,
 
     /// Memory that the search of one key may use; as many keys are searched at once as there are cores
     #[arg(long, value_name = "MIB", default_value_t = 1_024)]
-    pub(super) memory: u32,
+    pub(crate) memory: u32,
 
     /// As one JSON object
     #[arg(long)]
-    pub(super) json: bool,
+    pub(crate) json: bool,
 }
 
 const MODELS: [(ObjectModel, &str, &str); 5] = [

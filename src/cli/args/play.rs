@@ -2,35 +2,37 @@
 
 use std::net::SocketAddr;
 
-use super::{appearance_args::AppearanceArgs, edition};
-use crate::tui::ui::Motion;
+use crate::{
+    cli::{args::AppearanceArgs, edition},
+    tui::ui::Motion,
+};
 
 #[derive(Debug, clap::Args)]
-pub(super) struct PlayArgs {
-    /// Where to begin, by its name (razorpay-2019) or number; or several levels, or files of your own, in the order wanted
+pub(crate) struct PlayArgs {
+    /// The level to begin with, by name (razorpay-2019) or number. Several levels or files are played in order
     /// [default: the list of all levels]
-    pub(super) levels: Vec<String>,
+    pub(crate) levels: Vec<String>,
 
     /// Let phones vote on each move; an address as for `laggard serve` [default: lan]
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "lan", value_name = "ADDR", value_parser = edition::parse_address)]
-    pub(super) class: Option<SocketAddr>,
+    pub(crate) class: Option<SocketAddr>,
 
     /// The code that lets a class take part [default: another one each time]
     #[arg(long, requires = "class", value_name = "WORD", value_parser = edition::parse_join_code)]
-    pub(super) code: Option<String>,
+    pub(crate) code: Option<String>,
 
     /// Print every way to win these levels, and what each cure does
     #[arg(long, conflicts_with_all = ["class", "linear"])]
-    pub(super) solve: bool,
+    pub(crate) solve: bool,
 
     /// Plain lines instead of a screen, for screen readers and pipes
     #[arg(long, conflicts_with = "class")]
-    pub(super) linear: bool,
+    pub(crate) linear: bool,
 
     /// How much may move [default: full]
     #[arg(long, value_enum)]
-    pub(super) motion: Option<Motion>,
+    pub(crate) motion: Option<Motion>,
 
     #[command(flatten)]
-    pub(super) appearance: AppearanceArgs,
+    pub(crate) appearance: AppearanceArgs,
 }

@@ -11,14 +11,14 @@ use laggard_lab::{
     sweep::{SeedRange, ShardIndex, SweepAxis},
 };
 
-use super::threads::threads_parser;
+use crate::cli::threads::threads_parser;
 
-pub(super) const CURES_HELP: &str = "\
+pub(crate) const CURES_HELP: &str = "\
 `laggard run PRESET --set … --seeds 1..1000` gives the figures of one line again. docs/many-runs.md defines them.
 
 Exit status: 0 the table is printed, 2 input refused.";
 
-pub(super) const SWEEP_HELP: &str = "\
+pub(crate) const SWEEP_HELP: &str = "\
 laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
 laggard sweep my.yaml --over system=postgres,redis,cassandra
 laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results; laggard merge results
@@ -30,58 +30,58 @@ Exit status: 0 complete, also if expectations fail; 1 a second try may help; 2 i
 
 /// A preset and its seeds.
 #[derive(Debug, clap::Args)]
-pub(super) struct CuresArgs {
+pub(crate) struct CuresArgs {
     /// A built-in name, a YAML file, or - for standard input
-    pub(super) preset: String,
-    /// Change the preset first, as for `run`; as often as wanted
+    pub(crate) preset: String,
+    /// Change the preset first, as for `run`; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    pub(crate) set: Vec<String>,
     /// The seeds to play, both ends included
     #[arg(long, value_name = "FIRST..LAST", default_value = "1..1000")]
-    pub(super) seeds: SeedRange,
+    pub(crate) seeds: SeedRange,
     /// How many runs are played at once [default: the number of cores]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
-    pub(super) threads: Option<u16>,
+    pub(crate) threads: Option<u16>,
 }
 
 #[derive(Debug, clap::Args)]
-pub(super) struct SweepArgs {
+pub(crate) struct SweepArgs {
     #[command(flatten)]
-    pub(super) runs: CuresArgs,
-    /// A setting as for --set, and its values; several times: every combination
+    pub(crate) runs: CuresArgs,
+    /// A setting as for --set, and its values. If repeated, every combination is run
     #[arg(long, value_name = "PATH=A,B,C")]
-    pub(super) over: Vec<SweepAxis>,
-    /// Play only the seeds that leave I when divided by N; I may count from 0 or from 1
+    pub(crate) over: Vec<SweepAxis>,
+    /// Run only shard I of N, which has every Nth seed. I may count from 0 or from 1
     #[arg(long, value_name = "I/N")]
-    pub(super) shard: Option<ShardIndex>,
-    /// Keep the runs in this folder: after a kill, the same command goes on where it was
+    pub(crate) shard: Option<ShardIndex>,
+    /// Save the runs in this folder, so that the same command can resume after an interruption
     #[arg(long, value_name = "FOLDER")]
-    pub(super) out: Option<PathBuf>,
+    pub(crate) out: Option<PathBuf>,
     #[command(flatten)]
-    pub(super) output: SweepOutputArgs,
+    pub(crate) output: SweepOutputArgs,
 }
 
 #[derive(Debug, clap::Args)]
-pub(super) struct MergeArgs {
+pub(crate) struct MergeArgs {
     /// The folder of `sweep --out`, or files of it
     #[arg(required = true, value_name = "FOLDER")]
-    pub(super) paths: Vec<PathBuf>,
+    pub(crate) paths: Vec<PathBuf>,
     #[command(flatten)]
-    pub(super) output: SweepOutputArgs,
+    pub(crate) output: SweepOutputArgs,
 }
 
 #[derive(Debug, Clone, Copy, Default, clap::Args)]
-pub(super) struct SweepOutputArgs {
+pub(crate) struct SweepOutputArgs {
     /// What to print [default: table; a shard prints jsonl]
     #[arg(long, value_enum)]
-    pub(super) format: Option<SweepFormatArg>,
+    pub(crate) format: Option<SweepFormatArg>,
     /// The figure to plot [default: the first one that differs between the settings]
     #[arg(long, value_name = "FIGURE", value_parser = figure_parser())]
-    pub(super) plot: Option<Figure>,
+    pub(crate) plot: Option<Figure>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum SweepFormatArg {
+pub(crate) enum SweepFormatArg {
     /// A line for each setting, and a plot
     Table,
     /// A line for each run

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use super::threads::threads_parser;
+use crate::cli::threads::threads_parser;
 
-pub(super) const DEFAULT_RUNS: u64 = 100_000;
+pub(crate) const DEFAULT_RUNS: u64 = 100_000;
 
 const HELP: &str = "\
 The search keeps the preset's system, cluster, network, clients and data. It ignores its script, lesson, workload and
@@ -18,28 +18,28 @@ Exit status: 0 found, 1 not found (which proves nothing), 2 input refused.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
-pub(super) struct FindArgs {
+pub(crate) struct FindArgs {
     /// An anomaly: stale read, lost write, split brain, unavailable, not linearizable, read your writes, monotonic reads,
     /// monotonic writes, writes follow reads. Or a condition, as under `expect` in a preset
-    pub(super) goal: String,
+    pub(crate) goal: String,
     /// A built-in name, a YAML file, or - for standard input
-    pub(super) preset: String,
-    /// Change the preset first, such as levels=quorum; as often as wanted
+    pub(crate) preset: String,
+    /// Change the preset first, such as levels=quorum; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    pub(crate) set: Vec<String>,
     /// The faults that scripts may have: none, or some of partition,crash,freeze,skew,promote,destroy [default: all]
     #[arg(long, value_name = "LIST", value_delimiter = ',')]
-    pub(super) faults: Vec<String>,
+    pub(crate) faults: Vec<String>,
     /// Give up after this many runs
     #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS, value_parser = clap::value_parser!(u64).range(1..))]
-    pub(super) runs: u64,
+    pub(crate) runs: u64,
     /// Search with this seed instead of the preset's
     #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
-    /// The result is the same with any number [default: one for each core]
+    pub(crate) seed: Option<u64>,
+    /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
-    pub(super) threads: Option<u16>,
+    pub(crate) threads: Option<u16>,
     /// A new file for the found preset, or - for standard output [default: PRESET-GOAL.yaml]
     #[arg(short, long, value_name = "FILE")]
-    pub(super) output: Option<PathBuf>,
+    pub(crate) output: Option<PathBuf>,
 }

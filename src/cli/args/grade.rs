@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 
-use super::threads::threads_parser;
+use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
 A submission is a YAML file with steps, or a session saved with s. Only its steps are played, in the challenge's cluster.
@@ -18,39 +18,39 @@ Exit status: 0 all pass, 1 some fail or are refused, 2 the challenge or the argu
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
-pub(super) struct GradeArgs {
+pub(crate) struct GradeArgs {
     /// A preset with `play.actions`
-    pub(super) challenge: String,
+    pub(crate) challenge: String,
     /// Files, or folders with .yaml and .yml files at any depth
     #[arg(required_unless_present = "seeds")]
-    pub(super) submissions: Vec<PathBuf>,
-    /// Grade nothing: print the seed of each of these students. Exit status 1 if the challenge's solution fails with one
+    pub(crate) submissions: Vec<PathBuf>,
+    /// Only print the seed of each of these students. Exits with 1 if the solution fails with one of them
     #[arg(long, value_name = "NAME", num_args = 1.., conflicts_with_all = ["submissions", "seed", "names"])]
-    pub(super) seeds: Vec<String>,
+    pub(crate) seeds: Vec<String>,
     /// One seed for all students
     #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
+    pub(crate) seed: Option<u64>,
     /// Where the name of a student comes from
     #[arg(long, value_enum, value_name = "FROM", default_value_t = NameSource::File)]
-    pub(super) names: NameSource,
+    pub(crate) names: NameSource,
     /// How to write the results
     #[arg(long, value_enum, default_value_t = GradeFormat::Table)]
-    pub(super) format: GradeFormat,
-    /// The result is the same with any number [default: one for each core]
+    pub(crate) format: GradeFormat,
+    /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
-    pub(super) threads: Option<u16>,
+    pub(crate) threads: Option<u16>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum NameSource {
-    /// ann.yaml is ann's
+pub(crate) enum NameSource {
+    /// The name of the file, as in ann.yaml
     File,
     /// ann/answer.yaml is ann's
     Folder,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum GradeFormat {
+pub(crate) enum GradeFormat {
     /// For people
     Table,
     /// For spreadsheets (RFC 4180)
