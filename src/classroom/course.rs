@@ -66,7 +66,7 @@ pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
             if let Some(sentence) = sentences(lesson).into_iter().find(|text| term.is_in(text)) {
                 let later = &course[introduced_in].title;
                 let why = format!(
-                    "it speaks of \"{}\" before {later} introduces that",
+                    "it uses \"{}\" before {later} introduces that term",
                     term.name
                 );
                 found.push(format!("{}: {why}: {sentence}", lesson.title));

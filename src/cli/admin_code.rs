@@ -31,7 +31,10 @@ pub(super) fn startup_text(server: &ServerInfo) -> String {
         return links;
     };
     if !io::stdout().is_terminal() {
-        return format!("{links}\nadmin code, for faults: {}", codes.admin);
+        return format!(
+            "{links}\nadmin code, needed to inject faults: {}",
+            codes.admin
+        );
     }
 
     let port = server.addresses[0].rsplit(':').next().unwrap_or_default();

@@ -68,17 +68,16 @@ pub(super) struct ServeArgs {
     /// A built-in name, a YAML file, or - for standard input
     #[arg(required_unless_present = "resume")]
     pub(super) preset: Option<String>,
-    /// A port of this machine, or an address and a port; lan: others on the network, too, by a code
+    /// Where to listen: a port, an address and a port, or `lan` to let other machines join with a code
     #[arg(value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) address: Option<SocketAddr>,
-    /// The code that lets a class take part, where it is open to a network [default: another one each time]
+    /// The code with which a class joins over the network [default: a new one each time]
     #[arg(long, value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
     /// A name under which others reach the server, as in a container; may be given several times
     #[arg(long, value_name = "NAME", value_parser = edition::parse_host_name)]
     pub(super) host: Vec<String>,
-    /// Let time pass only while a request waits for its answer, and then at once: the same requests have
-    /// the same answers
+    /// Advance time only while a request waits, so that the same requests get the same answers
     #[arg(long)]
     pub(super) when_asked: bool,
     /// Continue the last session, or the last one of PRESET, with its address and codes
@@ -103,7 +102,7 @@ pub(super) struct ScreenArgs {
     #[command(flatten)]
     pub(super) presentation: PresentationArgs,
 
-    /// Plain lines instead of a screen, for screen readers and pipes: commands in, sentences out
+    /// Read commands and print plain lines instead of a screen, for screen readers and pipes
     #[arg(long, conflicts_with_all = ["theme", "color", "glyphs", "no_mouse", "mouse", "motion", "big", "remote", "cast", "serve", "watch"])]
     pub(super) linear: bool,
 }
@@ -114,7 +113,7 @@ pub(super) struct PresentationArgs {
     #[command(flatten)]
     pub(super) appearance: AppearanceArgs,
 
-    /// How much may move [default: full]
+    /// How much is animated [default: full]
     #[arg(long, value_enum)]
     pub(super) motion: Option<Motion>,
 
@@ -130,15 +129,15 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum, value_name = "VERSION")]
     pub(super) cast: Option<AsciicastVersion>,
 
-    /// Whenever you save the preset's file, play it again up to the same sentence or instant; mistakes appear on the screen
+    /// Replay the preset up to the same moment whenever its file is saved, and show its mistakes
     #[arg(long)]
     pub(super) watch: bool,
 
-    /// Let programs take part over HTTP; lan: phones and other machines, too, by a code [default: this machine, any free port]
+    /// Answer HTTP requests; with `lan`, phones and other machines can join with a code [default: this machine, any free port]
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) serve: Option<SocketAddr>,
 
-    /// The code that lets a class take part, with --serve=lan [default: another one each time]
+    /// The code that lets a class take part, with --serve=lan [default: a new one each time]
     #[arg(long, requires = "serve", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
 
@@ -170,7 +169,7 @@ pub(super) enum CliCommand {
     /// For example, `laggard list partition` lists the presets that have a partition.
     #[command(display_order = CommandGroup::Explore.order())]
     List {
-        /// Words of their names, titles, settings and of what their scripts do: all of them, in any order
+        /// Words that must all occur in a preset's name, title, settings or script
         words: Vec<String>,
     },
 
@@ -195,9 +194,9 @@ pub(super) enum CliCommand {
     /// With the name of one system, it also prints the source of each default.
     #[command(display_order = CommandGroup::Explore.order())]
     Systems {
-        /// One system: what `system` takes in a preset
+        /// The name of one system, as for `system` in a preset
         name: Option<String>,
-        /// As JSON, sources included
+        /// Print JSON, with the sources
         #[arg(long)]
         json: bool,
     },
@@ -207,9 +206,7 @@ pub(super) enum CliCommand {
     /// The key n opens the next lesson, and N the previous one.
     #[command(display_order = CommandGroup::Teach.order())]
     Lesson {
-        /// Where to begin, by its name (quorum) or number; or several lessons, or presets of your own, in the order wanted; or a .txt file that
-        /// lists them, a line each [default: where the
-        /// course was left, else 1]
+        /// The lesson to begin with, by name (quorum) or number. Several lessons or presets are played in the given order, and a .txt file may list them, one per line [default: where you left off]
         lessons: Vec<String>,
         #[command(flatten)]
         presentation: PresentationArgs,
@@ -233,7 +230,7 @@ pub(super) enum CliCommand {
     /// See docs/writing-lessons.md.
     #[command(display_order = CommandGroup::Teach.order())]
     New {
-        /// The file; nothing is written over [default: my-lesson.yaml]
+        /// The file to create, which must not exist yet [default: my-lesson.yaml]
         name: Option<String>,
     },
 
@@ -323,7 +320,7 @@ pub(super) enum CliCommand {
 pub(super) struct RunArgs {
     /// A built-in name, a YAML file, or - for standard input
     pub(super) preset: String,
-    /// One JSON object a line: the header, every fact, the verdicts; with --seeds, a line for each run
+    /// Print JSON lines: the header, every event and the verdicts, or with --seeds one line per run
     #[arg(long)]
     pub(super) json: bool,
     /// Run with this seed instead of the preset's
@@ -332,14 +329,13 @@ pub(super) struct RunArgs {
     /// Run with each of these seeds, such as 1..1000, and say in how many it goes wrong
     #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
     pub(super) seeds: Option<SeedRange>,
-    /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; as often as wanted
+    /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
-    /// Say why a replica (tokyo, tokyo:cart), a version (v2, cart:v2) or the last-read is as it is, what will make it right, and
-    /// what would have prevented it
+    /// Explain a replica (tokyo, tokyo:cart), a version (v2, cart:v2) or the last-read, and list the fixes
     #[arg(long, value_name = "WHAT")]
     pub(super) why: Option<String>,
-    /// When that is asked, such as 2.5s [default: at the end]
+    /// The moment that --why asks about, such as 2.5s [default: at the end]
     #[arg(long, value_name = "TIME", requires = "why")]
     pub(super) at: Option<String>,
 }
@@ -350,16 +346,16 @@ The same preset and seed give the same bytes. The whole run is held in memory.
 shiviz  every event with a vector clock: choose the file in ShiViz, or paste all of it
 edn     Jepsen's and Knossos's events; `laggard judge` reads them too. Keys that hold plain values are a register, sets
         a set; values are pairs [key value], or with --key plain values of that key alone. Counters, and reads that
-        returned siblings, are refused: no model knows them
+        returned siblings, are refused, because no model can express them
 json    all that is known of each operation and fault, by the schema `laggard-history/2`
 csv     a line for each operation (RFC 4180)
 svg     a picture of the screen at one instant: --at, --size, --view, --theme, --big; or the run in motion,
         for a page or a slide: --animate, --from, --at
-html    a page in which the run can be dragged through, what the preset says beside it; one file, no network
-cast    a recording of the run for terminal players (asciicast 2; cast3: asciicast 3), ten pictures a second of
-        virtual time, markers where the preset speaks; at most 10 minutes of it
+html    a web page with a slider for time and the preset's captions; one file that works offline
+cast    a recording of the run for terminal players (asciicast 2; cast3: asciicast 3), ten frames a second of
+        virtual time, with a marker at each caption; at most 10 minutes of it
 
-Exit status: 0 written, 2 refused. Whether the preset's expectations hold is for `laggard check`.";
+Exit status: 0 written, 2 refused. Use `laggard check` to test the preset's expectations.";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ExportArgs {
@@ -374,11 +370,11 @@ pub(super) struct ExportArgs {
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
 
-    /// Only the operations on this key (not for shiviz and html, which have every event); the key that an svg shows
+    /// Export only the operations on this key, or show this key in an svg (not for shiviz and html)
     #[arg(long)]
     pub(super) key: Option<String>,
 
-    /// svg: in motion, with time to read what the preset says; at most 300 kB
+    /// svg: animate the run, with pauses to read the captions (at most 300 kB)
     #[arg(long)]
     pub(super) animate: bool,
 
@@ -398,15 +394,15 @@ pub(super) struct HandoutArgs {
     /// A lesson of the course by its name or number, a built-in preset, a YAML file, or - for standard input
     pub(super) lesson: String,
 
-    /// The answers apart: what the run answered, and the sentence that gives the reason
+    /// Write the answer sheet instead, with each answer and its reason
     #[arg(long)]
     pub(super) answers: bool,
 
-    /// How to write it
+    /// The format of the handout
     #[arg(long, value_enum, default_value_t = HandoutFormatArg::Markdown, conflicts_with = "answers")]
     pub(super) format: HandoutFormatArg,
 
-    /// Write a copy of this web page (laggard.html) that opens the lesson: one file to play, without a network
+    /// Write a copy of this web page (laggard.html) that opens the lesson and works offline
     #[arg(long, value_name = "PAGE.html", conflicts_with_all = ["answers", "format", "page"])]
     pub(super) playable: Option<PathBuf>,
 
@@ -424,20 +420,20 @@ pub(super) struct HandoutArgs {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum HandoutFormatArg {
-    /// Text that prints, with pictures in letters
+    /// Printable text, with pictures drawn in characters
     Markdown,
-    /// A page in which the run can be dragged through; each answer is covered until it is clicked
+    /// A web page with a slider for time; each answer is hidden until it is clicked
     Html,
 }
 
 /// What a picture or a recording shows.
 #[derive(Debug, Default, PartialEq, Eq, clap::Args)]
 pub(super) struct PictureArgs {
-    /// cast, and svg in motion: where to begin [default: 0s]
+    /// cast and animated svg: the time at which to begin [default: 0s]
     #[arg(long, value_name = "TIME")]
     pub(super) from: Option<String>,
 
-    /// svg: the instant to draw, such as 2.5s; in motion and for cast: where to end [default: the end of the run]
+    /// The moment that an svg shows, or at which an animation or cast ends, such as 2.5s [default: the end of the run]
     #[arg(long, value_name = "TIME")]
     pub(super) at: Option<String>,
 
@@ -470,7 +466,7 @@ pub(super) enum ExportFormatArg {
     Csv,
     /// The screen at one instant
     Svg,
-    /// A page in which the run can be dragged through
+    /// A web page with a slider for time
     Html,
     /// The screen over the whole run, as asciicast version 2
     Cast,

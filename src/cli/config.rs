@@ -106,7 +106,7 @@ fn read_file(path: &FilePath) -> Result<ScreenConfig, DocumentErrors> {
             };
             let problem = DocumentError::new(
                 DocumentPath::root(),
-                format!("{} is no file", quoted(&name)),
+                format!("{} is not a file", quoted(&name)),
             );
             return Err(DocumentErrors::one(source, problem));
         }
@@ -127,8 +127,8 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
     let root = DocumentPath::root();
     if !locations.is_map() {
         report
-            .add_at_value(&root, "a map of settings is wanted here")
-            .help = Some("one a line, such as `theme: light`".to_owned());
+            .add_at_value(&root, "expected a map of settings")
+            .help = Some("write one setting per line, such as `theme: light`".to_owned());
     }
 
     for key in locations.keys_in_order(&root) {
@@ -149,7 +149,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
         let (message, word) = match locations.scalar_text(&path) {
             Some(word) if settings.set(key, &word) => continue,
             Some(word) => (format!("{} is not a choice here", quoted(&word)), word),
-            None => ("a word is wanted here".to_owned(), String::new()),
+            None => ("expected a word".to_owned(), String::new()),
         };
         let problem = report.add_at_value(&path, message);
         *problem = problem.clone().did_you_mean(&word, choices);

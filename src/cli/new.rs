@@ -42,7 +42,7 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
 
     let typed = shell_quote(&name);
     print(&format!(
-        "{name} is a whole lesson: watch it, then make it yours\n"
+        "{name} is a complete lesson. Watch it, then edit it:\n"
     ));
     write_output(
         &format!("  laggard {typed}\n  laggard check {typed}\n"),

@@ -33,7 +33,7 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         key: "theme",
         choices: choice_names::<ThemeArg>,
         default: "auto",
-        doc: "The colours; `auto` goes by `COLORFGBG`, else by the terminal's background where it tells, else `dark`.",
+        doc: "The colours. `auto` uses `COLORFGBG`, or else the background that the terminal reports, or else `dark`.",
     },
     ScreenSetting {
         key: "color",
@@ -52,7 +52,7 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         key: "motion",
         choices: choice_names::<Motion>,
         default: "full",
-        doc: "How much may move: messages at 30 frames a second, at 4, or frames at events only.",
+        doc: "How much is animated: 30 frames a second, 4 frames a second, or one frame for each event.",
     },
     ScreenSetting {
         key: "mouse",
@@ -76,7 +76,7 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         key: "cast",
         choices: choice_names::<AsciicastVersion>,
         default: "v2",
-        doc: "What `:record` records: asciicast 2, which every player knows, or 3.",
+        doc: "The format of `:record`: asciicast 2, which every player supports, or 3.",
     },
 ];
 

@@ -222,7 +222,8 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
     if there.has_wide_buckets() || back.has_wide_buckets() {
         positions.extend([BucketPosition::LowerEdge, BucketPosition::UpperEdge]);
         notes.push(
-            "Buckets are wide. Ranges cover values spread evenly, and all at either edge.".into(),
+            "The buckets are wide. Each range covers values spread evenly, or all at either edge."
+                .into(),
         );
     }
 
@@ -241,7 +242,7 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
     let report = from_models(&models, args)?;
 
     notes.push(
-        "The max is not the worst case: a file misses outages. No trial goes beyond it.".into(),
+        "The max is not the worst case, because a file misses outages. No trial exceeds it.".into(),
     );
     notes.extend(
         measured

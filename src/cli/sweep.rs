@@ -309,12 +309,12 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
     let name = file.display();
     let runs = group_digits(plan.runs());
     let Some(mut writer) = ShardWriter::begin(plan, file)? else {
-        print_error(&format!("complete already: {name}"));
+        print_error(&format!("already complete: {name}"));
         return Ok(());
     };
     if writer.resumed > 0 {
         print_error(&format!(
-            "goes on after {} of {runs} runs",
+            "resuming after {} of {runs} runs",
             group_digits(writer.resumed)
         ));
     }

@@ -11,7 +11,6 @@ use laggard_preset::{
 use serde::Serialize;
 
 use super::{error::CliResult, figure_tables::align_left, output::write_output};
-use crate::terminal::paint::{cells, wrap};
 
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";

@@ -18,7 +18,7 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind},
 };
 use laggard_sim::{
-    KeyId, OperationId, Seed, Simulation, WriteId, data::VersionName, scenario::Scenario,
+    KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName, scenario::Scenario,
 };
 
 use super::{
@@ -34,57 +34,15 @@ use crate::terminal::shell::set_options;
 const MAX_LISTED_KEYS: usize = 12;
 
 /// The reason why `--why` cannot be answered.
-#[derive(Debug, Error)]
+#[derive(Debug, thiserror::Error)]
 enum WhyError {
     #[error(
         "--at {at}: the run is over at {end}, and nothing happens after that\n\
          help: name an earlier time, or leave --at out"
     )]
     AfterEnd { at: SimTime, end: SimTime },
-    #[error("--why {}: {source}", quoted(.what))]
-    InvalidQuestion { what: String, source: QuestionError },
-}
-
-/// Why the argument of `--why` names nothing that can be explained.
-#[derive(Debug, Error)]
-enum QuestionError {
-    #[error("nothing has been read by then\nhelp: choose a later time with --at")]
-    NothingRead,
-    #[error("the run no longer remembers that version\nhelp: choose an earlier time with --at")]
-    ForgottenVersion,
-    #[error(
-        "the run has no such write at that time\nhelp: `laggard run PRESET` prints every write"
-    )]
-    UnknownWrite,
-    #[error(
-        "the run has several keys, and each counts its own versions\nhelp: name the key, as in {example}; the keys are {keys}"
-    )]
-    AmbiguousVersion { example: String, keys: String },
-    #[error("{key} has no version {number} by then\nhelp: {}", known_versions(*count))]
-    UnknownVersion {
-        key: String,
-        number: u32,
-        count: u32,
-    },
-    #[error("there is no key {}\nhelp: its keys are {keys}", quoted(key))]
-    UnknownKey { key: String, keys: String },
-    #[error("that is neither a replica nor a version\nhelp: {}name a replica (tokyo), a replica and a key (tokyo:cart), a version (v2 or cart:v2), or last-read", suggestion(near.as_deref()))]
-    UnknownSubject { near: Option<String> },
-}
-
-fn known_versions(count: u32) -> String {
-    match count {
-        0 => "nobody has written it".to_owned(),
-        1 => "its only version is v1".to_owned(),
-        _ => format!("its versions are v1 to v{count}"),
-    }
-}
-
-fn suggestion(near: Option<&str>) -> String {
-    match near {
-        Some(near) => format!("did you mean {}? ", quoted(near)),
-        None => String::new(),
-    }
+    #[error("--why {}: {problem}", quoted(.what))]
+    InvalidQuestion { what: String, problem: String },
 }
 
 pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunArgs) -> CliResult {
@@ -104,12 +62,16 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
         }
         timeline.seek_time(at);
     }
-
-    let question =
-        parse_question(&mut timeline, what).map_err(|source| WhyError::InvalidQuestion {
-            what: what.to_owned(),
-            source,
-        })?;
+    let question = parse_question(&mut timeline, what);
+    let question = question.map_err(|problem| WhyError::InvalidQuestion {
+        what: what.to_owned(),
+        problem,
+    })?;
+    let WhyQuestion {
+        mut sentences,
+        subject,
+        read,
+    } = question;
     let mut findings = DiagnosisResult::default();
     if let Some(subject) = subject {
         findings = Diagnosis::new(&timeline, &subject).finish();

@@ -102,7 +102,7 @@ impl HandoutContent {
 
         content.items = content.build_items();
         if content.items.is_empty() {
-            let text = "What it came to, for the preset says nothing.".into();
+            let text = "The preset has no narration, so this is the end of its run.".into();
             let at = content.report.timeline.end();
             content.items.push(HandoutItem {
                 line: NarrationLine { text, at },

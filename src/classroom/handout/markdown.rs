@@ -99,7 +99,7 @@ pub fn answers(content: &HandoutContent) -> String {
     }
 
     if number == 0 {
-        text += "It asks nothing.\n\n";
+        text += "This lesson has no questions.\n\n";
     }
     text + &rule_section(content) + &rerun_section(content)
 }

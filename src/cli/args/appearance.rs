@@ -14,7 +14,7 @@ pub(crate) struct AppearanceArgs {
     #[arg(long, value_enum)]
     pub(crate) theme: Option<ThemeArg>,
 
-    /// How many colours the screen may use [default: auto, what the terminal says; `NO_COLOR` is honoured]
+    /// How many colours the screen may use [default: auto; `NO_COLOR` is honoured]
     #[arg(long, value_enum)]
     pub(crate) color: Option<ColorArg>,
 
@@ -50,7 +50,7 @@ pub(crate) enum ColorArg {
     /// The sixteen colours of the terminal
     #[value(name = "16")]
     Sixteen,
-    /// The table of 256
+    /// The palette of 256 colours
     #[value(name = "256")]
     Indexed,
     /// 24 bits

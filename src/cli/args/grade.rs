@@ -45,7 +45,7 @@ pub(crate) struct GradeArgs {
 pub(crate) enum NameSource {
     /// The name of the file, as in ann.yaml
     File,
-    /// ann/answer.yaml is ann's
+    /// The name of the folder, as in ann/answer.yaml
     Folder,
 }
 

@@ -9,29 +9,29 @@ operation whose outcome is unknown (:info, or no return) may do so at any later 
 not happen. Keys are a :key field, or Jepsen's independent tuples [key value]. Every key starts as nil (register,
 cas-register), the empty text (kv) or the empty set.
 
---consistency sequential asks for less: one order of the operations on all keys that keeps what each process did one after
+--consistency sequential is weaker. It needs one order of the operations on all keys that keeps each process's steps one after
 another; real time between processes does not count. It may take the whole budget where linearizability takes none.
 
-The keys race: each is searched with 50,000 steps (or 8 an operation), then with 8 times as many, and so on up to
---steps; the first round that finds a violation is the last. What a budget ends is unknown, never guessed. A file may have 256 MiB and 2,000,000
+Keys are searched in rounds: each is searched with 50,000 steps (or 8 an operation), then with 8 times as many, and so on up to
+--steps; the first round that finds a violation is the last. If the budget runs out, the verdict is unknown. A file may have 256 MiB and 2,000,000
 events.
 
-Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 it could not be told.";
+Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 the answer is unknown.";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct JudgeArgs {
     /// A file, or - for standard input
     pub(crate) history: String,
 
-    /// What the operations act on
+    /// The data type on which the operations act
     #[arg(long, value_parser = one_of(&MODELS))]
     pub(crate) model: ObjectModel,
 
-    /// What the order of the operations must keep
+    /// The consistency model to check
     #[arg(long, value_parser = one_of(&CONSISTENCIES), default_value = "linearizable")]
     pub(crate) consistency: ConsistencyCheck,
 
-    /// How the file is written
+    /// The format of the file
     #[arg(long, value_parser = one_of(&FORMATS), default_value = "auto")]
     pub(crate) format: FormatChoice,
 
@@ -91,7 +91,11 @@ const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
 type FormatChoice = Option<HistoryFormat>;
 
 const FORMATS: [(FormatChoice, &str, &str); 5] = [
-    (None, "auto", "By the content of the file"),
+    (
+        None,
+        "auto",
+        "Detect the format from the content of the file",
+    ),
     (
         Some(HistoryFormat::Edn),
         "edn",

@@ -17,7 +17,7 @@ pub(crate) struct PlayArgs {
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "lan", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(crate) class: Option<SocketAddr>,
 
-    /// The code that lets a class take part [default: another one each time]
+    /// The code that lets a class take part [default: a new one each time]
     #[arg(long, requires = "class", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(crate) code: Option<String>,
 
@@ -29,7 +29,7 @@ pub(crate) struct PlayArgs {
     #[arg(long, conflicts_with = "class")]
     pub(crate) linear: bool,
 
-    /// How much may move [default: full]
+    /// How much is animated [default: full]
     #[arg(long, value_enum)]
     pub(crate) motion: Option<Motion>,
 

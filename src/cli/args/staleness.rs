@@ -33,7 +33,7 @@ pub(crate) struct StalenessArgs {
     #[arg(long, group = "latencies", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
     pub(crate) fit: Option<String>,
 
-    /// The unit of a file that names none: ns, us, ms or s
+    /// The unit of the times, if the file does not name it: ns, us, ms or s
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_parser = parse_unit)]
     pub(crate) unit: Option<LatencyUnit>,
     /// The series to use if the file has several, by its name or a part of it

@@ -72,7 +72,7 @@ impl JudgeReport<'_> {
             let which = if is_etcd {
                 "that show no present value"
             } else {
-                "that are no client's"
+                "that belong to no client"
             };
             let _ = write!(text, "; {} {which} skipped", self.skipped);
         }
@@ -143,6 +143,8 @@ fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
         let _ = writeln!(text, "      and {left} more");
     }
     if witness.minimality == Minimality::Unproved {
-        text.push_str("      some of these may be spared: to tell would have cost too much\n");
+        text.push_str(
+            "      some of these may be unnecessary; checking that would have taken too long\n",
+        );
     }
 }

@@ -36,7 +36,7 @@ impl TerminalReader {
 /// Turns escape sequences on. Returns the reason why the screen cannot be drawn if that fails.
 pub(crate) fn plain_output_reason() -> Option<String> {
     (!supports_ansi())
-        .then(|| "this console knows no escape sequences (Windows 10 and later do)".into())
+        .then(|| "this console does not support escape sequences (Windows 10 and later do)".into())
 }
 
 pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
