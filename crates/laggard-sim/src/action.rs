@@ -1,5 +1,8 @@
-//! Floor 1: the commands of users, scripts, lessons and HTTP clients ([`Command`]), and conditions ([`Condition`]). Types only:
-//! `sim` executes commands, `check` judges conditions.
+//! What can be asked of a cluster: commands ([`Command`]), settings ([`ClusterSettings`]) and
+//! conditions ([`Condition`]).
+//!
+//! This module only defines the types. A [`Simulation`](crate::Simulation) executes commands, and
+//! the crate `laggard-run` evaluates conditions.
 
 mod client;
 mod client_spec;
@@ -33,7 +36,7 @@ pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, S
 pub use client_spec::ClientSpec;
 pub use command::{
     CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault,
-    WorkloadSwitch, WritePrecondition,
+    OperationParseError, WorkloadSwitch, WritePrecondition,
 };
 pub use condition::{
     Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,

@@ -1,5 +1,5 @@
-//! Floor 0: time, identifiers, probabilities and random numbers. Everything here is a pure function of its
-//! arguments: it reads no clock and no environment, and knows no replicas or networks.
+//! Time, identifiers, probabilities, random numbers and a few containers. Nothing here reads a
+//! clock or the environment, or depends on the rest of the crate.
 
 mod chunked_list;
 mod ids;

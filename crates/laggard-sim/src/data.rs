@@ -1,4 +1,4 @@
-//! Floor 1: values, versions, and how concurrent versions merge. Pure: no time, no network.
+//! Values, their versions, and how concurrent versions merge.
 
 mod clock;
 mod conflicts;
@@ -10,10 +10,11 @@ mod value;
 mod vector;
 mod version;
 
-pub use clock::{ClockKind, TimestampGenerator};
+pub use clock::ClockKind;
+pub(crate) use clock::TimestampGenerator;
 pub use conflicts::ConflictResolution;
 pub use crdt::{CrdtState, ValueKind};
-pub use key_state::{KeyState, MergeOutcome, VectorSiblings};
+pub use key_state::{KeyState, MergeOutcome, Siblings, VectorSiblings};
 pub use revision::RevisionPath;
 pub use value::{CrdtUpdate, Value};
 #[cfg(feature = "testing")]

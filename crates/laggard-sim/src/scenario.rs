@@ -1,5 +1,10 @@
-//! A checked preset: names are ids, literals are numbers, and every reference exists.
+//! The description of a run: a cluster, its clients and keys, and optionally a script.
+//!
+//! Build a [`Scenario`] in code with a [`ScenarioBuilder`], or read one from a YAML preset with
+//! the crate `laggard-preset`. A [`Simulation`](crate::Simulation) uses the cluster and the
+//! workload. The crate `laggard-run` plays the script and checks the expectations.
 
+mod builder;
 mod game;
 mod lesson;
 pub mod limits;
@@ -8,6 +13,7 @@ mod what_if;
 
 use std::sync::Arc;
 
+pub use builder::ScenarioBuilder;
 pub use game::{CureConfig, GameLevel, MoveKind, MoveRule, TurnKind};
 pub use lesson::{Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
@@ -22,48 +28,68 @@ use crate::{
     protocol::{OperationOutcome, Topology, replica_of},
 };
 
-/// A checked preset. Indices in it are in range; levels can be met by N replicas; there is at least one
-/// replica, one client and one key.
+/// A cluster with its clients, its keys and what is to happen to it.
+///
+/// The simulation expects that every id in a scenario exists, that N replicas can meet its levels,
+/// and that it has at least one replica, one client and one key.
 #[derive(Debug, Clone)]
 pub struct Scenario {
+    /// The title for display.
     pub title: String,
-    /// The preset as it was written; empty where there is no file.
+    /// The text of the preset, or an empty text if there is no file.
     pub text: Arc<str>,
+    /// A description for the reader.
     pub about: String,
+    /// The real system whose defaults the scenario uses, if any.
     pub system: Option<DatabaseSystem>,
     /// A warning about the name of its `system`.
     pub caveat: Option<&'static str>,
+    /// The place in the course, if the scenario is a lesson.
     pub lesson: Option<Arc<Lesson>>,
-    /// What to bring about after the lesson, or in a challenge.
+    /// The user's task after the lesson, or in a challenge.
     pub goal: Option<Arc<Goal>>,
+    /// The rules of the game, if the scenario is a level of `laggard play`.
     pub level: Option<Arc<GameLevel>>,
-    /// In a challenge: the actions of steps that a submission may use.
+    /// For a challenge, the kinds of steps that a submission may use.
     pub allowed_actions: Option<Vec<String>>,
-    /// Applies while the screen tells the script.
+    /// What the phones of a class may do while the script runs.
     pub phones: PhoneAccess,
+    /// The seed to use if the user gives none.
     pub seed: Seed,
     /// The key that the screen shows first.
     pub focus: KeyId,
+    /// The replicas, indexed by [`NodeId`].
     pub replicas: Vec<ReplicaSpec>,
+    /// The replication settings at the start.
     pub settings: ClusterSettings,
+    /// The links at the start.
     pub network: Network,
+    /// The clients at the start, indexed by [`ClientId`].
     pub clients: Vec<ClientSpec>,
+    /// The names of the keys at the start, indexed by [`KeyId`].
     pub keys: Vec<Arc<str>>,
+    /// The values that all replicas of a key hold at the start.
     pub initial: Vec<(KeyId, Value)>,
+    /// The random operations, if there are any.
     pub workload: Option<WorkloadSpec>,
+    /// The steps to perform, in order.
     pub script: Vec<ScriptStep>,
+    /// The conditions that must hold at the end.
     pub expect: Vec<Expectation>,
 }
 
 /// A task for the user: after a lesson, or as a challenge.
 #[derive(Debug, Clone)]
 pub struct Goal {
+    /// The task in words.
     pub text: Arc<str>,
     /// The user begins as this client, at its replica.
     pub client: ClientId,
     /// The number of commands that the user may give.
     pub actions: usize,
+    /// The condition that holds once the task is done.
     pub reached: Condition,
+    /// Hints for the user, in the order in which they are shown.
     pub hints: Vec<Arc<str>>,
     /// Steps that reach the goal: the proof that it is possible. A challenge may have none.
     pub solution: Vec<ScriptStep>,
@@ -71,101 +97,123 @@ pub struct Goal {
     pub line: usize,
 }
 
+/// The name, the zone and the clock of a replica.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReplicaSpec {
+    /// The name of the replica.
     pub name: Arc<str>,
+    /// The name of its zone (data centre), if it has one.
     pub zone: Option<Arc<str>>,
-    /// How far its clock is ahead at the start, in nanoseconds; negative: behind.
+    /// The nanoseconds by which its clock is ahead at the start. A negative skew puts it behind.
     pub skew: i64,
-    /// How much faster than true its clock runs, in parts per million.
+    /// How much faster its clock runs than true time, in parts per million.
     pub drift: i32,
 }
 
 /// The client of a scenario that names none.
 pub const DEFAULT_CLIENT: &str = "you";
 
-/// Random clients: a Poisson stream of operations, each at a random replica, or at the primary where only that may serve it.
+/// A Poisson stream of random operations. Each goes to a random replica, or to the primary if only
+/// that may serve it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WorkloadSpec {
     /// The mean time between two operations.
     pub mean_interval: SimDuration,
     /// The share of reads.
     pub reads: Probability,
+    /// The keys that the operations use.
     pub keys: Vec<KeyId>,
-    /// Zipf's exponent over `keys`; 0: every key as likely as the next.
+    /// The exponent of the Zipf distribution over `keys`. With 0, all keys are equally likely.
     pub skew: f64,
-    /// When it stops by itself.
+    /// The time at which the workload stops, if any.
     pub stop_at: Option<SimTime>,
-    /// After how many operations it stops by itself.
+    /// The number of operations after which the workload stops, if any.
     pub max_operations: Option<u64>,
 }
 
 /// One step of a script. A `set` with several settings becomes several steps with the same line.
 #[derive(Debug, Clone)]
 pub struct ScriptStep {
+    /// When the step begins.
     pub timing: StepTiming,
+    /// What the step does.
     pub action: StepAction,
-    /// Must hold right after the action.
+    /// A condition that must hold right after the action.
     pub claim: Option<Condition>,
-    /// For the speaker alone.
+    /// A note that only the speaker sees.
     pub note: Option<Arc<str>>,
     /// Its line in the file, from 1; 0 without a file.
     pub line: usize,
-    /// The step as written, its first line; empty where there is no file.
+    /// The first line of the step as it was written, or an empty text if there is no file.
     pub text: String,
 }
 
+/// The moment at which a step of a script begins.
 #[derive(Debug, Clone)]
 pub enum StepTiming {
-    /// As soon as the step before is done.
+    /// As soon as the previous step is done.
     Next,
+    /// At this time.
     At(SimTime),
     /// At an exact position of the simulation. Saved sessions have it for each command.
     AtPosition(RunPosition),
-    /// This long after the end of the step before.
+    /// This long after the end of the previous step.
     After(SimDuration),
-    /// `span` after the end of an earlier step, which has this index in the script and this label.
+    /// Some time after the end of an earlier step.
     Since {
+        /// The index of the earlier step in the script.
         step: usize,
+        /// The label of the earlier step.
         label: Arc<str>,
+        /// The time to wait after it.
         span: SimDuration,
     },
-    /// Once the condition holds; an error if it does not within the limit.
+    /// As soon as the condition holds. The script fails if that takes longer than the limit.
     When(Condition, SimDuration),
 }
 
+/// What a step of a script does.
 #[derive(Debug, Clone)]
 pub enum StepAction {
     /// Gives a command.
     Do(Command),
-    /// Submits a read or a write and waits for its end, which must match the choice `returns` if that is set.
+    /// Submits a read or a write and waits until it ends.
     Request {
+        /// The command that submits the operation.
         command: Command,
+        /// The values that a read must return, if the script states them.
         returns: Option<Vec<Value>>,
     },
-    /// Shown to everybody.
+    /// Shows a sentence to the audience.
     Say(Arc<str>),
-    /// Asks the audience.
+    /// Asks the audience what will happen.
     Predict {
+        /// The question.
         question: Arc<str>,
+        /// The answers to choose from.
         choices: Vec<PredictionChoice>,
     },
-    /// Answers the last question with the first choice whose condition holds. That must be `answer`.
+    /// Answers the last question with the first choice whose condition holds.
     Judge {
+        /// The text of each choice, with the condition under which it is right.
         choices: Vec<(Arc<str>, Condition)>,
+        /// The choice that the script expects to be right.
         answer: Arc<str>,
     },
-    /// Shows another run beside this one while the next sentence is said.
+    /// Shows a run of the changed preset beside this one during the next sentence.
     Compare(PresetChange),
-    /// Runs on until the condition holds; an error if it does not within the limit.
+    /// Runs until the condition holds. The script fails if that takes longer than the limit.
     Until(Condition, SimDuration),
     /// Lets virtual time pass.
     Pause(SimDuration),
 }
 
+/// One possible answer to a question for the audience.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PredictionChoice {
+    /// The letter by which people vote for it.
     pub letter: char,
+    /// The answer in words.
     pub text: Arc<str>,
 }
 
@@ -178,9 +226,11 @@ impl PredictionChoice {
     pub const TIMEOUT: &str = "a timeout";
     /// The choice for any failure, refusals and timeouts included.
     pub const ERROR: &str = "an error";
+    /// All choices that stand for a failure.
     pub const FAILURES: [&str; 3] = [Self::REFUSED, Self::TIMEOUT, Self::ERROR];
 
-    /// The choices that are right for `outcome`, the most general last. Empty if a read was answered: its values decide.
+    /// Returns the choices that are right for `outcome`, the most general last. Empty if a read was
+    /// answered: its values decide.
     pub fn matching(outcome: &OperationOutcome) -> &'static [&'static str] {
         match outcome {
             OperationOutcome::Found(_) => &[],
@@ -191,7 +241,7 @@ impl PredictionChoice {
         }
     }
 
-    /// What a read that returns these is called among the choices.
+    /// Returns the choice for a read that returns `values`.
     pub fn describe(values: &[Value]) -> String {
         let shown: Vec<String> = values.iter().map(ToString::to_string).collect();
         if shown.is_empty() {
@@ -206,7 +256,7 @@ impl ScriptStep {
     /// The limit of a `when` or `until` where the preset states none.
     pub const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(60);
 
-    /// The sentence that the step says, or the question that it asks.
+    /// Returns the sentence that the step says, or the question that it asks.
     pub fn prompt(&self) -> Option<&str> {
         match &self.action {
             StepAction::Say(text) | StepAction::Predict { question: text, .. } => Some(text),
@@ -218,20 +268,22 @@ impl ScriptStep {
 /// What must hold at the end of a run.
 #[derive(Debug, Clone)]
 pub struct Expectation {
+    /// The condition.
     pub condition: Condition,
     /// Its line in the file, from 1; 0 without a file.
     pub line: usize,
-    /// The condition as written, its first line; empty where there is no file.
+    /// The first line of the condition as it was written, or an empty text if there is no file.
     pub text: String,
 }
 
 impl Scenario {
-    /// True if the preset names no clients. Then the user acts as a different client at each replica.
+    /// Returns true if the preset names no clients. Then the user acts as a different client at
+    /// each replica.
     pub fn has_no_clients(&self) -> bool {
         matches!(&self.clients[..], [one] if &*one.name == DEFAULT_CLIENT)
     }
 
-    /// The client with this id: one of the preset, or one that joins by the script.
+    /// Returns the client with this id: one of the preset, or one that joins by the script.
     pub fn client(&self, id: ClientId) -> Option<&ClientSpec> {
         let joins = self.script.iter().filter_map(|step| match &step.action {
             StepAction::Do(Command::Join(newcomer)) => Some(newcomer),
@@ -240,7 +292,8 @@ impl Scenario {
         self.clients.iter().chain(joins).nth(id.index())
     }
 
-    /// The name of an entry in a vector: `ams#2` stands for the writes of ams on its second disk.
+    /// Returns the name of an entry in a vector: `ams#2` stands for the writes of ams on its second
+    /// disk.
     pub fn actor_name(&self, actor: NodeId) -> String {
         let nodes = u16::try_from(self.replicas.len()).unwrap_or(u16::MAX);
         let (node, disk) = replica_of(actor, nodes);
@@ -252,8 +305,10 @@ impl Scenario {
         }
     }
 
-    /// A plain cluster: `count` replicas n1, n2, …, every one a copy of the one key `x`, levels ONE, direct
-    /// replication over links of 80 ms, last-write-wins, one client at the first replica.
+    /// Returns a simple cluster of `count` replicas named n1, n2, …, which all hold the one key
+    /// `x`. It has [`ClusterSettings::plain`], links of 80 ms and one client at the first replica.
+    ///
+    /// Use a [`ScenarioBuilder`] to choose the names.
     pub fn with_replicas(count: usize) -> Self {
         let replica = |i: usize| ReplicaSpec {
             name: format!("n{}", i + 1).into(),
@@ -287,16 +342,18 @@ impl Scenario {
         }
     }
 
-    /// Whether its script is a session that was saved: every command at its exact moment.
+    /// Returns true if the script is a saved session, in which every command has an exact position.
     pub fn is_saved_session(&self) -> bool {
         let exact = |step: &ScriptStep| matches!(step.timing, StepTiming::AtPosition(_));
         !self.script.is_empty() && self.script.iter().all(exact)
     }
 
+    /// Returns the replicas' zones.
     pub fn topology(&self) -> Topology {
         Topology::new(self.replicas.iter().map(|replica| replica.zone.as_ref()))
     }
 
+    /// Returns the replica with this name.
     pub fn node_named(&self, name: &str) -> Option<NodeId> {
         self.replicas
             .iter()

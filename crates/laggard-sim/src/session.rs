@@ -1,5 +1,5 @@
-//! Floor 2: the memory of a client between operations. Guarantees compare answers with it, and writes carry it as their
-//! dependencies.
+//! What a client remembers between operations. Session guarantees compare answers with it, and
+//! writes carry it as their dependencies.
 
 use std::sync::Arc;
 
@@ -11,58 +11,59 @@ use crate::{
 
 /// One client's memory, by key.
 #[derive(Debug, Clone, Default)]
-pub struct Session {
+pub(crate) struct Session {
     /// Only the keys that the client has used, in the order of their ids.
     memory: Vec<(KeyId, KeyHistory)>,
-    /// The largest stamp of an answer. The client hands it on to the next replica, as a clock.
+    /// The largest timestamp in any answer so far. The client sends it to the next replica, to move
+    /// that replica's logical clock.
     observed_clock: Option<Timestamp>,
 }
 
 #[derive(Debug, Clone, Default)]
 struct KeyHistory {
     token: SessionToken,
-    /// Everything it has read descends from this.
+    /// The vector that covers everything that the client has read.
     context: VersionVector,
-    /// The version that it read or wrote last; within, `None` where it found nothing. `None` while it has
-    /// done neither.
-    #[expect(
-        clippy::option_option,
-        reason = "having found nothing is not having looked"
-    )]
-    last_version: Option<Option<WriteId>>,
+    /// The version that the client read or wrote last, or `None` if that was a read that found
+    /// nothing.
+    last_version: Option<WriteId>,
     /// The result of its last read, if that was one version and the token has it.
     last_read: Option<WriteId>,
 }
 
-/// The versions of a key that the client has read or written, and that its next read must reflect. A read takes a copy at
-/// its start: later events do not change it.
+/// The versions of a key that the client has read or written, and that its next read must reflect.
+/// A read takes a copy at its start: later events do not change it.
 #[derive(Debug, Clone, Default)]
-pub struct SessionToken {
-    /// Its own acknowledged writes, but those that it wrote over.
+pub(crate) struct SessionToken {
+    /// The client's acknowledged writes, without those that it has overwritten.
     written: ShortList<Arc<Version>>,
-    /// What its reads returned, but what later ones superseded.
+    /// The versions that its reads returned, without those that later ones have superseded.
     seen: ShortList<Arc<Version>>,
 }
 
-/// The largest number of concurrent versions that a session remembers for each key; it drops the oldest.
+/// The largest number of concurrent versions that a session remembers for each key; it drops the
+/// oldest.
 const MAX_REMEMBERED: usize = 4_096;
 
 static EMPTY_VECTOR: VersionVector = VersionVector::EMPTY;
 
+/// Adds `version` to `known` in place of the versions that it supersedes, unless a known version
+/// already covers it.
 fn remember(
     known: &mut ShortList<Arc<Version>>,
     version: &Arc<Version>,
     conflicts: ConflictResolution,
 ) {
-    // A read of many siblings mostly finds known ones, and those stand nearly in the order of their ids.
-    let same = || {
-        known
-            .binary_search_by_key(&version.id, |v| v.id)
-            .ok()
-            .map(|index| &known[index])
-    };
-    let includes_it = |known: &Arc<Version>| conflicts.covers(known, version);
-    if known.len() > 1 && same().is_some_and(includes_it) || known.iter().any(includes_it) {
+    let covers_version = |known: &Arc<Version>| conflicts.covers(known, version);
+    // A read of many siblings mostly returns known ones. The list is nearly sorted by id, so a
+    // binary search usually finds them and saves the scan.
+    if known.len() > 1
+        && let Ok(index) = known.binary_search_by_key(&version.id, |known| known.id)
+        && covers_version(&known[index])
+    {
+        return;
+    }
+    if known.iter().any(covers_version) {
         return;
     }
     let new = version.without_dependencies();
@@ -107,31 +108,36 @@ impl Session {
         index
     }
 
-    /// The size of a clone, in units of about fifty bytes.
-    pub fn weight(&self) -> usize {
+    /// Returns the size of a clone, in units of about fifty bytes.
+    pub(crate) fn weight(&self) -> usize {
         2 * self.memory.len()
     }
 
-    /// The clock that it sends along with a request, where it has heard any.
-    pub fn observed_clock(&self) -> Option<Timestamp> {
+    /// Returns the timestamp that the client sends with a request, or `None` before its first
+    /// answer.
+    pub(crate) fn observed_clock(&self) -> Option<Timestamp> {
         self.observed_clock
     }
 
     /// Records the clock of the replica that sent an answer.
     #[inline]
-    pub fn observe_clock(&mut self, stamp: Timestamp) {
+    pub(crate) fn observe_clock(&mut self, stamp: Timestamp) {
         let observed = self.observed_clock.get_or_insert(stamp);
         *observed = std::hint::select_unpredictable(stamp > *observed, stamp, *observed);
     }
 
-    /// The history of its reads, which it sends with each write.
-    pub fn context(&self, key: KeyId) -> &VersionVector {
+    /// Returns the vector of the client's reads of `key`, which it sends with each write.
+    pub(crate) fn context(&self, key: KeyId) -> &VersionVector {
         self.history(key)
             .map_or(&EMPTY_VECTOR, |memory| &memory.context)
     }
 
-    /// The versions that a write says it was made on top of.
-    pub fn context_for<'a>(&'a self, key: KeyId, context: &'a CausalContext) -> &'a VersionVector {
+    /// Returns the versions that a write says it was made on top of.
+    pub(crate) fn context_for<'a>(
+        &'a self,
+        key: KeyId,
+        context: &'a CausalContext,
+    ) -> &'a VersionVector {
         if let CausalContext::Vector(answer) = context {
             answer
         } else {
@@ -139,36 +145,43 @@ impl Session {
         }
     }
 
-    pub fn record_write(&mut self, version: &Arc<Version>, conflicts: ConflictResolution) {
+    pub(crate) fn record_write(&mut self, version: &Arc<Version>, conflicts: ConflictResolution) {
         let memory = self.history_mut(version.key);
-        memory.last_version = Some(Some(version.id));
+        memory.last_version = Some(version.id);
         remember(&mut memory.token.written, version, conflicts);
     }
 
     #[inline]
-    pub fn record_read(
+    pub(crate) fn record_read(
         &mut self,
         key: KeyId,
         held: &KeyState,
-        conflicts: impl FnOnce() -> ConflictResolution,
+        conflicts: ConflictResolution,
     ) {
         let memory = self.history_mut(key);
-        memory.last_version = Some(held.newest());
-        // Most reads return the same version as the last one.
+        memory.last_version = held.newest();
+        // Most reads return the same version as the previous one, and then the token has it.
         let write = held.single_write();
-        if std::mem::replace(&mut memory.last_read, write) != write || write.is_none() {
-            memory.add_read(held, conflicts());
+        let is_repeated = write.is_some() && write == memory.last_read;
+        memory.last_read = write;
+        if !is_repeated {
+            memory.add_read(held, conflicts);
         }
     }
 
-    /// The version of `key` that it read or wrote last; within, `None` where it found nothing. `None` where it
-    /// has done neither.
-    pub fn last_version(&self, key: KeyId) -> Option<Option<WriteId>> {
+    /// Returns true if the client has read or written `key`.
+    pub(crate) fn has_used(&self, key: KeyId) -> bool {
+        self.history(key).is_some()
+    }
+
+    /// Returns the version of `key` that the client read or wrote last, if there was one.
+    pub(crate) fn last_version(&self, key: KeyId) -> Option<WriteId> {
         self.history(key)?.last_version
     }
 
-    /// Everything of `key` that it has read or written, as a minimum for what it is to be shown.
-    pub fn minimum(&self, key: KeyId) -> VersionVector {
+    /// Returns the vector of everything that the client has read or written of `key`. A session
+    /// read must return at least this.
+    pub(crate) fn minimum(&self, key: KeyId) -> VersionVector {
         let Some(memory) = self.history(key) else {
             return VersionVector::EMPTY;
         };
@@ -179,77 +192,92 @@ impl Session {
         minimum
     }
 
-    /// The versions that must be visible before a write that is asked now, by the guarantees of its client
-    /// (`docs/rules.md#session-guarantees`): its own acknowledged writes, and those that its reads returned, of all
-    /// keys.
-    pub fn write_dependencies(&self, policy: &ClientPolicy) -> CausalDependencies {
+    /// Returns the versions, of all keys, that must be visible before the client's next write.
+    /// These are its acknowledged writes for monotonic writes, and the results of its reads for
+    /// writes-follow-reads (`docs/rules.md#session-guarantees`).
+    pub(crate) fn write_dependencies(&self, policy: &ClientPolicy) -> CausalDependencies {
         let monotonic_writes = policy.promises(SessionGuarantee::MonotonicWrites);
         let writes_follow_reads = policy.promises(SessionGuarantee::WritesFollowReads);
         if policy.mechanism == SessionMechanism::Quorum || !monotonic_writes && !writes_follow_reads
         {
             return None;
         }
-        let mut after: Vec<Arc<Version>> = Vec::new();
+
+        let mut dependencies: Vec<Arc<Version>> = Vec::new();
         for (_, KeyHistory { token, .. }) in &self.memory {
-            let written = token.written.iter().filter(|_| monotonic_writes);
-            after.extend(
-                written
-                    .chain(token.seen.iter().filter(|_| writes_follow_reads))
-                    .cloned(),
-            );
+            if monotonic_writes {
+                dependencies.extend_from_slice(&token.written);
+            }
+            if writes_follow_reads {
+                dependencies.extend_from_slice(&token.seen);
+            }
         }
-        after.sort_by_key(|version| version.id);
-        after.dedup_by_key(|version| version.id);
-        (!after.is_empty()).then(|| after.into())
+        if dependencies.is_empty() {
+            return None;
+        }
+        dependencies.sort_by_key(|version| version.id);
+        dependencies.dedup_by_key(|version| version.id);
+        Some(Arc::new(dependencies))
     }
 
-    /// Whether `version` is one of its own acknowledged writes that it remembers.
-    pub fn has_written(&self, version: &Version) -> bool {
+    /// Returns true if `version` is an acknowledged write of this client that the session still
+    /// remembers.
+    pub(crate) fn has_written(&self, version: &Version) -> bool {
         let memory = self.history(version.key);
         memory.is_some_and(|memory| memory.token.written.iter().any(|own| own.id == version.id))
     }
 
-    /// Forgets the versions that reads must reflect, but not the contexts, which belong to the client.
-    pub fn clear_tokens(&mut self) {
+    /// Forgets the versions that reads must reflect, but not the contexts, which belong to the
+    /// client.
+    pub(crate) fn clear_tokens(&mut self) {
         for (_, memory) in &mut self.memory {
             memory.token = SessionToken::default();
             memory.last_read = None;
         }
     }
 
-    /// What it must see of each key, by key: its own writes, then what it has read.
-    pub fn required_versions(
-        &self,
-    ) -> impl Iterator<Item = (KeyId, impl Iterator<Item = &Arc<Version>>)> {
-        let all = self.memory.iter();
-        all.filter(|(_, memory)| !memory.token.written.is_empty() || !memory.token.seen.is_empty())
-            .map(|(key, memory)| {
-                let seen = memory.token.seen.iter();
-                let new = seen.filter(|v| !memory.token.written.iter().any(|w| w.id == v.id));
-                (*key, memory.token.written.iter().chain(new))
-            })
+    /// Returns the token of each key for which the client must see some version.
+    pub(crate) fn tokens(&self) -> impl Iterator<Item = (KeyId, &SessionToken)> {
+        self.memory
+            .iter()
+            .map(|(key, history)| (*key, &history.token))
+            .filter(|(_, token)| !token.is_empty())
     }
 
-    /// The token for a read of `key` that starts now; `None` if the read may return anything.
-    pub fn read_token(&self, key: KeyId) -> Option<SessionToken> {
+    /// Returns the token for a read of `key` that starts now, or `None` if the read may return
+    /// anything.
+    pub(crate) fn read_token(&self, key: KeyId) -> Option<SessionToken> {
         let token = &self.history(key)?.token;
-        (!token.written.is_empty() || !token.seen.is_empty()).then(|| token.clone())
+        (!token.is_empty()).then(|| token.clone())
     }
 }
 
 impl SessionToken {
+    fn is_empty(&self) -> bool {
+        self.written.is_empty() && self.seen.is_empty()
+    }
+
+    /// Returns the ids of the client's own writes, followed by those of the other versions that it
+    /// has read.
+    pub(crate) fn write_ids(&self) -> Vec<WriteId> {
+        let is_own = |id: &WriteId| self.written.iter().any(|own| own.id == *id);
+        let written = self.written.iter().map(|version| version.id);
+        let seen = self.seen.iter().map(|version| version.id);
+        written.chain(seen.filter(|id| !is_own(id))).collect()
+    }
+
     fn versions_for(&self, guarantee: SessionGuarantee) -> &[Arc<Version>] {
         match guarantee {
             SessionGuarantee::ReadYourWrites => &self.written,
             SessionGuarantee::MonotonicReads => &self.seen,
-            // Those on writes are kept by what the writes carry.
+            // The dependencies of writes provide these guarantees, so reads need not check them.
             SessionGuarantee::MonotonicWrites | SessionGuarantee::WritesFollowReads => &[],
         }
     }
 
-    /// The first version that is missing in `held`, so that returning it would break `guarantee`
-    /// (`docs/rules.md#session-guarantees`).
-    pub fn first_missing(
+    /// Returns the first version that is missing in `held`, so that returning it would break
+    /// `guarantee` (`docs/rules.md#session-guarantees`).
+    pub(crate) fn first_missing(
         &self,
         guarantee: SessionGuarantee,
         held: &KeyState,

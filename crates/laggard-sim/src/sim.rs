@@ -1,4 +1,4 @@
-//! Floor 3: the deterministic simulation: virtual time, one event queue, and replicas that act through it.
+//! The simulation itself: virtual time, one event queue, and replicas that act through it.
 //!
 //! ```text
 //!            apply(command) ──┐
@@ -8,8 +8,8 @@
 //!                             └──► facts, for the caller
 //! ```
 //!
-//! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because the
-//! simulation keeps no history. It never reads a clock, a file or an environment.
+//! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because
+//! the simulation keeps no history. It never reads a clock, a file or an environment.
 //!
 //! ```text
 //! simulation   the state; `new`, `step` and `advance_to`
@@ -24,8 +24,9 @@
 //! queue        the events that are scheduled
 //! ```
 //!
-//! The first five modules have the public methods. Questions about one protocol, such as the lag of a standby, are in the
-//! module `quiescence` of that protocol, and `offered` is with the load balancer.
+//! Each of these modules, except `view` and `queue`, adds the methods of its subject to
+//! [`Simulation`]. Questions about one protocol, such as the lag of a standby, are with that
+//! protocol.
 
 mod clients;
 mod commands;
@@ -43,10 +44,11 @@ mod view;
 
 pub use commands::error::CommandError;
 pub use convergence::ConvergenceBlocker;
+pub(crate) use convergence::brings_new_data;
 pub use fact::Fact;
 pub use names::{DisplayNames, FORGOTTEN_VERSION};
 pub(crate) use network::message::NetworkMessage;
-#[doc(hidden)]
+pub use queries::KnowledgeError;
 pub use queue::EventQueue;
 pub use replicas::knowledge::PeerKnowledge;
 pub use simulation::Simulation;

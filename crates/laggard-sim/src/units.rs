@@ -1,8 +1,8 @@
 //! Quantities as people write them: `80ms`, `5%`, `64KiB`, `50/s`, `+200ppm`.
 //!
-//! Text in, exact integers out, and back to the shortest literal that means the same. Decimals are read as
-//! digits, never through a float: `0.1s` is 100,000,000 ns and nothing else. What cannot be held exactly is
-//! refused rather than rounded.
+//! The parsers return exact integers, and the writers return the shortest text that means the same.
+//! Decimals are read as digits and never through a float, so `0.1s` is exactly 100,000,000 ns. A
+//! quantity that cannot be held exactly is refused rather than rounded.
 
 mod decimal;
 mod duration;
@@ -24,7 +24,7 @@ pub use rate::{Rate, parse_rate};
 pub use share::{parse_drift, parse_share, write_share};
 pub use spelling::{nearest, normalized};
 
-/// `10000` as `10,000`.
+/// Writes a number with separators, such as `10000` as `10,000`.
 pub fn group_digits(number: impl std::fmt::Display) -> String {
     let digits = number.to_string();
     let groups = digits

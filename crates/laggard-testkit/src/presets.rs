@@ -1,4 +1,5 @@
-//! The files in `presets/`. Only the program embeds them, so the tests of the libraries read them from the repository.
+//! The files in `presets/`. Only the program embeds them, so the tests of the libraries read them
+//! from the repository.
 
 use std::{collections::BTreeMap, fs, path::Path, sync::LazyLock};
 

@@ -1,9 +1,16 @@
-//! How much is tried of what could go on for ever: `cargo test` tries few cases; `RUNS=all cargo test`, as `.ci/long`
-//! has it, all that ever found a mistake; and `RUNS=20000` that many wherever cases are counted.
+//! The number of cases that random tests try.
+//!
+//! `cargo test` tries a few. `RUNS=all cargo test`, which `.ci/long` runs, tries the full number.
+//! `RUNS=20000 cargo test` makes every such test try that many.
 
 use std::env;
 
-/// So many cases: few every time, all where there is time.
+/// Returns the number of cases to try: `few` by default, `all` if `RUNS` is `all`, and otherwise
+/// the number in `RUNS`.
+///
+/// # Panics
+///
+/// Panics if `RUNS` is set to anything else.
 pub fn runs(few: u32, all: u32) -> u32 {
     match env::var("RUNS").as_deref() {
         Err(_) => few,

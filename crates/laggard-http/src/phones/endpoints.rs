@@ -229,7 +229,7 @@ fn check_value(text: &str) -> Result<&str, HttpError> {
 
 fn parse_operation(kind: ValueKind, text: &str) -> Result<KeyOperation, HttpError> {
     KeyOperation::parse(kind, text)
-        .map_err(|why| HttpError::bad_request("That cannot be done to this key.", why))
+        .map_err(|why| HttpError::bad_request("That cannot be done to this key.", why.to_string()))
 }
 
 fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, HttpError> {

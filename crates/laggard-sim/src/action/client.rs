@@ -6,29 +6,34 @@ use strum::IntoStaticStr;
 use super::SessionGuarantee;
 use crate::base::NodeId;
 
-/// A client's session rules: what a preset states and a command may change while it runs.
+/// The session rules of a client. A scenario sets them, and a command can change them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientPolicy {
-    /// In the order of the enumeration, each once.
+    /// The guarantees that the client asks for, sorted and without duplicates.
     pub guarantees: Vec<SessionGuarantee>,
+    /// The mechanism that provides the guarantees.
     pub mechanism: SessionMechanism,
+    /// What happens if a replica cannot provide them.
     pub when_unable: GuaranteeFallback,
+    /// The rule that chooses a replica for each operation.
     pub route: RoutingPolicy,
 }
 
-/// By what a client gets its guarantees.
+/// The mechanism that provides a client's guarantees.
 // Terry et al. 1994, §4; see `docs/rules.md#session-guarantees`. Only a token is checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum SessionMechanism {
-    /// It stays with one server, which remembers its session; when that is down, another one begins anew.
+    /// The client stays with one server, which remembers its session. If that server is down,
+    /// another one starts a new session.
     Sticky,
-    /// It carries what it must see, and a replica that does not reflect that may not serve it.
+    /// The client carries a token with the versions that it must see. A replica that lacks them may
+    /// not serve it.
     #[default]
     Token,
-    /// It reads and writes at `quorum` where it has no level of its own.
+    /// The client reads and writes at `quorum`, unless it has a level of its own.
     Quorum,
 }
 
@@ -39,18 +44,18 @@ impl SessionMechanism {
     }
 }
 
-/// What becomes of an operation at a replica that may not serve it.
+/// What happens to an operation if its replica cannot provide the client's guarantees.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum GuaranteeFallback {
-    /// It fails.
+    /// The operation fails.
     #[default]
     Fail,
-    /// The other replicas are asked, the nearest first.
+    /// The client asks the other replicas, the nearest first.
     Redirect,
-    /// It waits until the replica has caught up, or its time is over.
+    /// The operation waits until the replica has caught up, or until it times out.
     Wait,
 }
 
@@ -61,42 +66,48 @@ impl GuaranteeFallback {
     }
 }
 
-/// Which replica operations go to. A crashed one is known to be down; a partitioned or frozen one is not.
-// A client reaches every replica without delay: which one serves it is a matter of where the data is, not of the way
-// there.
+/// The rule that chooses a replica for each operation. Clients know that a crashed replica is down,
+/// but do not notice a partitioned or frozen one.
+// A client reaches every replica without delay, so the route only decides whose data it sees.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum RoutingPolicy {
-    /// The client's own, up or down.
+    /// The client's own replica, even if it is down.
     #[default]
     Fixed,
-    /// The one that it went to before, at first its own; when that is down, the nearest, from then on.
+    /// The same replica as last time, starting with the client's own. If it is down, the client
+    /// moves to the nearest one.
     // As a load balancer's sticky session.
     Sticky,
-    /// Its own; while that is down, the nearest by latency.
+    /// The client's own replica, or the nearest by latency while that is down.
     Nearest,
-    /// One after the other, beginning with its own.
-    // Those that are down are passed over.
+    /// Each replica in turn, starting with the client's own.
+    // Replicas that are down are skipped.
     RoundRobin,
-    /// Any.
-    // Of those that are up, each as likely as the next.
+    /// A random replica.
+    // Every replica that is up is equally likely.
     Random,
 }
 
 /// New session rules for a client. `None` leaves a rule as it is.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientChange {
-    /// Its own replica. A sticky session moves to it.
+    /// The client's own replica. A sticky session moves to it.
     pub node: Option<NodeId>,
+    /// See [`ClientPolicy::guarantees`].
     pub guarantees: Option<Vec<SessionGuarantee>>,
+    /// See [`ClientPolicy::mechanism`].
     pub mechanism: Option<SessionMechanism>,
+    /// See [`ClientPolicy::when_unable`].
     pub when_unable: Option<GuaranteeFallback>,
+    /// See [`ClientPolicy::route`].
     pub route: Option<RoutingPolicy>,
 }
 
 impl ClientPolicy {
+    /// Returns true if the client asks for `guarantee`.
     pub fn promises(&self, guarantee: SessionGuarantee) -> bool {
         self.guarantees.contains(&guarantee)
     }
@@ -111,7 +122,8 @@ impl ClientPolicy {
         self.route = change.route.unwrap_or(self.route);
     }
 
-    /// A session that one server remembers is bound to that server.
+    /// Returns the route that the client really uses. With the sticky mechanism, a fixed route
+    /// becomes sticky, because one server remembers the session.
     pub fn effective_route(&self) -> RoutingPolicy {
         let has_sticky_session =
             self.mechanism == SessionMechanism::Sticky && !self.guarantees.is_empty();
@@ -128,6 +140,7 @@ impl RoutingPolicy {
         self.into()
     }
 
+    /// Every policy, in the order of the variants.
     pub const ALL: [Self; 5] = [
         Self::Fixed,
         Self::Sticky,

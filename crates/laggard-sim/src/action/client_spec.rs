@@ -8,20 +8,25 @@ use crate::base::{NodeId, SimDuration};
 
 use super::{ClientPolicy, ConsistencyLevel};
 
+/// The name and the initial settings of a client.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientSpec {
-    /// Unique among all names of the run.
+    /// The client's name. No other client, replica or zone may have it.
     pub name: Arc<str>,
-    /// The replica that coordinates for it.
+    /// The client's own replica, which coordinates its operations.
     pub node: NodeId,
+    /// The level of its writes, or `None` for the cluster's level.
     pub write_level: Option<ConsistencyLevel>,
+    /// The level of its reads, or `None` for the cluster's level.
     pub read_level: Option<ConsistencyLevel>,
+    /// How long it waits for an answer, or `None` for the cluster's timeout.
     pub timeout: Option<SimDuration>,
+    /// Its session guarantees and its route.
     pub policy: ClientPolicy,
 }
 
 impl ClientSpec {
-    /// A client without settings of its own.
+    /// Returns a client at the replica `at` that uses the cluster's settings.
     pub fn new(name: &str, at: NodeId) -> Self {
         Self {
             name: name.into(),

@@ -1,9 +1,10 @@
-//! Commands to a running cluster. The log keeps them with their position. Each states an absolute value, never a
-//! difference, so that replaying a log cannot drift.
+//! Commands to a running cluster. Each states an absolute value and never a difference, so that the
+//! replay of a command log cannot drift.
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use thiserror::Error;
 
 use super::{
     AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind,
@@ -15,26 +16,36 @@ use crate::{
     net::{LinkChange, LinkSelector, PartitionShape},
 };
 
+/// An action on a running cluster, for [`Simulation::apply`](crate::Simulation::apply).
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Command {
     /// A client reads or writes.
     Submit(ClientOperation),
-    /// Gives a new key its id: the next one.
+    /// Adds a key with this name. It gets the next free id.
     AddKey(Arc<str>),
     /// Stops messages between replicas.
     Partition {
+        /// A name by which [`HealTarget::Named`] can end the partition.
         name: Option<Arc<str>>,
+        /// The links to cut.
         shape: PartitionShape,
     },
-    /// Undoes that.
+    /// Ends partitions.
     Heal(HealTarget),
     /// Crashes, freezes or restarts a replica, for example.
     Fault(NodeFault, NodeId),
-    /// Sets how far a replica's clock is ahead (nanoseconds; negative: behind).
-    Skew { node: NodeId, offset: i64 },
-    /// Changes what links do.
+    /// Sets a replica's clock ahead of the true time or behind it.
+    Skew {
+        /// The replica.
+        node: NodeId,
+        /// The nanoseconds by which its clock is ahead. A negative offset puts it behind.
+        offset: i64,
+    },
+    /// Changes the behaviour of links.
     SetLink {
+        /// The links to change.
         scope: LinkSelector,
+        /// The property and its new value.
         change: LinkChange,
     },
     /// Changes a setting of the whole cluster.
@@ -45,26 +56,52 @@ pub enum Command {
     Leave(ClientId),
     /// Changes the session rules of a client.
     SetClient {
+        /// The client.
         client: ClientId,
+        /// Its new rules.
         change: ClientChange,
     },
     /// An administrator makes a replica the primary of its set.
     Promote(NodeId, PromotionMethod),
     /// Starts or stops the workload.
     Workload(WorkloadSwitch),
-    /// One replica, or each, now exchanges all it holds with every other, both ways.
+    /// Makes one replica, or every replica, exchange all of its data with all others.
     Repair(Option<NodeId>),
     /// Delivers, drops, duplicates, delays or holds one message in flight.
-    Message { id: MessageId, fault: MessageFault },
+    Message {
+        /// The message.
+        id: MessageId,
+        /// What happens to it.
+        fault: MessageFault,
+    },
     /// An administrator acts on a SQL server.
     Admin(NodeId, AdminOrder),
 }
 
 impl Command {
-    /// What kind of command it is, in a word or two.
+    /// Returns the command by which `client` reads `key`.
+    pub fn read(client: ClientId, key: KeyId) -> Self {
+        Self::Submit(ClientOperation::new(client, key, KeyOperation::Read))
+    }
+
+    /// Returns the command by which `client` writes `value` to `key`.
+    pub fn write(client: ClientId, key: KeyId, value: Value) -> Self {
+        Self::Submit(ClientOperation::new(
+            client,
+            key,
+            KeyOperation::write(value),
+        ))
+    }
+
+    /// Returns the command that starts a partition without a name.
+    pub fn partition(shape: PartitionShape) -> Self {
+        Self::Partition { name: None, shape }
+    }
+
+    /// Returns the kind of the command in a word or two.
     pub fn name(&self) -> &'static str {
         match self {
-            Self::Submit(ask) => match &ask.action {
+            Self::Submit(operation) => match &operation.action {
                 KeyOperation::Read => "read",
                 KeyOperation::Write { .. } => "write",
                 KeyOperation::Update(update) => update.verb(),
@@ -86,54 +123,105 @@ impl Command {
             Self::Admin(_, order) => order.task.name(),
         }
     }
+
+    /// Returns true if the command changes settings or names, and false if it acts on data, a
+    /// partition, a message or a process.
+    pub(crate) fn changes_config(&self) -> bool {
+        matches!(
+            self,
+            Self::AddKey(_)
+                | Self::Skew { .. }
+                | Self::SetLink { .. }
+                | Self::Set(_)
+                | Self::Join(_)
+                | Self::Leave(_)
+                | Self::SetClient { .. }
+                | Self::Workload(_)
+        )
+    }
 }
 
-/// A fault of one message in flight. Replication connections refuse all faults, other connections duplicates, and ordered
-/// links those that would let a message overtake another.
+/// A fault of one message in flight.
+///
+/// A message on a replication connection allows no fault, and one on any other TCP connection
+/// cannot be duplicated. On a link that keeps messages in order, a message can only be dropped or
+/// duplicated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageFault {
-    /// It arrives now, if no partition stops it.
+    /// The message arrives now, unless a partition drops it.
     Deliver,
-    /// It is lost, now.
+    /// The message is lost now.
     Drop,
-    /// A copy arrives when it does, or would have if it were not held.
+    /// A copy arrives at the time at which the message is due.
     Duplicate,
-    /// It arrives later by this much; a held message counts from now.
+    /// The message arrives this much later. For a held message, the delay counts from now.
     Delay(SimDuration),
-    /// It stays in flight until the user delivers, delays or drops it.
+    /// The message stays in flight until the user delivers, delays or drops it.
     Hold,
 }
 
 /// One operation of a client.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientOperation {
+    /// The client that submits the operation.
     pub client: ClientId,
-    /// The replica that coordinates; `None`: the one the client is attached to.
+    /// The coordinator, or `None` to let the client's route choose it.
     pub node: Option<NodeId>,
+    /// The key to read or write.
     pub key: KeyId,
+    /// What to do with the key.
     pub action: KeyOperation,
-    /// `None`: the client's level, else the cluster's.
+    /// The consistency level, or `None` for the client's or the cluster's level.
     pub level: Option<ConsistencyLevel>,
-    /// Where a primary takes the writes: how many replicas the client waits for once it has.
+    /// For a write at a primary, the replicas that the client then waits for (Redis: `WAIT`).
     pub wait: Option<ReplicaWait>,
 }
 
+impl ClientOperation {
+    /// Returns an operation that uses the client's usual route and level.
+    pub fn new(client: ClientId, key: KeyId, action: KeyOperation) -> Self {
+        Self {
+            client,
+            node: None,
+            key,
+            action,
+            level: None,
+            wait: None,
+        }
+    }
+}
+
+/// The reason why [`KeyOperation::parse`] refused a text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+pub enum OperationParseError {
+    /// The update of a counter has no amount, or one that is not a whole number above zero.
+    #[error("by how much? For example +2")]
+    InvalidAmount,
+    /// The update of a set names no element.
+    #[error("what? For example pen to add it, -pen to remove it")]
+    MissingElement,
+}
+
+/// What an operation does with its key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeyOperation {
-    /// Asks for the value.
+    /// Reads the value.
     Read,
-    /// Writing a tombstone deletes.
+    /// Writes a value. A delete is the write of a tombstone.
     Write {
+        /// The new value.
         value: Value,
+        /// The versions that the write replaces.
         context: CausalContext,
+        /// A timestamp from the client, or `None` if the coordinator stamps the write.
         stamp: Option<Timestamp>,
     },
-    /// To a counter or a set.
+    /// Updates a counter or a set.
     Update(CrdtUpdate),
 }
 
 impl KeyOperation {
-    /// A write on top of what its client has read, which its coordinator stamps.
+    /// Returns a write on top of what its client has read. The coordinator stamps it.
     pub fn write(value: Value) -> Self {
         Self::Write {
             value,
@@ -142,6 +230,7 @@ impl KeyOperation {
         }
     }
 
+    /// Returns whether this is a read or a write. An update counts as a write.
     pub fn kind(&self) -> OperationKind {
         match self {
             Self::Read => OperationKind::Read,
@@ -149,35 +238,33 @@ impl KeyOperation {
         }
     }
 
-    /// Parses user input: a value to write; `+2` or `-2` for a counter; `pen` to add it to a set, `-pen` to remove it.
-    pub fn parse(kind: ValueKind, text: &str) -> Result<Self, &'static str> {
-        let (less, rest) = text
-            .strip_prefix('-')
-            .map_or((false, text), |rest| (true, rest));
+    /// Parses a write to a key of this `kind` as a user types it: a value for a register, `+2` or
+    /// `-2` for a counter, and `pen` or `-pen` to add to a set or remove from it.
+    ///
+    /// # Errors
+    /// Fails if the text is not an update of that counter or set.
+    pub fn parse(kind: ValueKind, text: &str) -> Result<Self, OperationParseError> {
+        let has_minus = text.starts_with('-');
+        let rest = text.strip_prefix('-').unwrap_or(text);
         let update = match kind {
             ValueKind::Value | ValueKind::Register(_) => {
                 return Ok(Self::write(Value::parse(text)));
             }
             ValueKind::GrowCounter | ValueKind::Counter => {
-                let amount = rest.strip_prefix('+').unwrap_or(rest).parse();
-                let amount = amount.ok().filter(|amount| *amount > 0);
-                let amount = amount.ok_or("by how much? For example +2")?;
-                if less {
-                    CrdtUpdate::Decrement(amount)
-                } else {
-                    CrdtUpdate::Increment(amount)
+                match rest.strip_prefix('+').unwrap_or(rest).parse::<u32>() {
+                    Ok(0) | Err(_) => return Err(OperationParseError::InvalidAmount),
+                    Ok(amount) if has_minus => CrdtUpdate::Decrement(amount),
+                    Ok(amount) => CrdtUpdate::Increment(amount),
                 }
             }
-            ValueKind::Set if rest.is_empty() => {
-                return Err("what? For example pen to add it, -pen to remove it");
-            }
-            ValueKind::Set if less => CrdtUpdate::Remove(Value::parse(rest)),
+            ValueKind::Set if rest.is_empty() => return Err(OperationParseError::MissingElement),
+            ValueKind::Set if has_minus => CrdtUpdate::Remove(Value::parse(rest)),
             ValueKind::Set => CrdtUpdate::Add(Value::parse(rest)),
         };
         Ok(Self::Update(update))
     }
 
-    /// `read`, `write`, `delete`, `increment`, `decrement`, `add`, `remove`.
+    /// Returns `read`, `write`, `delete`, `increment`, `decrement`, `add` or `remove`.
     pub fn verb(&self) -> &'static str {
         match self {
             Self::Read => "read",
@@ -190,7 +277,7 @@ impl KeyOperation {
         }
     }
 
-    /// The value, amount or element; `None` for a read or a delete.
+    /// Returns the value, amount or element, or `None` for a read or a delete.
     pub fn argument(&self) -> Option<Value> {
         match self {
             Self::Read
@@ -219,11 +306,10 @@ pub enum CausalContext {
     Last,
     /// Nothing.
     None,
-    /// What some answer was, and everything that led to it.
+    /// The versions that this vector covers, usually taken from an earlier answer.
     #[cfg_attr(feature = "schema", schemars(skip))]
     Vector(VersionVector),
-    /// As [`Self::Last`], and the write is to be done only if this holds where it is judged: a conditional
-    /// write. Nothing is done otherwise.
+    /// As [`Self::Last`], but the write happens only if the condition holds at the leader.
     #[cfg_attr(feature = "schema", schemars(skip))]
     Conditional(WritePrecondition),
 }
@@ -233,16 +319,21 @@ pub enum CausalContext {
 pub enum WritePrecondition {
     /// The key has no value.
     Absent,
-    /// The key has the version that the client read or wrote last; none where it found nothing.
+    /// The key has the version that the client read or wrote last, or no version if the client's
+    /// last read found nothing.
     LastRead,
     /// The key has the version of this write, whoever has read it.
     Version(WriteId),
 }
 
+/// The partitions that a heal ends.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HealTarget {
+    /// Every partition.
     All,
+    /// The partition with this id.
     One(PartitionId),
+    /// The partitions with this name.
     Named(Arc<str>),
 }
 

@@ -1,4 +1,4 @@
-//! Conditions: a script waits for them, claims and expectations assert them. `check` judges them.
+//! Conditions on a run. A script can wait for them or assert them.
 
 use std::fmt;
 
@@ -11,91 +11,113 @@ use crate::{
     data::Value,
 };
 
+/// A statement about a run that is true or false at each instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
     /// No pending event can change any replica's data (`docs/rules.md#terms`).
     Settled,
-    /// All replicas of every key hold the same; `within` this span after the last heal, restart, thaw or write.
-    Converged { within: Option<SimDuration> },
-    /// Some replicas of a key hold different things.
+    /// All replicas of every key hold the same state.
+    Converged {
+        /// The longest time that this may take after the last heal, restart, thaw or write.
+        within: Option<SimDuration>,
+    },
+    /// Some replicas of a key hold different states.
     Diverged,
-    /// What one replica holds of a key.
+    /// One replica holds the expected state of a key.
     Replica {
+        /// The replica.
         node: NodeId,
+        /// The key.
         key: KeyId,
+        /// What the replica must hold.
         expected: ReplicaCondition,
     },
-    /// It is up and takes itself for the primary of its set.
+    /// This replica is up and believes that it is the primary of its set.
     Primary(NodeId),
-    /// What the last finished read returned, or how stale it was.
+    /// The last finished read had this result.
     LastRead(ReadCondition),
-    /// How the last finished read or write ended, of one client or of any.
+    /// The last finished read or write ended as expected.
     LastOperation {
+        /// Whether to look at reads or at writes.
         kind: OperationKind,
+        /// The client whose operations count, or `None` for all clients.
         client: Option<ClientId>,
+        /// How the operation must have ended.
         expected: OperationCondition,
     },
     /// The history of all clients so far satisfies this consistency model.
     History(HistoryModel),
-    /// Messages on their way.
+    /// The number of messages in flight.
     InFlight(CountRange),
-    /// Reads that missed an acknowledged write.
+    /// The number of reads that missed an acknowledged write.
     StaleReads(CountRange),
-    /// Acknowledged writes that a concurrent one took the place of.
+    /// The number of acknowledged writes that a concurrent write has replaced.
     LostWrites(CountRange),
-    /// Operations answered with an error that promises nothing was done.
+    /// The number of operations that failed and certainly had no effect.
     Refused(CountRange),
-    /// Operations that ended with an unknown outcome.
+    /// The number of operations that ended with an unknown outcome.
     TimedOut(CountRange),
-    /// No session lost the guarantee.
+    /// No session has seen a violation of the guarantee.
     Upholds {
+        /// The guarantee.
         guarantee: SessionGuarantee,
+        /// The client whose session counts, or `None` for all clients.
         client: Option<ClientId>,
     },
-    /// A session lost it.
+    /// A session has seen a violation of the guarantee.
     Violated {
+        /// The guarantee.
         guarantee: SessionGuarantee,
+        /// The client whose session counts, or `None` for all clients.
         client: Option<ClientId>,
     },
     /// The share of finished operations answered without error is at least this.
     Available(Probability),
-    /// This quantile of the times to consistency is at most `at_most`.
+    /// A quantile of the times to consistency is within a bound.
     TimeToConsistency {
+        /// The quantile, such as 99%.
         quantile: Probability,
+        /// The bound.
         at_most: SimDuration,
     },
     /// The run has lasted at least this long.
     Elapsed(SimDuration),
-    /// Each of these.
+    /// All of these conditions hold.
     All(Vec<Self>),
-    /// At least one of these.
+    /// At least one of these conditions holds.
     Any(Vec<Self>),
-    /// Not this.
+    /// This condition does not hold.
     Not(Box<Self>),
 }
 
+/// A condition on what one replica holds of one key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReplicaCondition {
-    /// Exactly this one value.
+    /// The replica holds exactly this one value.
     Holds(Value),
-    /// No version with this value.
+    /// The replica holds no version with this value.
     Lacks(Value),
-    /// Exactly these concurrent values, in any order; none: nothing, or a tombstone.
+    /// The replica holds exactly these concurrent values, in any order. An empty list stands for no
+    /// value or a tombstone.
     Siblings(Vec<Value>),
-    /// This number of values.
+    /// The replica holds this number of concurrent values.
     SiblingCount(CountRange),
 }
 
+/// A condition on the result of a read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReadCondition {
-    /// The last finished read returned exactly these values, in any order; none: it found nothing.
+    /// The read returned exactly these values, in any order. An empty list means that it found
+    /// nothing.
     Returns(Vec<Value>),
-    /// This number of versions behind (`docs/verdicts.md#stale-lost-superseded`).
+    /// The read was this number of versions behind (`docs/verdicts.md#stale-lost-superseded`).
     Stale(CountRange),
 }
 
+/// A condition on how an operation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OperationCondition {
+    /// The operation had this outcome.
     Outcome(ExpectedOutcome),
     /// The client waited at least this long for the answer.
     TookAtLeast(SimDuration),
@@ -129,10 +151,12 @@ pub enum HistoryModel {
     Pram,
 }
 
-/// A number, exact or bounded.
+/// An inclusive range of counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountRange {
+    /// The smallest count in the range.
     pub at_least: u64,
+    /// The largest count in the range.
     pub at_most: u64,
 }
 
@@ -156,7 +180,7 @@ pub enum SessionGuarantee {
 }
 
 impl ExpectedOutcome {
-    /// To be read after "is".
+    /// Returns the outcome in words that can follow "is".
     pub fn description(self) -> &'static str {
         match self {
             Self::Ok => "OK",
@@ -167,6 +191,7 @@ impl ExpectedOutcome {
 }
 
 impl HistoryModel {
+    /// Returns the name of the model for sentences.
     pub fn name(self) -> &'static str {
         match self {
             Self::Linearizable => "linearizable",
@@ -178,8 +203,10 @@ impl HistoryModel {
 }
 
 impl CountRange {
+    /// The range that contains only zero.
     pub const ZERO: Self = Self::exactly(0);
 
+    /// Returns the range that contains only `count`.
     pub const fn exactly(count: u64) -> Self {
         Self {
             at_least: count,
@@ -187,6 +214,7 @@ impl CountRange {
         }
     }
 
+    /// Returns the range from `count` upwards.
     pub const fn at_least(count: u64) -> Self {
         Self {
             at_least: count,
@@ -194,6 +222,7 @@ impl CountRange {
         }
     }
 
+    /// Returns true if `count` is in the range.
     pub fn contains(self, count: u64) -> bool {
         (self.at_least..=self.at_most).contains(&count)
     }
@@ -205,11 +234,13 @@ impl SessionGuarantee {
         self.into()
     }
 
-    /// True if an answer can break it. The others break at a replica.
+    /// Returns true if the answer to a read can violate the guarantee. The other guarantees are
+    /// violated when a replica shows writes in the wrong order.
     pub fn is_read_guarantee(self) -> bool {
         matches!(self, Self::ReadYourWrites | Self::MonotonicReads)
     }
 
+    /// Every guarantee, in the order of the variants.
     pub const ALL: [Self; 4] = [
         Self::ReadYourWrites,
         Self::MonotonicReads,
@@ -221,10 +252,10 @@ impl SessionGuarantee {
 impl fmt::Display for CountRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.at_least, self.at_most) {
-            (a, b) if a == b => write!(f, "{a}"),
-            (a, u64::MAX) => write!(f, "at least {a}"),
-            (0, b) => write!(f, "at most {b}"),
-            (a, b) => write!(f, "{a} to {b}"),
+            (min, max) if min == max => write!(f, "{min}"),
+            (min, u64::MAX) => write!(f, "at least {min}"),
+            (0, max) => write!(f, "at most {max}"),
+            (min, max) => write!(f, "{min} to {max}"),
         }
     }
 }

@@ -37,7 +37,7 @@ pub enum ConsistencyLevel {
     EachQuorum,
     /// As `quorum`. A read under a primary asks one replica, and returns only what a majority is known to have.
     Majority,
-    /// A plain W or R, which has no name.
+    /// A plain number of replicas (W or R).
     #[serde(untagged)]
     #[cfg_attr(feature = "schema", schemars(skip))]
     Exactly(u16),
@@ -46,31 +46,36 @@ pub enum ConsistencyLevel {
     Fresh(ReadConsistency),
 }
 
-/// The number of answers that an operation waits for, and the replicas that count (Cassandra's `blockFor`).
+/// The number of answers that an operation waits for, and the replicas that count (Cassandra's
+/// `blockFor`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RequiredResponses {
-    /// In all; for [`CountedReplicas::EachZone`] the sum over the zones.
+    /// The number of answers. For [`CountedReplicas::EachZone`] it is the sum over the zones.
     pub count: u16,
+    /// The replicas whose answers count.
     pub counted: CountedReplicas,
 }
 
+/// The replicas whose answers count towards a consistency level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CountedReplicas {
+    /// Every replica of the key.
     All,
+    /// The replicas in this zone.
     Zone(ZoneId),
-    /// Each zone by itself: a majority of its replicas.
+    /// Every replica, but each zone must reach a majority of its own.
     EachZone,
-    /// Everyone, and a hint stored for a replica counts too.
+    /// Every replica, and also a hint that is stored for one.
     AllAndHints,
 }
 
-/// More than half: ⌊copies / 2⌋ + 1.
+/// Returns the size of a majority of `copies` replicas: ⌊copies / 2⌋ + 1.
 pub const fn quorum(copies: u16) -> u16 {
     copies / 2 + 1
 }
 
 impl ConsistencyLevel {
-    /// The named levels, as the keys cycle through them.
+    /// Cassandra's levels, in the order in which a menu offers them.
     pub const NAMED: [Self; 9] = [
         Self::Any,
         Self::One,
@@ -83,8 +88,9 @@ impl ConsistencyLevel {
         Self::EachQuorum,
     ];
 
-    /// How many replicas of one ring of `copies` must answer; for a local level, of the zone's ring. May
-    /// exceed `copies`, and then the level can never be met. [`ClusterSettings::block_for`] is the whole rule.
+    /// Returns how many of the `copies` replicas of one ring must answer. The result may exceed
+    /// `copies`, and then the level can never be met. [`ClusterSettings::block_for`] also takes
+    /// zones into account.
     ///
     /// [`ClusterSettings::block_for`]: super::ClusterSettings::block_for
     pub fn required(self, copies: u16) -> u16 {
@@ -100,11 +106,13 @@ impl ConsistencyLevel {
 
     /// Fails for a level that states the freshness of a read, not a number of replicas.
     pub(crate) fn reject_freshness(self) -> Result<(), LevelError> {
-        self.freshness()
-            .map_or(Ok(()), |level| Err(LevelError::NoSuchLevel(level)))
+        match self.freshness() {
+            Some(level) => Err(LevelError::NoSuchLevel(level)),
+            None => Ok(()),
+        }
     }
 
-    /// The required freshness; `None` for a level that states a number of replicas.
+    /// Returns the required freshness, or `None` for a level that states a number of replicas.
     pub fn freshness(self) -> Option<ReadConsistency> {
         if let Self::Fresh(level) = self {
             Some(level)
@@ -113,50 +121,67 @@ impl ConsistencyLevel {
         }
     }
 
+    /// Returns true if the level counts replicas by zone.
     pub fn needs_zones(self) -> bool {
         matches!(self, Self::LocalOne | Self::LocalQuorum | Self::EachQuorum)
     }
 
-    /// From a name as presets and prompts write it.
+    /// Parses a level's name, in any case, or a number of replicas above zero.
     pub fn parse(text: &str) -> Option<Self> {
         let name = text.trim().to_ascii_lowercase().replace('-', "_");
-        let mut named = Self::NAMED.into_iter().chain([Self::Majority]);
-        named
-            .find(|level| level.to_string().eq_ignore_ascii_case(&name))
-            .or_else(|| ReadConsistency::parse(&name).map(Self::Fresh))
-            .or_else(|| {
-                name.parse()
-                    .ok()
-                    .filter(|count| *count > 0)
-                    .map(Self::Exactly)
-            })
+        for level in Self::NAMED.into_iter().chain([Self::Majority]) {
+            if level.to_string().eq_ignore_ascii_case(&name) {
+                return Some(level);
+            }
+        }
+        if let Some(freshness) = ReadConsistency::parse(&name) {
+            return Some(Self::Fresh(freshness));
+        }
+        match name.parse::<u16>() {
+            Ok(0) | Err(_) => None,
+            Ok(count) => Some(Self::Exactly(count)),
+        }
     }
 }
 
 /// The operations that a level applies to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LevelUsage {
+    /// Writes only.
     Write,
+    /// Reads only.
     Read,
-    /// The level of a client.
+    /// Reads and writes, as for the level of a client.
     Both,
 }
 
-/// Why a level means nothing here.
+/// The reason why a level cannot be used in a cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum LevelError {
+    /// The level needs more replicas than a key has.
     #[error("{asked} replicas cannot answer where each key has {copies}")]
-    TooHigh { asked: u16, copies: u16 },
+    TooHigh {
+        /// The number of replicas that the level needs.
+        asked: u16,
+        /// The number of replicas of each key.
+        copies: u16,
+    },
+    /// The level counts by zone, but N is not given for each zone.
     #[error("{0} speaks of zones: N must be given for each zone")]
     NeedsZones(ConsistencyLevel),
+    /// A read uses the level ANY.
     #[error("ANY is for writes only: a hint cannot be read")]
     AnyRead,
+    /// The protocol has no levels of freshness.
     #[error("{0} is no level of this protocol")]
     NoSuchLevel(ReadConsistency),
+    /// A read asks for more than this level, which is that of the database account.
     #[error("a read here may ask for a level no stronger than {0}")]
     StrongerThanAccount(ReadConsistency),
+    /// The level is a number of replicas, but the protocol has only levels of freshness.
     #[error("here a level says how fresh a read is, not how many replicas answer")]
     FreshnessOnly,
+    /// A write has a level, but the protocol always waits for a majority.
     #[error("here every write waits for a majority of its region")]
     WritesByMajority,
 }

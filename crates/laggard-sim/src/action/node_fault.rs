@@ -1,19 +1,23 @@
-//! Faults of one replica and their recovery: their names in presets and exports, and the status of the replica afterwards.
+//! Faults of one replica and their recovery: their names in presets and exports, and the status of
+//! the replica afterwards.
 
 use serde::{Deserialize, Serialize};
 
+/// The state of a replica's process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NodeStatus {
+    /// The process runs.
     Up,
-    /// The process is gone, the disk is not.
+    /// The process is gone. Its disk may still exist.
     #[serde(rename = "down")]
     Crashed,
-    /// Process stopped; messages queue up.
+    /// The process is paused, and messages wait for it.
     Frozen,
 }
 
 impl NodeStatus {
+    /// Every status, in the order of the variants.
     pub const ALL: [Self; 3] = [Self::Up, Self::Crashed, Self::Frozen];
 
     /// Returns the status as a word for sentences and JSON.
@@ -25,16 +29,17 @@ impl NodeStatus {
         }
     }
 
+    /// Returns true if messages wait until the replica runs again.
     pub fn queues_messages(self) -> bool {
         self == Self::Frozen
     }
 
-    /// The command that brings such a replica up again; `None` if it is up.
+    /// Returns the command that brings such a replica up again, or `None` if it is up.
     pub fn recovery(self) -> Option<NodeFault> {
-        let ends = |words: &NodeFaultInfo| {
-            words.status_after == Self::Up && words.applies_to.contains(&self)
-        };
-        NodeFault::ALL.into_iter().find(|fault| ends(fault.info()))
+        NodeFault::ALL.into_iter().find(|fault| {
+            let info = fault.info();
+            info.status_after == Self::Up && info.applies_to.contains(&self)
+        })
     }
 }
 
@@ -43,14 +48,15 @@ impl NodeStatus {
 pub struct NodeFaultInfo {
     /// The name in presets and exports.
     pub name: &'static str,
-    /// The fact, in JSON lines.
+    /// The name of the resulting fact in JSON Lines.
     pub fact: &'static str,
-    /// What Jepsen's nemeses call it.
+    /// The name that Jepsen's nemeses use.
     pub nemesis: &'static str,
-    /// The name of its count in JSON: lost hints, or messages that had waited.
+    /// The JSON key of the fact's count, which is that of lost hints or of queued messages.
     pub count_key: Option<&'static str>,
-    /// The statuses in which it is possible.
+    /// The statuses in which a replica can have the fault.
     pub applies_to: &'static [NodeStatus],
+    /// The status of the replica afterwards.
     pub status_after: NodeStatus,
 }
 
@@ -59,7 +65,8 @@ pub struct NodeFaultInfo {
 pub enum NodeFault {
     /// The replica loses what it had not made durable.
     Crash,
-    /// A clean shutdown: the replica saves its memory, and announces the shutdown if the protocol has a message for that.
+    /// A clean shutdown: the replica saves its memory, and announces the shutdown if the protocol
+    /// has a message for that.
     Stop,
     /// A replica that is down starts again from its disk.
     Restart,
@@ -137,13 +144,14 @@ impl NodeFault {
         }
     }
 
-    /// By its name in presets.
+    /// Returns the fault that has this name in presets.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL
             .into_iter()
             .find(|fault| fault.info().name == name)
     }
 
+    /// Returns true if the replica loses its disk.
     pub fn destroys_disk(self) -> bool {
         self == Self::Destroy
     }

@@ -1,8 +1,12 @@
-//! Settings of any protocol, in addition to [`policy::ProtocolPolicy`].
+//! Access to the settings of whichever protocol a cluster runs.
 
 pub(super) mod policy;
 pub(super) mod protocol_options;
 
+use policy::SettingGroup;
+use protocol_options::Protocol;
+
+use super::{ClientOperation, ClusterSettings, KeyOperation, SettingChange};
 use crate::{
     base::{NodeId, SimDuration},
     protocol::{
@@ -15,12 +19,8 @@ use crate::{
     },
 };
 
-use super::{ClientOperation, ClusterSettings, KeyOperation, SettingChange};
-use policy::SettingGroup;
-use protocol_options::Protocol;
-
 impl Protocol {
-    /// Whether a setting means anything under it.
+    /// Returns true if this protocol has the setting.
     pub fn has_setting(&self, setting: &SettingChange) -> bool {
         let group = match setting {
             SettingChange::Protocol(rule) => return rule.is_in(self),
@@ -58,13 +58,15 @@ impl Protocol {
         }
     }
 
-    /// The number of answers that an operation at `node` waits for; `by_level` is the number of its level alone.
+    /// Returns the number of answers that an operation at `node` waits for. `by_level` is the
+    /// number that its consistency level alone would need.
     #[inline]
     pub fn required(&self, by_level: u16, operation: &ClientOperation, node: NodeId) -> u16 {
         if self.has_no_leader() {
             return by_level;
         }
-        // WAIT follows a write that has succeeded.
+        // A read asks one replica. So does a write with `WAIT`, which succeeds before the wait
+        // begins.
         let asks_one = self.has_primary()
             && (operation.action == KeyOperation::Read || operation.wait.is_some());
         if asks_one {
@@ -74,7 +76,7 @@ impl Protocol {
         }
     }
 
-    /// The replica set of `node`, which has one primary.
+    /// Returns the replica set of `node`, which has one primary.
     pub fn group_of(&self, node: NodeId) -> Option<&ReplicaSet> {
         match self {
             Self::Primary(policy) => policy.group_of(node),
@@ -91,43 +93,43 @@ impl Protocol {
         }
     }
 
-    /// How replicas watch each other's heartbeats; `None` where they do not.
+    /// Returns the rules of the failure detector, if there is one.
     pub fn failure_detector(&self) -> Option<FailureDetectorRules> {
         self.as_leaderless()?.failure_detector
     }
 
-    /// How writes are kept for replicas that cannot take them; `None` where they are not.
+    /// Returns the rules of hinted handoff, if it is on.
     pub fn hints(&self) -> Option<HintRules> {
         self.as_leaderless()?.hints
     }
 
-    /// The rules by which replicas forget deletions; `None`: never.
+    /// Returns the rules by which replicas purge tombstones, if they ever do.
     pub fn tombstones(&self) -> Option<TombstoneRules> {
         self.as_leaderless()?.tombstones
     }
 
-    /// The time after which a write is sent again to replicas that have not acknowledged it; `None`: never.
+    /// Returns the time after which an unacknowledged write is sent again, if it ever is.
     pub fn retransmit(&self) -> Option<SimDuration> {
         self.as_leaderless()?.retransmit
     }
 
-    /// How many replicas a read asks; `None` where it asks none but the one that answers.
+    /// Returns which replicas a read asks, or `None` if the protocol reads from one replica.
     pub fn read_targets(&self) -> Option<ReadTargets> {
         Some(self.as_leaderless()?.asks)
     }
 
-    /// Whether a read brings the replicas that it finds behind up to date.
+    /// Returns true if a read repairs the stale replicas that it finds.
     pub fn has_read_repair(&self) -> bool {
         self.as_leaderless()
             .is_some_and(|policy| policy.read_repair != ReadRepair::Off)
     }
 
-    /// After how long without enough answers a read asks one replica more; `None`: never.
+    /// Returns how long a read waits before it asks one more replica, if it ever does.
     pub fn speculative(&self) -> Option<SpeculationDelay> {
         self.as_leaderless()?.speculative
     }
 
-    /// True if the answers of stand-ins count.
+    /// Returns true if a fallback replica may answer for one that is down (a sloppy quorum).
     pub fn has_sloppy_quorum(&self) -> bool {
         self.as_leaderless()
             .is_some_and(|policy| policy.quorum == Quorum::Sloppy)
@@ -135,7 +137,7 @@ impl Protocol {
 }
 
 impl ClusterSettings {
-    /// As [`Self::leaderless`], for tests that set a run up.
+    /// Returns the leaderless rules for a change, or `None` under another protocol.
     pub fn leaderless_mut(&mut self) -> Option<&mut LeaderlessPolicy> {
         if let Protocol::Leaderless(policy) = &mut self.protocol {
             Some(policy)
@@ -144,7 +146,7 @@ impl ClusterSettings {
         }
     }
 
-    /// The leaderless rules; `None` under another protocol.
+    /// Returns the leaderless rules, or `None` under another protocol.
     pub fn leaderless(&self) -> Option<&LeaderlessPolicy> {
         if let Protocol::Leaderless(policy) = &self.protocol {
             Some(policy)
@@ -153,12 +155,12 @@ impl ClusterSettings {
         }
     }
 
-    /// How several regions hold one table; `None` under another protocol.
+    /// Returns the rules of a table in several regions, or `None` under another protocol.
     pub fn regions(&self) -> Option<&RegionPolicy> {
         self.primary()?.regions.as_ref()
     }
 
-    /// The rules of PostgreSQL or MariaDB; `None` under another protocol.
+    /// Returns the rules of PostgreSQL or MariaDB, or `None` under another protocol.
     #[inline]
     pub fn sql(&self) -> Option<&SqlPolicy> {
         if let Protocol::Sql(policy) = &self.protocol {
@@ -168,7 +170,7 @@ impl ClusterSettings {
         }
     }
 
-    /// The rules of a primary and its replicas; `None` under another protocol.
+    /// Returns the rules of a primary and its replicas, or `None` under another protocol.
     pub fn primary(&self) -> Option<&PrimaryPolicy> {
         if let Protocol::Primary(policy) = &self.protocol {
             Some(policy)

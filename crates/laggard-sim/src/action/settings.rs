@@ -1,5 +1,4 @@
-//! Settings of the whole cluster, which a preset states and commands change; and the number of answers that a level means
-//! under them.
+//! The settings of a cluster, and the number of answers that a consistency level needs under them.
 
 use std::sync::Arc;
 
@@ -15,18 +14,23 @@ use crate::{
     net::LatencyDistribution,
 };
 
-/// How the cluster replicates, as things stand.
+/// The settings that decide how a cluster replicates.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ClusterSettings {
     /// N: how many replicas hold each key, 1 to the number of replicas.
     pub copies: u16,
-    /// By zone, where each zone is a ring of its own; they add up to `copies`. Empty: one ring.
+    /// N for each zone, if each zone is a ring of its own. The numbers add up to `copies`. Empty if
+    /// all replicas form one ring.
     pub per_zone: Vec<u16>,
+    /// The level of writes whose clients have none of their own.
     pub write_level: ConsistencyLevel,
+    /// The level of reads whose clients have none of their own.
     pub read_level: ConsistencyLevel,
+    /// How a write reaches the replicas of its key.
     pub propagation: WritePropagation,
     /// How long a client waits for its answer.
     pub timeout: SimDuration,
+    /// The periodic exchange of data between replicas, if there is one.
     pub anti_entropy: Option<AntiEntropy>,
     /// The default for concurrent versions. [`Self::conflict_resolution`] has the value for a key.
     pub conflicts: ConflictResolution,
@@ -34,8 +38,9 @@ pub struct ClusterSettings {
     pub clocks: ClockKind,
     /// The largest number of entries in the vector of a new version (Dynamo: 10); `None`: no bound.
     pub truncate_at: Option<u16>,
-    /// What each key holds; a key beyond them holds plain values. Ask [`Self::kind`].
+    /// The kind of value of each key. Keys beyond the end hold plain values; see [`Self::kind`].
     pub kinds: Arc<[ValueKind]>,
+    /// The replication protocol and its own settings.
     pub protocol: Protocol,
 }
 
@@ -53,8 +58,8 @@ pub enum WritePropagation {
 }
 
 impl ClusterSettings {
-    /// The plainest cluster: every key on `copies` replicas, levels ONE, two seconds of patience,
-    /// last-write-wins, nothing that repairs.
+    /// Returns the simplest settings: no leader, `copies` replicas of every key, levels ONE, a
+    /// timeout of two seconds, last-write-wins and no anti-entropy.
     pub fn plain(copies: u16) -> Self {
         Self {
             copies,
@@ -72,17 +77,18 @@ impl ClusterSettings {
         }
     }
 
-    /// What a key holds.
+    /// Returns the kind of value that `key` holds.
     pub fn kind(&self, key: KeyId) -> ValueKind {
         self.kinds.get(key.index()).copied().unwrap_or_default()
     }
 
-    /// True if concurrent values of the key merge. (A primary applies increments to a plain number.)
+    /// Returns true if concurrent values of the key merge. (A primary applies increments to a plain
+    /// number.)
     pub fn is_crdt(&self, key: KeyId) -> bool {
         self.kind(key).is_crdt() && self.protocol.has_no_leader()
     }
 
-    /// How concurrent versions of a key collapse. (Counters and sets always merge.)
+    /// Returns how concurrent versions of `key` are resolved. Counters and sets always merge.
     pub fn conflict_resolution(&self, key: KeyId) -> ConflictResolution {
         self.protocol
             .conflicts()
@@ -101,21 +107,21 @@ impl ClusterSettings {
         };
     }
 
-    /// The answers that an operation at `level` waits for; `local` is the zone of its coordinator
-    /// (`docs/rules.md#consistency-levels`).
+    /// Returns the answers that an operation at `level` waits for; `local` is the zone of its
+    /// coordinator (`docs/rules.md#consistency-levels`).
     pub fn block_for(&self, level: ConsistencyLevel, local: Option<ZoneId>) -> RequiredResponses {
-        let in_zone = |zone: ZoneId| self.per_zone.get(usize::from(zone.0)).copied().unwrap_or(0);
         if self.per_zone.is_empty() || !level.needs_zones() {
-            let among = if level == ConsistencyLevel::Any {
+            let counted = if level == ConsistencyLevel::Any {
                 CountedReplicas::AllAndHints
             } else {
                 CountedReplicas::All
             };
             return RequiredResponses {
                 count: level.required(self.copies),
-                counted: among,
+                counted,
             };
         }
+
         if level == ConsistencyLevel::EachQuorum {
             let count = self
                 .per_zone
@@ -128,15 +134,23 @@ impl ClusterSettings {
                 counted: CountedReplicas::EachZone,
             };
         }
+
         // A coordinator outside every zone has no local replica: no replica can ever answer it.
         let zone = local.unwrap_or(ZoneId(u16::MAX));
         RequiredResponses {
-            count: level.required(in_zone(zone)),
+            count: level.required(self.copies_in(zone)),
             counted: CountedReplicas::Zone(zone),
         }
     }
 
-    /// Whether `level` means anything for `operation` as N is now.
+    fn copies_in(&self, zone: ZoneId) -> u16 {
+        self.per_zone.get(zone.index()).copied().unwrap_or(0)
+    }
+
+    /// Checks that `operation` can use `level` with the current N.
+    ///
+    /// # Errors
+    /// Fails if the protocol lacks the level, or if the replicas of a key can never meet it.
     pub fn check_level(
         &self,
         level: ConsistencyLevel,
@@ -162,15 +176,15 @@ impl ClusterSettings {
         }
     }
 
-    /// True if at least one replica that answers a read has acknowledged the write: R + W > N, zone by zone for levels with
-    /// zones. False if hints count.
+    /// Returns true if every read must reach a replica that has acknowledged the write, which means
+    /// R + W > N. Levels with zones are compared zone by zone. Returns false if hints count.
     pub fn quorums_overlap(&self, write: RequiredResponses, read: RequiredResponses) -> bool {
         use CountedReplicas::{All, AllAndHints, EachZone, Zone};
-        let copies_in = |zone: ZoneId| self.per_zone.get(usize::from(zone.0)).copied().unwrap_or(0);
+        let copies_in = |zone| self.copies_in(zone);
         let within = |zone: ZoneId, one: u16, other: u16| one + other > copies_in(zone);
         match (write.counted, read.counted) {
             (AllAndHints, _) | (_, AllAndHints) => false,
-            // Each has a majority in every zone.
+            // Both have a majority in every zone.
             (EachZone, EachZone) => true,
             (Zone(one), Zone(other)) => one == other && within(one, write.count, read.count),
             (EachZone, Zone(zone)) => within(zone, quorum(copies_in(zone)), read.count),
@@ -187,23 +201,30 @@ impl ClusterSettings {
 pub enum SettingChange {
     /// Every delay drawn from now on is multiplied by this percentage.
     LatencyPercent(u32),
-    /// N. A replica that joins a key's preference list starts with what it has, as a rule nothing; one that
-    /// leaves keeps its data and is no longer asked.
+    /// Sets N. A replica that enters a key's preference list starts with what it has, which is
+    /// usually nothing. A replica that leaves the list keeps its data but is no longer asked.
     Copies(ReplicationFactor),
+    /// Sets the default level of writes.
     WriteLevel(ConsistencyLevel),
+    /// Sets the default level of reads.
     ReadLevel(ConsistencyLevel),
+    /// Sets the rules of anti-entropy, or turns it off.
     AntiEntropy(Option<AntiEntropy>),
     /// How long a client waits for its answer.
     Timeout(SimDuration),
     /// How many good replicas a primary needs to take writes.
     MinReplicas(u16),
-    /// How long ago a good replica may last have been heard of.
+    /// How recently the primary must have received a message from a replica to count it as good.
     MaxLag(SimDuration),
+    /// Sets the rules of hinted handoff, or turns it off.
     Hints(Option<HintRules>),
+    /// Sets an option of the protocol.
     Protocol(ProtocolOption),
-    /// How long one SQL standby, or each, takes to apply the writes that it receives from now on.
+    /// How long SQL standbys take to apply the writes that they receive from now on.
     Apply {
+        /// The standby, or `None` for all standbys.
         standby: Option<NodeId>,
+        /// The distribution of the delay.
         delay: LatencyDistribution,
     },
     /// PostgreSQL's `synchronous_standby_names`.
@@ -211,7 +232,7 @@ pub enum SettingChange {
 }
 
 impl SettingChange {
-    /// Whether replicas that are equals have no such thing.
+    /// Returns true if a leaderless cluster lacks this setting.
     pub fn needs_a_primary(&self) -> bool {
         !Protocol::default().has_setting(self)
     }
@@ -234,7 +255,7 @@ pub enum ReplicationFactor {
 }
 
 impl ReplicationFactor {
-    /// Of all zones together.
+    /// Returns the number of replicas in all zones together.
     pub fn total(&self) -> u16 {
         match self {
             Self::InAll(copies) => *copies,
@@ -271,7 +292,8 @@ mod tests {
         );
     }
 
-    /// All sets of acknowledgers against all sets of repliers, one by one.
+    /// Compares with a search through every set of replicas that acknowledge and every set that
+    /// answer.
     #[test]
     fn overlap_is_what_trying_every_pair_of_sets_says() {
         let met = |block: RequiredResponses, set: u32| {

@@ -4,16 +4,17 @@ use std::{fmt, ops::Deref, sync::Arc};
 
 use super::command::KeyOperation;
 
-/// `None` for a read.
+/// A [`KeyOperation`] that is cheap to clone. A read is stored as `None` and needs no allocation.
 #[derive(Clone, PartialEq)]
 pub struct SharedOperation(Option<Arc<KeyOperation>>);
 
 impl SharedOperation {
-    /// False also for an update of a counter or a set.
+    /// Returns true for a write or a delete, and false for a read or an update.
     pub fn writes_value(&self) -> bool {
         matches!(**self, KeyOperation::Write { .. })
     }
 
+    /// Returns true for a read.
     #[inline]
     pub fn is_read(&self) -> bool {
         self.0.is_none()
@@ -22,7 +23,10 @@ impl SharedOperation {
 
 impl From<KeyOperation> for SharedOperation {
     fn from(operation: KeyOperation) -> Self {
-        Self((!matches!(operation, KeyOperation::Read)).then(|| Arc::new(operation)))
+        match operation {
+            KeyOperation::Read => Self(None),
+            write => Self(Some(Arc::new(write))),
+        }
     }
 }
 

@@ -9,7 +9,8 @@ use std::{collections::VecDeque, sync::Arc};
 
 /// A list that grows at its end and can forget its oldest items.
 ///
-/// Clones share the full chunks, which have `CHUNK` items each. Indices count from the oldest item that is kept.
+/// Clones share the full chunks, which have `CHUNK` items each. Indices count from the oldest item
+/// that is kept.
 #[derive(Debug, Clone)]
 pub struct ChunkedList<T, const CHUNK: usize = 16> {
     full_chunks: VecDeque<Arc<Vec<T>>>,
@@ -75,7 +76,8 @@ impl<T, const CHUNK: usize> ChunkedList<T, CHUNK> {
             .chain(&self.newest)
     }
 
-    /// Returns the index of the first item for which `is_before` is false, as [`slice::partition_point`] does.
+    /// Returns the index of the first item for which `is_before` is false, as
+    /// [`slice::partition_point`] does.
     pub fn partition_point(&self, is_before: impl Fn(&T) -> bool) -> usize {
         let chunks_before = self
             .full_chunks
@@ -199,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_keeps_the_newest_and_counts_what_it_forgot() {
+    fn a_limited_list_keeps_the_newest_items_and_counts_the_others() {
         let mut log: ChunkedList<u64> = ChunkedList::of_newest(40);
         for n in 0..1_000_u64 {
             log.push(n);

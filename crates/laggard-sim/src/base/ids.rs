@@ -1,6 +1,6 @@
 //! Dense identifiers. Each is an index into the vector that owns the thing, or a running number.
 
-use std::fmt;
+use std::{fmt, sync::Arc};
 
 use serde::{Deserialize, Serialize};
 
@@ -11,11 +11,12 @@ macro_rules! id {
         pub struct $name(pub $inner);
 
         impl $name {
-            /// The identifier at an index. Presets allow far fewer things than the largest number.
+            /// Returns the identifier at `index`, or the largest identifier if it does not fit.
             pub fn at(index: usize) -> Self {
                 Self(<$inner>::try_from(index).unwrap_or(<$inner>::MAX))
             }
 
+            /// Returns the identifier as an index.
             pub const fn index(self) -> usize {
                 self.0 as usize
             }
@@ -46,8 +47,8 @@ id!(
     KeyId(u32), "k"
 );
 id!(
-    /// A write, in the order of acceptance. Programs read it as `w17`, in JSON and in ETags; people
-    /// see the number of its version instead (`v2`).
+    /// A write, in the order of acceptance. JSON and ETags show it as `w17`. The screen shows the
+    /// number of its version instead, such as `v2`.
     WriteId(u32), "w"
 );
 id!(
@@ -62,3 +63,10 @@ id!(
     /// A partition, in the order in which partitions began.
     PartitionId(u32), "partition"
 );
+
+impl KeyId {
+    /// Returns the id of the next key that is added to `keys`.
+    pub fn next_free(keys: &[Arc<str>]) -> Self {
+        Self::at(keys.len())
+    }
+}

@@ -10,6 +10,7 @@ use std::{
 pub struct LazyValue<T>(Arc<dyn Deref<Target = T> + Send + Sync>);
 
 impl<T: Send + Sync + 'static> LazyValue<T> {
+    /// Returns a value that `make` computes when it is first used.
     pub fn new(make: impl Fn() -> T + Send + Sync + 'static) -> Self {
         Self(Arc::new(LazyLock::new(make)))
     }

@@ -12,7 +12,7 @@ pub struct NodeSet {
 const BITS: usize = 64;
 
 impl NodeSet {
-    /// True if the node is new.
+    /// Adds `node`, and returns true if it was not in the set yet.
     pub fn insert(&mut self, node: NodeId) -> bool {
         let word = node.index() / BITS;
         let bit = 1 << (node.index() % BITS);
@@ -29,6 +29,7 @@ impl NodeSet {
         is_new
     }
 
+    /// Returns true if `node` is in the set.
     pub fn contains(&self, node: NodeId) -> bool {
         let word = node.index() / BITS;
         let bit = 1 << (node.index() % BITS);
@@ -56,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_is_new_once_however_many_there_are() {
+    fn insert_reports_a_node_as_new_only_once() {
         let mut set = NodeSet::default();
         for node in [3, 0, 63, 64, 499, 128].map(NodeId) {
             assert!(!set.contains(node));

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use super::OperationId;
 
-/// Entries by operation, in the order of submission. Ids rise and operations mostly end in that order, so a
-/// sorted ring buffer finds and removes them without allocating.
+/// A map from operations to entries, sorted by id. Ids rise and operations mostly end in that
+/// order, so a ring buffer finds and removes them without allocating.
 #[derive(Debug, Clone)]
 pub struct OperationTable<T>(VecDeque<(OperationId, T)>);
 
@@ -26,21 +26,25 @@ impl<T> OperationTable<T> {
         }
     }
 
+    /// Returns the entry of `op`.
     #[inline]
     pub fn get(&self, op: OperationId) -> Option<&T> {
         self.find(op).ok().map(|index| &self.0[index].1)
     }
 
+    /// Returns the entry of `op` for a change.
     #[inline]
     pub fn get_mut(&mut self, op: OperationId) -> Option<&mut T> {
         self.find(op).ok().map(|index| &mut self.0[index].1)
     }
 
+    /// Returns true if `op` has an entry.
     #[inline]
     pub fn contains(&self, op: OperationId) -> bool {
         !self.0.is_empty() && self.find(op).is_ok()
     }
 
+    /// Removes and returns the entry of `op`.
     #[inline]
     pub fn remove(&mut self, op: OperationId) -> Option<T> {
         let index = self.find(op).ok()?;
@@ -52,19 +56,22 @@ impl<T> OperationTable<T> {
         entry.map(|(_, entry)| entry)
     }
 
+    /// Returns the number of entries.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
+    /// Returns true if the table has no entries.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
+    /// Returns the operations with their entries, in the order of their ids.
     pub fn iter(&self) -> impl Iterator<Item = (OperationId, &T)> {
         self.0.iter().map(|(op, entry)| (*op, entry))
     }
 
-    /// The operations with such an entry.
+    /// Returns the operations for whose entries `matches` is true.
     pub fn ids(&self, matches: impl Fn(&T) -> bool) -> Vec<OperationId> {
         self.iter()
             .filter(|(_, entry)| matches(entry))
@@ -72,7 +79,8 @@ impl<T> OperationTable<T> {
             .collect()
     }
 
-    /// The index of an operation, or the index where it belongs: mostly the end.
+    /// Returns the index of `op`, or as an error the index at which to insert it. That is usually
+    /// the end.
     #[inline]
     fn find(&self, op: OperationId) -> Result<usize, usize> {
         match self.0.back() {

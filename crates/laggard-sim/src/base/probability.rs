@@ -7,10 +7,12 @@ use std::fmt;
 pub struct Probability(u32);
 
 impl Probability {
+    /// The probability 0%.
     pub const NEVER: Self = Self(0);
+    /// The probability 100%.
     pub const ALWAYS: Self = Self(1_000_000);
 
-    /// `None` above one million.
+    /// Returns the probability of `parts` per million, or `None` above one million.
     pub const fn new(parts: u32) -> Option<Self> {
         if parts <= 1_000_000 {
             Some(Self(parts))
@@ -19,7 +21,7 @@ impl Probability {
         }
     }
 
-    /// Whole percent, clamped to 100.
+    /// Returns the probability of a whole percentage, clamped to 100.
     pub const fn percent(percent: u32) -> Self {
         if percent >= 100 {
             Self::ALWAYS
@@ -28,15 +30,17 @@ impl Probability {
         }
     }
 
+    /// Returns the probability in parts per million.
     pub const fn per_million(self) -> u32 {
         self.0
     }
 
+    /// Returns true for 0%.
     pub fn is_never(self) -> bool {
         self == Self::NEVER
     }
 
-    /// True if a uniform 64-bit draw falls within this probability.
+    /// Returns true if a uniform 64-bit draw falls within this probability.
     pub fn hits(self, draw: u64) -> bool {
         // Scale the draw to 0..1,000,000 by multiplication: no modulo bias, no floating point.
         let scaled = (u128::from(draw) * 1_000_000) >> 64;
@@ -61,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn never_never_hits_and_always_always_does() {
+    fn zero_never_hits_and_one_always_hits() {
         for draw in [0, 1, u64::MAX / 2, u64::MAX] {
             assert!(!Probability::NEVER.hits(draw));
             assert!(Probability::ALWAYS.hits(draw));

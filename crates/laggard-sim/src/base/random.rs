@@ -1,11 +1,12 @@
-//! Seed → named, stable randomness.
+//! Random numbers that are reproducible from a seed.
 //!
-//! A stream is a pure function of the seed, a purpose and the identity of its user. So a message's delay
-//! depends only on which message it is: turning loss up or adding a client changes no other draw.
+//! A stream is a pure function of the seed, a purpose and the identity of its user. So a message's
+//! delay depends only on which message it is: turning loss up or adding a client changes no other
+//! draw.
 //!
-//! The generator is a mixed counter (`SplitMix64`). Its output is the same on every platform, and a new
-//! stream costs nothing, which matters because every message has its own. For long runs of draws, seed one of
-//! `rand`'s generators from a stream.
+//! The generator is a mixed counter (`SplitMix64`). Its output is the same on every platform, and a
+//! new stream costs nothing, which matters because every message has its own. For long runs of
+//! draws, seed one of `rand`'s generators from a stream.
 
 use std::convert::Infallible;
 
@@ -21,18 +22,27 @@ pub struct Seed(pub u64);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u64)]
 pub enum RandomPurpose {
+    /// The loss, the duplication and the delay of a message.
     MessageFate = 1,
+    /// The delay of a duplicated message.
     DuplicateFate,
+    /// The time of a replica's first round of anti-entropy.
     GossipPhase,
+    /// The peers of a round of anti-entropy.
     GossipPeers,
+    /// The operations of the workload.
     Workload,
+    /// Reserved for the placement of keys. It keeps the numbers of later purposes fixed.
     Placement,
+    /// The replica that a client with a random route asks.
     Routing,
+    /// The time of a replica's first heartbeat.
     HeartbeatPhase,
+    /// The peers that receive a heartbeat.
     HeartbeatPeers,
-    /// The name of a primary's data set.
+    /// The replication id of a primary's data set.
     Replid = 40,
-    /// The name of one run of a member's process.
+    /// The id of one run of a member's process.
     RunId,
     /// The first time of a member's or a monitor's periodic work.
     CronPhase,
@@ -44,12 +54,13 @@ pub enum RandomPurpose {
     ReadReplica = 60,
     /// How long a SQL standby takes to store and apply entries.
     ApplyDelay = 70,
-    /// When a primary's disk has commits that did not wait for it.
+    /// The time at which asynchronous commits reach a primary's disk.
     DiskFlush,
-    /// When the process of a commit runs again.
+    /// The time at which the process of a waiting commit wakes up.
     WriterWakeUp,
+    /// The time of the load balancer's first health check.
     HealthCheckPhase,
-    /// Whether a busy primary dies with log that it has not sent.
+    /// Whether a busy primary crashes before it has sent the end of its log.
     UnsentLog,
     /// How many writes fit into the send buffer of a connection.
     SendBuffer,
@@ -62,7 +73,7 @@ pub enum RandomPurpose {
 }
 
 impl Seed {
-    /// The stream of `purpose` for the thing that `identity` names.
+    /// Returns the stream of `purpose` for the thing that `identity` names.
     pub fn stream(self, purpose: RandomPurpose, identity: [u64; 2]) -> RandomStream {
         // Odd constants without a pattern keep small seeds, purposes and identities from colliding.
         let name = self.0.wrapping_mul(0x8CB9_2BA7_2F3D_8DD7)
@@ -74,7 +85,7 @@ impl Seed {
     }
 }
 
-/// A finaliser with full avalanche (Stafford's variant 13 of the `MurmurHash3` finaliser).
+/// Returns a finaliser with full avalanche (Stafford's variant 13 of the `MurmurHash3` finaliser).
 pub(crate) fn mix(mut z: u64) -> u64 {
     z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
@@ -85,7 +96,8 @@ pub(crate) fn mix(mut z: u64) -> u64 {
 #[derive(Debug, Clone)]
 pub struct RandomStream(u64);
 
-/// How far the counter goes from one draw to the next: the golden ratio, odd, as `SplitMix64` has it.
+/// The step of the counter between two draws. As in `SplitMix64`, it is 2^64 divided by the golden
+/// ratio.
 const STRIDE: u64 = 0x9E37_79B9_7F4A_7C15;
 
 impl TryRng for RandomStream {
@@ -93,7 +105,7 @@ impl TryRng for RandomStream {
 
     #[expect(
         clippy::cast_possible_truncation,
-        reason = "half of the bits are asked for"
+        reason = "the caller asks for 32 of the 64 bits"
     )]
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
         self.try_next_u64().map(|bits| bits as u32)
@@ -110,17 +122,17 @@ impl TryRng for RandomStream {
 }
 
 impl RandomStream {
-    /// 64 uniform bits.
+    /// Draws 64 uniform bits.
     pub fn bits(&mut self) -> u64 {
         self.next_u64()
     }
 
-    /// Skips draws that nothing needs.
+    /// Skips a number of draws.
     pub fn skip(&mut self, draws: u64) {
         self.0 = self.0.wrapping_add(STRIDE.wrapping_mul(draws));
     }
 
-    /// True if an event of this probability happens. Always takes one draw.
+    /// Returns true if an event of this probability happens. Always takes one draw.
     pub fn hits(&mut self, probability: Probability) -> bool {
         if probability.is_never() {
             self.skip(1);
@@ -129,24 +141,26 @@ impl RandomStream {
         probability.hits(self.bits())
     }
 
-    /// Uniform in the open interval (0, 1): never 0, so that its logarithm is finite.
+    /// Draws a uniform number in the open interval (0, 1). It is never 0, so its logarithm is
+    /// finite.
     #[expect(clippy::cast_precision_loss, reason = "53 bits fit an f64 exactly")]
     pub fn unit(&mut self) -> f64 {
         ((self.bits() >> 11) as f64 + 0.5) * (1.0 / 9_007_199_254_740_992.0)
     }
 
-    /// Exponentially distributed. The logarithm comes from `libm`, so that every platform draws the same bits.
+    /// Draws an exponentially distributed duration. The logarithm comes from `libm`, so that every
+    /// platform gets the same result.
     #[inline]
     pub fn exponential(&mut self, mean: SimDuration) -> SimDuration {
         SimDuration::from_nanos_f64(-mean.as_nanos_f64() * libm::log(self.unit()))
     }
 
-    /// Uniform in `0..bound`; 0 if `bound` is 0.
+    /// Draws a uniform number in `0..bound`, or 0 if `bound` is 0.
     pub fn below(&mut self, bound: u64) -> u64 {
         ((u128::from(self.bits()) * u128::from(bound)) >> 64) as u64
     }
 
-    /// A uniform index of a slice of length `len`.
+    /// Draws a uniform index of a slice of length `len`.
     #[expect(
         clippy::cast_possible_truncation,
         reason = "the result is below `len`, a usize"

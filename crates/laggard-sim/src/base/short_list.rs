@@ -2,12 +2,15 @@
 
 use std::{ops::Deref, sync::Arc};
 
-/// One item needs no allocation; clones share longer lists.
+/// A list that stores one item without allocating. Clones share longer lists.
 #[derive(Debug, Clone, Default)]
 pub enum ShortList<T> {
+    /// No item.
     #[default]
     Empty,
+    /// Exactly one item.
     One(T),
+    /// Two or more items.
     Many(Arc<Vec<T>>),
 }
 
@@ -25,7 +28,8 @@ impl<T> Deref for ShortList<T> {
 }
 
 impl<T: Clone> ShortList<T> {
-    /// Removes the items that `new` replaces, and appends it. A list of `limit` items loses its oldest.
+    /// Removes the items that `new` replaces, and appends it. A list of `limit` items loses its
+    /// oldest.
     #[inline]
     pub fn push_replacing(
         &mut self,
@@ -51,7 +55,8 @@ impl<T: Clone> ShortList<T> {
         items.retain(|old| !is_replaced(old));
         if items.is_empty() {
             return Self::One(new);
-        } else if items.len() == limit {
+        }
+        if items.len() == limit {
             items.remove(0);
         }
         items.push(new);

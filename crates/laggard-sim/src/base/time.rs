@@ -15,47 +15,56 @@ pub struct SimTime(pub u64);
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct SimDuration(pub u64);
 
-/// The reading of one replica's clock: nanoseconds since the start of the run, with its skew and drift.
+/// The reading of one replica's clock: nanoseconds since the start of the run, with its skew and
+/// drift.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct LocalTime(pub i64);
 
-/// A position in a run: after `step` steps (an event or a command each), with the clock at `at`. Several
-/// steps share an instant, so the time alone is not enough.
+/// A position in a run: after `step` steps (an event or a command each), with the clock at `at`.
+/// Several steps share an instant, so the time alone is not enough.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct RunPosition {
+    /// The number of steps that have been performed.
     pub step: u64,
+    /// The simulated time.
     pub at: SimTime,
 }
 
 impl RunPosition {
-    /// The position after every event at `at`.
+    /// Returns the position after every event at `at`.
     pub const fn end_of_instant(at: SimTime) -> Self {
         Self { step: u64::MAX, at }
     }
 
-    /// A key that orders by time first. Positions of different lines agree in their times only.
+    /// Returns a key that orders positions by time first. Positions on different branches of a run
+    /// can only be compared by their times.
     pub const fn by_time(self) -> (SimTime, u64) {
         (self.at, self.step)
     }
 }
 
 impl SimDuration {
+    /// No time.
     pub const ZERO: Self = Self(0);
 
+    /// Returns `n` microseconds.
     pub const fn micros(n: u64) -> Self {
         Self(n * 1_000)
     }
 
+    /// Returns `n` milliseconds.
     pub const fn millis(n: u64) -> Self {
         Self(n * 1_000_000)
     }
 
+    /// Returns `n` seconds.
     pub const fn secs(n: u64) -> Self {
         Self(n * 1_000_000_000)
     }
 
+    /// Returns the duration in nanoseconds.
     #[expect(
         clippy::cast_precision_loss,
         reason = "spans of interest are far below 2^53 ns"
@@ -64,6 +73,7 @@ impl SimDuration {
         self.0 as f64
     }
 
+    /// Returns the duration in seconds.
     pub fn as_secs_f64(self) -> f64 {
         self.as_nanos_f64() / 1e9
     }
@@ -79,7 +89,7 @@ impl SimDuration {
         Self(nanos.clamp(0.0, 9.2e18) as i64 as u64)
     }
 
-    /// This span times `percent` / 100, saturating.
+    /// Returns this duration times `percent` / 100, saturating.
     #[must_use]
     pub fn scaled(self, percent: u32) -> Self {
         if percent == 100 {
@@ -97,9 +107,10 @@ impl SimDuration {
 }
 
 impl SimTime {
+    /// The start of a run.
     pub const ZERO: Self = Self(0);
 
-    /// The time since `earlier`; zero if `earlier` is later.
+    /// Returns the time since `earlier`; zero if `earlier` is later.
     pub fn since(self, earlier: Self) -> SimDuration {
         SimDuration(self.0.saturating_sub(earlier.0))
     }
@@ -114,8 +125,8 @@ impl ops::Add<SimDuration> for SimTime {
 }
 
 impl fmt::Display for SimTime {
-    /// Seconds with two decimals, `12.40s`; from an hour on as a clock shows it, `4:00:13.04`. The alternate form,
-    /// `{:#}`, shows milliseconds.
+    /// Writes seconds with two decimals (`12.40s`), and from one hour on also hours and minutes
+    /// (`4:00:13.04`). The alternate form, `{:#}`, shows milliseconds.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const HOUR: u64 = 3_600;
         let seconds = self.0 / 1_000_000_000;
@@ -139,7 +150,7 @@ impl fmt::Display for SimTime {
 }
 
 impl fmt::Display for SimDuration {
-    /// About three figures in the unit that suits: `80ms`, `1.5s`, `3h`, `250us`.
+    /// Writes about three digits in a suitable unit: `80ms`, `1.5s`, `3h`, `250us`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const UNITS: [(u64, &str); 6] = [
             (3_600_000_000_000, "h"),
@@ -174,7 +185,7 @@ impl fmt::Display for RunPosition {
     }
 }
 
-/// A clock's offset in words: `2s ahead`, `300ms behind`, `right`.
+/// Describes a clock's offset in nanoseconds: `2s ahead`, `300ms behind` or `right`.
 pub fn describe_skew(offset: i64) -> String {
     let span = SimDuration(offset.unsigned_abs());
     match offset {

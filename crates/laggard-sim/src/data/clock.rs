@@ -7,9 +7,10 @@
 //!            c = c' + 1 if l = l', else 0   c = max(c', c.m) + 1, c' + 1, c.m + 1 or 0, by the source of l
 //! ```
 //!
-//! Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Kulkarni, Demirbas,
-//! Madappa, Avva and Leone, "Logical physical clocks" (OPODIS 2014), algorithm of figure 5. A bounded hybrid
-//! clock ignores stamps too far ahead of its wall clock, so one wrong clock cannot drag it along.
+//! Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Kulkarni,
+//! Demirbas, Madappa, Avva and Leone, "Logical physical clocks" (OPODIS 2014), algorithm of figure
+//! 5. A bounded hybrid clock ignores stamps too far ahead of its wall clock, so one wrong clock
+//! cannot drag it along.
 
 use serde::{Deserialize, Serialize};
 
@@ -32,16 +33,20 @@ pub enum ClockKind {
     /// As [`Self::Hlc`], but the replica refuses stamps further ahead of its own clock than this.
     // TinyBase does this since 9.5.
     #[serde(skip)]
-    BoundedHlc { max_drift: SimDuration },
+    BoundedHlc {
+        /// How far a timestamp may be ahead of the replica's wall clock.
+        max_drift: SimDuration,
+    },
 }
 
 impl ClockKind {
-    /// True if replicas accept every stamp.
-    pub fn accepts_all(self) -> bool {
+    /// Returns true if replicas accept every stamp.
+    pub(crate) fn accepts_all(self) -> bool {
         !matches!(self, Self::BoundedHlc { .. })
     }
 
-    /// True if a replica accepts this stamp from elsewhere while its own clock shows `physical`.
+    /// Returns true if a replica accepts this stamp from elsewhere while its own clock shows
+    /// `physical`.
     pub fn accepts(self, stamp: Timestamp, physical: LocalTime) -> bool {
         let Self::BoundedHlc { max_drift } = self else {
             return true;
@@ -52,7 +57,7 @@ impl ClockKind {
 
 /// One replica's clock: the last stamp that it issued, sent or received.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct TimestampGenerator {
+pub(crate) struct TimestampGenerator {
     last: Timestamp,
 }
 
@@ -65,15 +70,15 @@ impl Default for TimestampGenerator {
 }
 
 impl TimestampGenerator {
-    /// The last stamp issued, sent or received. Every message carries it.
-    pub fn last(self) -> Timestamp {
+    /// Returns the last stamp issued, sent or received. Every message carries it.
+    pub(crate) fn last(self) -> Timestamp {
         self.last
     }
 
-    /// The stamp of a write made now. Physical clocks give the local time, but never the same stamp twice (as
-    /// Cassandra's coordinators do). After a clock is set back, this node's own writes stay in order; other
-    /// nodes notice.
-    pub fn stamp_write(&mut self, clocks: ClockKind, physical: LocalTime) -> Timestamp {
+    /// Returns the timestamp of a write that is made now. A physical clock gives the local time,
+    /// but never the same timestamp twice, as in Cassandra. So a replica's own writes stay in order
+    /// even if its clock is set back.
+    pub(crate) fn stamp_write(&mut self, clocks: ClockKind, physical: LocalTime) -> Timestamp {
         if clocks != ClockKind::Physical {
             return self.tick(clocks, physical);
         }
@@ -82,7 +87,7 @@ impl TimestampGenerator {
     }
 
     /// As [`Self::stamp_write`], but later than `last`.
-    pub fn stamp_write_after(
+    pub(crate) fn stamp_write_after(
         &mut self,
         last: Option<Timestamp>,
         clocks: ClockKind,
@@ -96,19 +101,24 @@ impl TimestampGenerator {
     }
 
     /// Counts a local event, such as sending a message. Physical clocks ignore it.
-    pub fn tick(&mut self, clocks: ClockKind, physical: LocalTime) -> Timestamp {
+    pub(crate) fn tick(&mut self, clocks: ClockKind, physical: LocalTime) -> Timestamp {
         self.advance_past(self.last, clocks, physical);
         self.last
     }
 
     /// Takes in the stamp of a message or a client. Physical clocks ignore it.
-    pub fn on_receive(&mut self, clocks: ClockKind, received: Timestamp, physical: LocalTime) {
+    pub(crate) fn on_receive(
+        &mut self,
+        clocks: ClockKind,
+        received: Timestamp,
+        physical: LocalTime,
+    ) {
         if clocks.accepts(received, physical) {
             self.advance_past(received, clocks, physical);
         }
     }
 
-    /// A logical clock goes beyond its own last stamp and `received`.
+    /// Moves a logical clock beyond both its own last timestamp and `received`.
     fn advance_past(&mut self, received: Timestamp, clocks: ClockKind, physical: LocalTime) {
         match clocks {
             ClockKind::Physical => {}
@@ -130,9 +140,9 @@ impl TimestampGenerator {
         }
     }
 
-    /// After a crash a physical clock goes on, but forgets its last stamp. A logical clock is stored with the
-    /// data, or it would run backwards.
-    pub fn crash(&mut self, clocks: ClockKind) {
+    /// After a crash a physical clock goes on, but forgets its last stamp. A logical clock is
+    /// stored with the data, or it would run backwards.
+    pub(crate) fn crash(&mut self, clocks: ClockKind) {
         if clocks == ClockKind::Physical {
             *self = Self::default();
         }
@@ -148,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn lamport_counts_and_leaps() {
+    fn a_lamport_clock_counts_and_jumps_past_received_stamps() {
         let mut clock = TimestampGenerator::default();
         assert_eq!(clock.tick(ClockKind::Lamport, LocalTime(99)), at(1, 0));
         clock.on_receive(ClockKind::Lamport, at(7, 0), LocalTime(99));
@@ -177,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_physical_clock_hears_nothing_and_never_gives_a_stamp_twice() {
+    fn a_physical_clock_ignores_messages_and_never_gives_a_stamp_twice() {
         let mut clock = TimestampGenerator::default();
         assert_eq!(
             clock.stamp_write(ClockKind::Physical, LocalTime(5)),

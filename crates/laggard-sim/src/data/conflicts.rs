@@ -20,9 +20,9 @@ pub enum ConflictResolution {
     /// version with more edits, then the higher revision id. The others are kept beside it until they are deleted.
     // CouchDB and PouchDB do this; their documents are trees of revisions.
     Winner,
-    /// All are kept, and one vector of the server's stands for the whole set, as in Riak before 2.0: a
-    /// write that has not seen the whole set replaces nothing of it, so siblings can multiply without end
-    /// ("sibling explosion"). A preset says so by its `versions`.
+    /// All are kept under one vector for the whole set, as in Riak before 2.0. A write that has not
+    /// seen the whole set replaces none of it, so siblings can multiply without end ("sibling
+    /// explosion"). A preset chooses this with its key `versions`.
     #[serde(skip)]
     VectorSiblings,
     /// Concurrent versions never meet: a primary puts all writes of a key in one order, and its replicas
@@ -32,27 +32,28 @@ pub enum ConflictResolution {
 }
 
 impl ConflictResolution {
-    /// True if concurrent versions stay side by side.
+    /// Returns true if concurrent versions stay side by side.
     pub fn keeps_siblings(self) -> bool {
         matches!(self, Self::Siblings | Self::Winner | Self::VectorSiblings)
     }
 
-    /// True if the versions of a key form a tree of revisions.
+    /// Returns true if the versions of a key form a tree of revisions.
     pub fn keeps_revisions(self) -> bool {
         self == Self::Winner
     }
 
-    /// True if the latest stamp wins.
+    /// Returns true if the latest stamp wins.
     pub fn uses_timestamps(self) -> bool {
         self == Self::LastWriteWins
     }
 
-    /// True if a log orders all versions, so that none are concurrent.
+    /// Returns true if a log orders all versions, so that none are concurrent.
     pub fn uses_log_order(self) -> bool {
         self == Self::LogOrder
     }
 
-    /// True if a replica with both versions shows `one`, although `one` was not written on top of `other`.
+    /// Returns true if a replica with both versions shows `one`, although `one` was not written on
+    /// top of `other`.
     #[inline]
     pub fn prefers(self, one: &Version, other: &Version) -> bool {
         match self {
@@ -62,9 +63,9 @@ impl ConflictResolution {
         }
     }
 
-    /// True if a replica that comes to reflect `one` thereby reflects `other`. Under last-write-wins a
-    /// version can lose to its own ancestor, if a clock is behind. And a replica with a version that beats
-    /// `one` need not know `other`.
+    /// Returns true if a replica that reflects `one` also reflects `other`. Descent alone is not
+    /// enough, because under last-write-wins a version loses to its own ancestor if a clock is
+    /// behind. Winning alone is not enough either, because the winner may never have met `other`.
     #[inline]
     pub fn covers(self, one: &Version, other: &Version) -> bool {
         !self.prefers(other, one) && one.reflects(other)
@@ -77,7 +78,8 @@ pub(super) struct RevisionRank {
     is_edit: bool,
     /// The number of writes that led to the version.
     length: u64,
-    /// Stands in for the digest of a revision; real ones are as arbitrary.
+    /// A hash of the value. It stands in for the digest of a revision, whose order is just as
+    /// arbitrary.
     revision: u64,
     /// Breaks ties: no two writes share an id.
     write: WriteId,

@@ -1,5 +1,5 @@
-//! Counters and sets that merge without conflicts: state-based CRDTs (Shapiro, Preguiça, Baquero, Zawirski
-//! 2011).
+//! Counters and sets that merge without conflicts: state-based CRDTs (Shapiro, Preguiça, Baquero,
+//! Zawirski 2011).
 //!
 //! ```text
 //! counter   increments and decrements by node; merge: the larger of each; value: their sums, subtracted
@@ -7,23 +7,23 @@
 //!           that only one side has if the other has not seen its dot: else the other has removed it
 //! ```
 //!
-//! So an add wins over a concurrent remove, a remove deletes only elements that its replica had seen, and no
-//! tombstones remain (Bieniusa et al. 2012, "An optimized conflict-free replicated set"; Riak's `orswot`).
-//! Whole states travel, so the updates that a state has seen have no gaps, and they determine it.
+//! So an add wins over a concurrent remove, a remove deletes only elements that its replica had
+//! seen, and no tombstones remain (Bieniusa et al. 2012, "An optimized conflict-free replicated
+//! set"; Riak's `orswot`). Replicas send whole states, so a state never misses an update in the
+//! middle, and the vector of its updates identifies it.
 
 use std::sync::Arc;
 
-use crate::base::{KeyId, NodeId, WriteId};
-
 use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionName, VersionVector};
+use crate::base::{KeyId, NodeId, WriteId};
 
 /// The kind of value that a key holds; it never changes during a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ValueKind {
-    /// Text or a number, by the cluster's policy for conflicts.
+    /// Text or a number. The cluster's policy resolves conflicts.
     #[default]
     Value,
-    /// Text or a number, by a policy of its own: an LWW-register or an MV-register.
+    /// Text or a number with its own policy for conflicts: an LWW-register or an MV-register.
     Register(super::ConflictResolution),
     /// A counter that only grows (G-counter).
     GrowCounter,
@@ -40,8 +40,8 @@ pub struct CrdtState {
     origin: CrdtOrigin,
     /// By node: the id of its newest update that this state has seen.
     newest: Vec<WriteId>,
-    /// The current value, under the id of the newest update seen. The context covers every update seen, that
-    /// one included.
+    /// The current value, under the id of the newest update seen. The context covers every update
+    /// seen, that one included.
     version: Arc<Version>,
 }
 
@@ -49,7 +49,7 @@ pub struct CrdtState {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum CrdtOrigin {
     InitialValue,
-    /// The state has grown on a disk that had lost everything.
+    /// The state was built on an empty disk, without the initial value.
     DiskLoss,
 }
 
@@ -70,17 +70,18 @@ struct PnCounter {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct GCounter(Vec<u64>);
 
-/// Elements in order, each with the dot of its add; after concurrent adds, with two.
+/// A sorted list of elements, each with the dot of its add. After concurrent adds, an element
+/// appears once for each.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct OrSet(Vec<(Value, Dot)>);
 
 impl ValueKind {
-    /// True for values that merge without conflicts.
+    /// Returns true for values that merge without conflicts.
     pub fn is_crdt(self) -> bool {
         !matches!(self, Self::Value | Self::Register(_))
     }
 
-    /// True if this update applies to this kind of value.
+    /// Returns true if this update applies to this kind of value.
     pub fn supports(self, update: &CrdtUpdate) -> bool {
         matches!(
             (self, update),
@@ -92,6 +93,7 @@ impl ValueKind {
         )
     }
 
+    /// Returns the name of the kind for sentences.
     pub fn name(self) -> &'static str {
         match self {
             Self::Value | Self::Register(_) => "register",
@@ -103,7 +105,8 @@ impl ValueKind {
 }
 
 impl CrdtState {
-    /// The initial state of a key. `version` names it, and its value is the initial number or set.
+    /// Returns the initial state of a key. `version` names it, and its value is the initial number
+    /// or set.
     pub fn initial(kind: ValueKind, version: &Version) -> Self {
         let contents = match (kind, &version.value) {
             (ValueKind::Set, value) => {
@@ -123,14 +126,16 @@ impl CrdtState {
         };
         Self::from_parts(
             contents,
-            (CrdtOrigin::InitialValue, Vec::new()),
+            CrdtOrigin::InitialValue,
+            Vec::new(),
             version.history(),
             version,
         )
     }
 
-    /// The state of a replica that lost its disk: it has seen nothing, not even the initial value.
-    pub fn after_disk_loss(kind: ValueKind, key: KeyId) -> Self {
+    /// Returns the state of a replica that lost its disk: it has seen nothing, not even the initial
+    /// value.
+    pub(crate) fn after_disk_loss(kind: ValueKind, key: KeyId) -> Self {
         let dot = Dot {
             node: NodeId(0),
             counter: 0,
@@ -151,7 +156,8 @@ impl CrdtState {
 
     fn from_parts(
         contents: CrdtContents,
-        (origin, newest): (CrdtOrigin, Vec<WriteId>),
+        origin: CrdtOrigin,
+        newest: Vec<WriteId>,
         seen: VersionVector,
         name: &Version,
     ) -> Self {
@@ -168,7 +174,7 @@ impl CrdtState {
         }
     }
 
-    /// The state after `update`. `version` names that update by a new dot of its node.
+    /// Returns the state after `update`. `version` names that update by a new dot of its node.
     #[must_use]
     pub fn with_update(&self, update: &CrdtUpdate, version: &Version) -> Self {
         let mut contents = self.contents.clone();
@@ -179,10 +185,10 @@ impl CrdtState {
         let node = version.dot.node.index();
         newest.resize(newest.len().max(node + 1), WriteId(0));
         newest[node] = version.id;
-        Self::from_parts(contents, (self.origin, newest), seen, version)
+        Self::from_parts(contents, self.origin, newest, seen, version)
     }
 
-    /// The least state that has seen the updates of both.
+    /// Returns the least state that has seen the updates of both.
     #[must_use]
     pub fn join(&self, other: &Self) -> Self {
         let contents = match (&self.contents, &other.contents) {
@@ -195,6 +201,7 @@ impl CrdtState {
             // A key never changes its kind.
             (contents, _) => contents.clone(),
         };
+
         let mut seen = self.seen().clone();
         seen.join(other.seen());
         let origin = if self.origin == CrdtOrigin::InitialValue {
@@ -202,21 +209,23 @@ impl CrdtState {
         } else {
             other.origin
         };
+
         let name = if other.version.id > self.version.id {
             &other.version
         } else {
             &self.version
         };
-        let named =
+        let newest_of =
             |state: &Self, node: usize| state.newest.get(node).copied().unwrap_or(WriteId(0));
         let nodes = 0..self.newest.len().max(other.newest.len());
         let newest = nodes
-            .map(|node| named(self, node).max(named(other, node)))
+            .map(|node| newest_of(self, node).max(newest_of(other, node)))
             .collect();
-        Self::from_parts(contents, (origin, newest), seen, name)
+        Self::from_parts(contents, origin, newest, seen, name)
     }
 
-    /// True if the element with this dot was here at some time.
+    /// Returns true if this state has seen the add with this dot, even if the element was removed
+    /// since.
     fn covers(&self, dot: Dot) -> bool {
         if dot.counter == 0 {
             self.includes_initial_value()
@@ -225,39 +234,39 @@ impl CrdtState {
         }
     }
 
-    /// True if `other` brings nothing new: no update, and not the initial value.
+    /// Returns true if `other` brings nothing new: no update, and not the initial value.
     pub fn includes(&self, other: &Self) -> bool {
         self.seen().includes(other.seen())
             && (self.includes_initial_value() || !other.includes_initial_value())
     }
 
+    /// Returns true if this state has seen the key's initial value.
     pub fn includes_initial_value(&self) -> bool {
         self.origin == CrdtOrigin::InitialValue
     }
 
-    /// The newest update that `other` has not seen.
-    pub fn newest_unseen_by(&self, other: &Self) -> Option<WriteId> {
-        let news = self
-            .seen()
+    /// Returns the newest update that `other` has not seen.
+    pub(crate) fn newest_unseen_by(&self, other: &Self) -> Option<WriteId> {
+        self.seen()
             .entries()
-            .filter(|(node, counter)| *counter > other.seen().get(*node));
-        news.filter_map(|(node, _)| self.newest.get(node.index()).copied())
+            .filter(|(node, counter)| *counter > other.seen().get(*node))
+            .filter_map(|(node, _)| self.newest.get(node.index()).copied())
             .max()
     }
 
-    /// Every update that this state has applied.
+    /// Returns the vector of all updates that this state has applied.
     pub fn seen(&self) -> &VersionVector {
         &self.version.context
     }
 
-    /// The state as a version with its current value.
+    /// Returns the state as a version with its current value.
     pub fn as_version(&self) -> &Arc<Version> {
         &self.version
     }
 }
 
 impl PartialEq for CrdtState {
-    /// The updates seen determine the state.
+    /// Compares the vectors of applied updates, which identify the states.
     fn eq(&self, other: &Self) -> bool {
         self.seen() == other.seen() && self.origin == other.origin
     }
@@ -336,7 +345,7 @@ impl GCounter {
 }
 
 impl OrSet {
-    /// The new dot replaces the element's earlier ones.
+    /// Adds `element`. The new dot replaces its earlier dots.
     fn add(&mut self, element: &Value, dot: Dot) {
         self.remove(element);
         let entry = (element.clone(), dot);
@@ -348,6 +357,7 @@ impl OrSet {
         self.0.retain(|(held, _)| held != element);
     }
 
+    /// Merges two sets. `seen` and `other_seen` are the states that contain them.
     fn join(&self, seen: &CrdtState, other: &Self, other_seen: &CrdtState) -> Self {
         let has = |elements: &Self, entry: &(Value, Dot)| elements.0.binary_search(entry).is_ok();
         let own = self

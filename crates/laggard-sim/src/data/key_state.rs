@@ -8,34 +8,37 @@
 //! counters, sets    +1    ⊔ +2        → +3         the updates of both sides
 //! ```
 //!
-//! Merging is commutative, associative and idempotent, except for vector siblings: their result depends on
-//! the order of merges (their known flaw). Every version keeps its context under every policy.
-//! So the simulation can always tell which version was dropped, and whether it was concurrent.
+//! Merging is commutative, associative and idempotent, except for vector siblings: their result
+//! depends on the order of merges (their known flaw). Every version keeps its context under every
+//! policy. So the simulation can always tell which version was dropped, and whether it was
+//! concurrent.
 
 use std::{cmp::Reverse, sync::Arc};
-
-use crate::base::WriteId;
 
 use super::{
     CausalOrder, ConflictResolution, CrdtState, Dot, Version, VersionVector,
     conflicts::RevisionRank, siblings::SiblingSet,
 };
+use crate::base::{WriteId, mix};
 
 /// The current versions of one key, at a replica or in a message.
 #[derive(Debug, Default)]
 pub enum KeyState {
+    /// No version. The key was never written here, or its tombstone was purged.
     #[default]
     Empty,
+    /// Exactly one version.
     One(Arc<Version>),
-    /// Two or more; none descends from another.
+    /// Two or more concurrent versions.
     Siblings(Arc<Siblings>),
-    /// Two or more under one vector.
+    /// Two or more versions that share one vector.
     VectorSiblings(Arc<VectorSiblings>),
     /// A counter or a set.
     Crdt(Arc<CrdtState>),
 }
 
-/// Concurrent versions: all in the order of their ids; or the shown winner first, then the hidden ones.
+/// Concurrent versions, in the order of their ids. If the policy picks a winner, that comes first
+/// and is the only one shown.
 #[derive(Debug, Clone)]
 pub struct Siblings {
     set: SiblingSet,
@@ -45,6 +48,7 @@ pub struct Siblings {
 /// Siblings that share one vector.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VectorSiblings {
+    /// The vector that covers all of the siblings.
     pub vector: VersionVector,
     /// In the order of their ids.
     set: SiblingSet,
@@ -55,20 +59,24 @@ pub struct VectorSiblings {
 pub enum MergeOutcome {
     /// The incoming state had nothing new.
     Unchanged,
-    /// The incoming version lost; `relation` is its relation to the winner.
+    /// The incoming version lost to a version that the receiver holds.
     Rejected {
+        /// The version that the receiver keeps.
         winner: WriteId,
+        /// The relation of the incoming version to the winner.
         relation: CausalOrder,
     },
-    /// The receiver now holds the incoming version. `over` is a version that it replaced, if any, with the
-    /// incoming version's relation to that.
+    /// The receiver now holds the incoming version.
     Stored {
+        /// A version that it replaced, if any, and the relation of the incoming version to that
+        /// one.
         over: Option<(WriteId, CausalOrder)>,
     },
 }
 
 impl Clone for KeyState {
-    /// Most states are one version, and a derived clone jumps through a table for that.
+    /// Handles a single version inline, because it is the usual case and a derived clone would go
+    /// through a jump table.
     #[inline]
     fn clone(&self) -> Self {
         if let Self::One(version) = self {
@@ -80,7 +88,8 @@ impl Clone for KeyState {
 }
 
 impl PartialEq for KeyState {
-    /// Versions are immutable, so their ids decide; for counters and sets, the updates seen.
+    /// Compares the ids of the versions, which are immutable. Counters and sets compare their
+    /// applied updates.
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::One(one), Self::One(other)) => one.id == other.id,
@@ -108,7 +117,7 @@ impl KeyState {
         }
     }
 
-    /// A stable digest: equal exactly if the same versions are held.
+    /// Returns a stable digest, which is equal for states that hold the same versions.
     #[inline]
     pub fn digest(&self) -> u64 {
         if let Self::One(version) = self {
@@ -126,16 +135,16 @@ impl KeyState {
             Self::Siblings(siblings) => siblings.set.digest(),
             Self::VectorSiblings(shared) => shared.set.digest() ^ digest_vector(&shared.vector),
             Self::Crdt(state) if state.includes_initial_value() => digest_vector(state.seen()),
-            Self::Crdt(state) => crate::base::mix(digest_vector(state.seen()) ^ 1),
+            Self::Crdt(state) => mix(digest_vector(state.seen()) ^ 1),
         }
     }
 
-    /// The digest of a state that holds this write alone.
+    /// Returns the digest of a state that holds this write alone.
     pub fn digest_of_write(write: WriteId) -> u64 {
         u64::from(write.0) + 1
     }
 
-    /// The write, if the state is exactly one version.
+    /// Returns the write, if the state is exactly one version.
     #[inline]
     pub fn single_write(&self) -> Option<WriteId> {
         if let Self::One(version) = self {
@@ -145,17 +154,18 @@ impl KeyState {
         }
     }
 
-    /// True if both are the same single version, as in most gossip.
+    /// Returns true if both are the same single version, as in most gossip.
     #[inline]
-    pub fn is_same_write(&self, other: &Self) -> bool {
+    pub(crate) fn is_same_write(&self, other: &Self) -> bool {
         matches!((self, other), (Self::One(one), Self::One(other)) if one.id == other.id)
     }
 
+    /// Returns true if the state has no version.
     pub fn is_empty(&self) -> bool {
         matches!(self, Self::Empty)
     }
 
-    /// Every version, shown or hidden.
+    /// Returns every version, shown or hidden.
     pub fn all_versions(&self) -> &[Arc<Version>] {
         if let Self::Siblings(siblings) = self {
             siblings.set.versions()
@@ -168,14 +178,15 @@ impl KeyState {
         self.all_versions().iter().map(|version| version.id)
     }
 
-    /// The ids of [`Self::all_versions`], sorted.
+    /// Returns the ids of [`Self::all_versions`], sorted.
     pub fn write_ids(&self) -> Vec<WriteId> {
         let mut ids: Vec<WriteId> = self.ids().collect();
         ids.sort_unstable();
         ids
     }
 
-    /// The shown versions: none, one or several. A counter or a set is one version with its current value.
+    /// Returns the shown versions: none, one or several. A counter or a set is one version with its
+    /// current value.
     #[inline]
     pub fn versions(&self) -> &[Arc<Version>] {
         match self {
@@ -187,6 +198,7 @@ impl KeyState {
         }
     }
 
+    /// Returns the state of a counter or a set, or `None` for other values.
     pub fn as_crdt(&self) -> Option<&Arc<CrdtState>> {
         if let Self::Crdt(state) = self {
             Some(state)
@@ -195,7 +207,8 @@ impl KeyState {
         }
     }
 
-    /// True if it contains `write` itself: as one of its versions, or as an update that it has applied.
+    /// Returns true if `write` is one of the versions, or an update that this counter or set has
+    /// applied.
     pub fn contains(&self, write: &Version) -> bool {
         if let Self::Crdt(state) = self {
             state.seen().covers(write.dot)
@@ -204,7 +217,7 @@ impl KeyState {
         }
     }
 
-    /// True if `write` is one of its versions. A counter or a set has none.
+    /// Returns true if `write` is one of the versions. Always false for a counter or a set.
     #[inline]
     pub fn contains_id(&self, write: WriteId) -> bool {
         match self {
@@ -215,7 +228,7 @@ impl KeyState {
         }
     }
 
-    /// True if [`Version::covers`] is true for any version, shown or hidden.
+    /// Returns true if [`Version::covers`] is true for any version, shown or hidden.
     pub fn covers(&self, write: &Version) -> bool {
         match self {
             Self::Siblings(siblings) => siblings.set.covers(write),
@@ -226,7 +239,7 @@ impl KeyState {
         }
     }
 
-    /// True if it contains `write` and shows it.
+    /// Returns true if the state contains `write` and does not hide it behind a winner.
     pub fn shows(&self, write: &Version) -> bool {
         self.contains(write)
             && self
@@ -235,7 +248,7 @@ impl KeyState {
                 .all(|version| version.id != write.id)
     }
 
-    /// The versions that lost against the shown winner, and are kept beside it.
+    /// Returns the versions that lost against the shown winner, and are kept beside it.
     pub fn hidden_versions(&self) -> &[Arc<Version>] {
         &self.all_versions()[self.versions().len()..]
     }
@@ -243,17 +256,11 @@ impl KeyState {
     /// Keeps only the versions for which `keeps` is true.
     #[must_use]
     pub fn filtered(&self, keeps: impl Fn(&Arc<Version>) -> bool) -> Self {
-        Self::from_versions(
-            self.all_versions()
-                .iter()
-                .filter(|v| keeps(v))
-                .cloned()
-                .collect(),
-            self.versions().len(),
-        )
+        let kept = self.all_versions().iter().filter(|version| keeps(version));
+        Self::from_versions(kept.cloned().collect(), self.versions().len())
     }
 
-    /// Shows at most the first `shown` versions.
+    /// Returns a state with `versions` that shows at most the first `shown` of them.
     fn from_versions(versions: Vec<Arc<Version>>, shown: usize) -> Self {
         match versions.as_slice() {
             [] => Self::Empty,
@@ -265,12 +272,13 @@ impl KeyState {
         }
     }
 
+    /// Returns the highest id among the versions.
     #[inline]
     pub fn newest(&self) -> Option<WriteId> {
         self.single_write().or_else(|| self.ids().max())
     }
 
-    /// All ancestors of the held versions, and these themselves.
+    /// Returns the vector that covers the shown versions and all of their ancestors.
     pub fn history(&self) -> VersionVector {
         match self {
             Self::VectorSiblings(shared) => return shared.vector.clone(),
@@ -290,7 +298,7 @@ impl KeyState {
 
     /// Raises `vector` to [`Self::history`].
     #[inline]
-    pub fn add_history_to(&self, vector: &mut VersionVector) {
+    pub(crate) fn add_history_to(&self, vector: &mut VersionVector) {
         match self {
             Self::One(version) if !version.context.is_dated() && !vector.is_dated() => {
                 vector.join(&version.context);
@@ -300,8 +308,8 @@ impl KeyState {
         }
     }
 
-    /// True if `write` brings nothing new: it is held, a held version descends from it, or (under
-    /// last-write-wins) a held version beats it.
+    /// Returns true if `write` brings nothing new: it is held, a held version descends from it, or
+    /// (under last-write-wins) a held version beats it.
     #[inline]
     pub fn reflects(&self, write: &Version, conflicts: ConflictResolution) -> bool {
         let Self::One(held) = self else {
@@ -315,7 +323,8 @@ impl KeyState {
     #[inline(never)]
     fn reflects_among_several(&self, write: &Version, conflicts: ConflictResolution) -> bool {
         if let Self::Crdt(state) = self {
-            // `write` may be the reading of another counter: then everything that it had seen counts.
+            // `write` may itself be the state of a counter. Then all of its updates must be here
+            // too.
             return state.seen().covers(write.dot) && state.seen().includes(&write.context);
         }
         let beats = |held: &Arc<Version>| held.last_write_order(write).is_gt();
@@ -324,12 +333,12 @@ impl KeyState {
             || conflicts.uses_timestamps() && self.all_versions().iter().any(beats)
     }
 
-    /// True if [`Self::merge`] would store anything of `other`.
+    /// Returns true if [`Self::merge`] would store anything of `other`.
     pub fn would_store(&self, other: &Self, conflicts: ConflictResolution) -> bool {
         if self.is_same_write(other) {
             return false;
         }
-        // A new sibling is stored for certain, so that answer needs no copy of the others.
+        // A new sibling is always stored, so this case needs no trial merge on a copy.
         if let (Self::Siblings(_), ConflictResolution::Siblings, None) =
             (self, conflicts, other.as_crdt())
             && other
@@ -345,6 +354,7 @@ impl KeyState {
         )
     }
 
+    /// Merges `other` into this state under the policy `conflicts`.
     #[inline]
     pub fn merge(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
         let (Self::One(version), Self::One(incoming)) = (&mut *self, other) else {
@@ -371,7 +381,7 @@ impl KeyState {
         }
     }
 
-    /// At least one side is not a single version.
+    /// Merges two states of which at least one is not a single version.
     #[inline(never)]
     fn merge_several(&mut self, other: &Self, conflicts: ConflictResolution) -> MergeOutcome {
         match (&*self, other) {
@@ -405,7 +415,7 @@ impl KeyState {
         }
     }
 
-    /// Takes another state. `over`: see [`MergeOutcome::Stored`].
+    /// Replaces this state. For `over`, see [`MergeOutcome::Stored`].
     fn replace(&mut self, state: Self, over: Option<(WriteId, CausalOrder)>) -> MergeOutcome {
         let before = std::mem::replace(self, state).digest();
         if self.digest() == before {
@@ -415,11 +425,13 @@ impl KeyState {
         }
     }
 
-    /// The context of a new write at `dot`: the versions that it descends from. The client says which it has
-    /// `seen`. Under last-write-wins clients say little, so the coordinator adds everything that it holds and
-    /// its own earlier writes. Under siblings only the versions that the client saw count (Dynamo §4.4): a
-    /// blind write makes a sibling.
-    pub fn context_for_write(
+    /// Returns the context of a new write at `dot`, which covers the versions that the write
+    /// descends from. `seen` is what the client says it has read.
+    ///
+    /// Under last-write-wins, the coordinator adds everything that it holds and its own earlier
+    /// writes. With siblings, only what the client saw counts, so a blind write makes a sibling
+    /// (Dynamo §4.4).
+    pub(crate) fn context_for_write(
         &self,
         dot: Dot,
         seen: Option<&VersionVector>,
@@ -427,7 +439,8 @@ impl KeyState {
     ) -> VersionVector {
         let mut context = match conflicts {
             ConflictResolution::LastWriteWins | ConflictResolution::LogOrder => self.history(),
-            // Hidden versions are no part of the winner's history, even if the client saw them elsewhere.
+            // Hidden versions are no part of the winner's history, even if the client saw them
+            // elsewhere.
             ConflictResolution::Winner => return self.history(),
             ConflictResolution::Siblings | ConflictResolution::VectorSiblings => {
                 VersionVector::EMPTY
@@ -442,9 +455,9 @@ impl KeyState {
         context
     }
 
-    /// The state that a coordinator stores and sends when a client writes `version`. Where one vector covers
-    /// the whole set, the version replaces the set only if its client had seen all of it; else it joins the
-    /// set.
+    /// Returns the state that a coordinator stores and sends when a client writes `version`. Where
+    /// one vector covers the whole set, the version replaces the set only if its client had seen
+    /// all of it; else it joins the set.
     #[must_use]
     pub fn put(
         &self,
@@ -470,7 +483,7 @@ impl KeyState {
         }))
     }
 
-    /// Compares the vectors of the two sets. If neither includes the other, all versions stay.
+    /// Merges vector siblings. If neither vector includes the other, all versions stay.
     #[inline(never)]
     fn merge_sets(&mut self, other: &Self) -> MergeOutcome {
         let mut vector = self.history();
@@ -487,6 +500,7 @@ impl KeyState {
             }
             (true, true) | (false, false) => {}
         }
+
         let mut versions: Vec<_> = self
             .versions()
             .iter()
@@ -520,9 +534,11 @@ impl KeyState {
         if new.versions().is_empty() {
             return MergeOutcome::Unchanged;
         }
-        // Versions of one side never descend from each other. A descendant covers its ancestor, which is quicker to rule out.
+
+        // Versions on the same side never descend from each other. `covers` is checked first
+        // because it is quick, and every descendant covers its ancestor.
         let has_descendant = |version: &Version, others: &[Arc<Version>]| {
-            others.iter().any(|it| it.descends_from(version))
+            others.iter().any(|other| other.descends_from(version))
         };
         let (replaced, kept): (Vec<_>, Vec<_>) = self
             .all_versions()
@@ -535,6 +551,7 @@ impl KeyState {
             .versions()
             .iter()
             .filter(|version| !is_replaced(version));
+
         let mut all: Vec<Arc<Version>> = kept.into_iter().chain(added).cloned().collect();
         all.sort_by_key(|version| version.id);
         let mut shown = all.len();
@@ -550,8 +567,9 @@ impl KeyState {
 }
 
 fn digest_vector(vector: &VersionVector) -> u64 {
-    let add = |hash, (node, counter): (crate::base::NodeId, u32)| {
-        crate::base::mix(hash ^ (u64::from(node.0) << 32 | u64::from(counter)))
-    };
-    vector.entries().fold(crate::base::mix(u64::MAX), add)
+    let mut hash = mix(u64::MAX);
+    for (node, counter) in vector.entries() {
+        hash = mix(hash ^ (u64::from(node.0) << 32 | u64::from(counter)));
+    }
+    hash
 }

@@ -1,11 +1,11 @@
-//! Revisions, as `CouchDB` and `PouchDB` name them: by a digest of the parent revision and the value. Two replicas that make
-//! the same edit to the same revision therefore make one revision, not a conflict.
+//! Revisions, as `CouchDB` and `PouchDB` name them: by a digest of the parent revision and the
+//! value. Two replicas that make the same edit to the same revision therefore make one revision,
+//! not a conflict.
 
 use std::sync::Arc;
 
-use crate::base::mix;
-
 use super::value::Value;
+use crate::base::mix;
 
 /// The revision of a version, then its ancestors. Empty under policies without revisions.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -15,23 +15,30 @@ pub struct RevisionPath(Option<Arc<Vec<u64>>>);
 const MAX_REVISIONS: usize = 1_000;
 
 impl RevisionPath {
+    /// The empty path.
     pub const NONE: Self = Self(None);
 
     fn revisions(&self) -> &[u64] {
         self.0.as_deref().map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the number of revisions on the path, which `CouchDB` writes before the digest of a revision.
+    /// Returns the number of revisions on the path, which `CouchDB` writes before the digest of a
+    /// revision.
     pub fn generation(&self) -> usize {
         self.revisions().len()
     }
 
-    /// The path of `value`, written on top of this path. On top of [`Self::NONE`] it is a first revision.
+    /// Returns the path of `value`, written on top of this path. On top of [`Self::NONE`] it is a
+    /// first revision.
     #[must_use]
     pub fn child(&self, value: &Value) -> Self {
         let parent = self.revisions().first().copied().unwrap_or(0);
         // The number 1, the text "1" and a delete must differ.
-        let kind = u64::from(value.is_tombstone()) + 2 * u64::from(matches!(value, Value::Text(_)));
+        let kind: u64 = match value {
+            Value::Tombstone => 1,
+            Value::Text(_) => 2,
+            Value::Number(_) | Value::Set(_) | Value::Update(_) => 0,
+        };
         let add = |hash, byte| mix(hash ^ u64::from(byte));
         let revision = value
             .to_string()
@@ -43,7 +50,8 @@ impl RevisionPath {
         )))
     }
 
-    /// The number of edits from the revision of `other` to this one; `None` if `other` is not on this path.
+    /// Returns the number of edits from the revision of `other` to this one, or `None` if `other`
+    /// is not on this path.
     #[inline]
     pub(super) fn distance_from(&self, other: &Self) -> Option<usize> {
         let wanted = other.revisions().first()?;

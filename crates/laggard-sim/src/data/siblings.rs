@@ -1,13 +1,12 @@
-//! Concurrent versions of one key. Blind writes make thousands, and the ledger asks about each of them at each change. So
-//! no question about one write may go through all versions.
+//! The concurrent versions of one key. Blind writes can make thousands of them, and the checkers
+//! ask about each one after each change. So a question about one write must not scan all versions.
 
 use std::sync::Arc;
 
+use super::{revision::RevisionPath, vector::VersionVector, version::Version};
 use crate::base::{WriteId, mix};
 
-use super::{revision::RevisionPath, vector::VersionVector, version::Version};
-
-/// Versions with a summary of them. They never change, so the summary stays true.
+/// An immutable list of versions, with a summary that answers questions quickly.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SiblingSet {
     versions: Vec<Arc<Version>>,
@@ -49,7 +48,7 @@ impl SiblingSet {
         }
     }
 
-    /// True if [`Version::covers`] is true for any of the versions.
+    /// Returns true if [`Version::covers`] is true for any of the versions.
     pub(super) fn covers(&self, write: &Version) -> bool {
         if write.revisions == RevisionPath::NONE {
             !self.versions.is_empty() && self.ancestors.covers(write.dot)

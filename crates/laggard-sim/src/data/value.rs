@@ -7,30 +7,38 @@ use serde::{Deserialize, Serialize};
 /// A value as a client wrote or reads it. A delete writes a tombstone.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Value {
+    /// A whole number.
     Number(i64),
+    /// A text.
     Text(Arc<str>),
     /// A set: its elements, sorted, each once.
     Set(Arc<[Self]>),
     /// A client's update of a counter or a set. It only names the update: no read returns it.
     Update(Arc<CrdtUpdate>),
+    /// The mark that a delete leaves.
     Tombstone,
 }
 
 /// An update of a counter (increment, decrement) or a set (add, remove).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum CrdtUpdate {
+    /// Adds an amount to a counter.
     Increment(u32),
+    /// Subtracts an amount from a counter.
     Decrement(u32),
+    /// Adds an element to a set.
     Add(Value),
+    /// Removes an element from a set.
     Remove(Value),
 }
 
 impl Value {
+    /// Returns a text value.
     pub fn text(text: &str) -> Self {
         Self::Text(text.into())
     }
 
-    /// A set of elements that come in any order.
+    /// Returns the set of `elements`, which may come in any order.
     pub fn set(elements: impl IntoIterator<Item = Self>) -> Self {
         let mut elements: Vec<Self> = elements.into_iter().collect();
         elements.sort();
@@ -43,11 +51,12 @@ impl Value {
         text.parse().map_or_else(|_| Self::text(text), Self::Number)
     }
 
+    /// Returns true for the mark of a delete.
     pub fn is_tombstone(&self) -> bool {
         matches!(self, Self::Tombstone)
     }
 
-    /// The elements of a set, nothing for a tombstone, else the value itself.
+    /// Returns the elements of a set, nothing for a tombstone, else the value itself.
     pub fn elements(&self) -> &[Self] {
         match self {
             Self::Set(elements) => elements,
@@ -56,10 +65,10 @@ impl Value {
         }
     }
 
-    /// The order of values with equal stamps: a tombstone beats every live value, then the larger value wins
-    /// by its unsigned bytes (`docs/rules.md#equal-timestamps`), so -1 beats 1. Any text beats any number: if texts
-    /// and numbers were compared as text, 9 < 10 < "1a" < 9 would be a cycle. Counters and sets merge
-    /// instead.
+    /// Returns the order of values with equal stamps: a tombstone beats every live value, then the
+    /// larger value wins by its unsigned bytes (`docs/rules.md#equal-timestamps`), so -1 beats 1.
+    /// Any text beats any number: if texts and numbers were compared as text, 9 < 10 < "1a" < 9
+    /// would be a cycle. Counters and sets merge instead.
     pub(crate) fn tie_break(&self, other: &Self) -> Ordering {
         match (self, other) {
             (Self::Number(a), Self::Number(b)) => a.cast_unsigned().cmp(&b.cast_unsigned()),
@@ -69,7 +78,7 @@ impl Value {
 }
 
 impl CrdtUpdate {
-    /// The verb that presets and events use.
+    /// Returns the verb that presets and events use.
     pub fn verb(&self) -> &'static str {
         match self {
             Self::Increment(_) => "increment",

@@ -1,5 +1,5 @@
-//! Names (dots) and timestamps of writes, and version vectors: for each coordinator, how many of its writes a
-//! version descends from.
+//! Names (dots) and timestamps of writes, and version vectors: for each coordinator, how many of
+//! its writes a version descends from.
 
 use std::fmt;
 
@@ -8,15 +8,18 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::base::NodeId;
 
-/// The name of a write: the `counter`-th write of one key that `node` coordinated. Counter 0 names the key's
-/// initial value, which every vector covers.
+/// The name of a write: the `counter`-th write of one key that `node` coordinated. Counter 0 names
+/// the key's initial value, which every vector covers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Dot {
+    /// The replica that coordinated the write.
     pub node: NodeId,
+    /// The number of the write among that replica's writes of the key, from 1.
     pub counter: u32,
 }
 
-/// The timestamp of a write, from its coordinator's clock or from its client. Ordered by time, then by count.
+/// The timestamp of a write, from its coordinator's clock or from its client. Ordered by time, then
+/// by count.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -28,24 +31,26 @@ pub struct Timestamp {
 }
 
 impl Timestamp {
+    /// Returns the timestamp at `time` with a count of 0.
     pub const fn at(time: i64) -> Self {
         Self { time, count: 0 }
     }
 
-    /// The next stamp of a physical clock, or of Lamport's.
+    /// Returns the next stamp of a physical clock, or of Lamport's.
     #[must_use]
     pub fn next(self) -> Self {
         Self::at(self.time.saturating_add(1))
     }
 }
 
-/// A counter for each node, dense by node index; a missing entry is 0. Trailing zeros are never stored, so
-/// equal vectors have equal counters.
+/// A counter for each node, dense by node index; a missing entry is 0. Trailing zeros are never
+/// stored, so equal vectors have equal counters.
 ///
-/// Every version carries a vector and every merge reads one, so those of small clusters need no allocation.
+/// Every version carries a vector and every merge reads one, so those of small clusters need no
+/// allocation.
 ///
-/// Where vectors are truncated, each entry also has a date, which only decides what truncation drops first:
-/// vectors with the same counters are equal.
+/// Where vectors are truncated, each entry also has a date, which only decides what truncation
+/// drops first: vectors with the same counters are equal.
 #[derive(Clone)]
 pub struct VersionVector(VectorCounters);
 
@@ -72,7 +77,8 @@ const INLINE_COUNTERS: usize = 6;
 
 #[cfg(feature = "testing")]
 thread_local! {
-    /// Calls of [`VersionVector::covers`] on this thread. Each comparison of two versions makes one, and allocates nothing.
+    /// The number of calls of [`VersionVector::covers`] on this thread. Tests use it to count
+    /// comparisons of versions.
     pub static COMPARISONS: std::cell::Cell<u64> = const { std::cell::Cell::new(0) };
 }
 
@@ -93,7 +99,7 @@ impl PartialEq for VersionVector {
 
 impl Eq for VersionVector {}
 
-/// As a list of entries, without their dates.
+/// Serializes a list of entries, without their dates.
 impl Serialize for VersionVector {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.entries())
@@ -115,6 +121,7 @@ impl fmt::Debug for VersionVector {
 }
 
 impl VersionVector {
+    /// The vector that covers no write.
     pub const EMPTY: Self = Self(Inline {
         counters: [0; INLINE_COUNTERS],
         len: 0,
@@ -152,6 +159,7 @@ impl VersionVector {
         large
     }
 
+    /// Returns the vector with these counters. If a node appears twice, its larger counter counts.
     pub fn from_entries(entries: impl IntoIterator<Item = (NodeId, u32)>) -> Self {
         let mut vector = Self::EMPTY;
         for (node, counter) in entries {
@@ -160,6 +168,7 @@ impl VersionVector {
         vector
     }
 
+    /// Returns the counter of `node`.
     #[inline]
     pub fn get(&self, node: NodeId) -> u32 {
         let counter = match &self.0 {
@@ -214,7 +223,8 @@ impl VersionVector {
         }
     }
 
-    /// Equal entries take the later date; else the larger entry keeps its own.
+    /// Takes the date of the larger entry for each node, or the later date if the entries are
+    /// equal.
     fn join_dates(&mut self, other: &Self, dates: &[Timestamp]) {
         for (index, date) in dates.iter().enumerate() {
             let node = NodeId::at(index);
@@ -229,7 +239,8 @@ impl VersionVector {
         }
     }
 
-    /// The last time at which an entry was raised; the earliest of all times if it has no date.
+    /// Returns the last time at which an entry was raised; the earliest of all times if it has no
+    /// date.
     fn date(&self, node: NodeId) -> Timestamp {
         self.dates()
             .and_then(|dates| dates.get(node.index()))
@@ -245,11 +256,12 @@ impl VersionVector {
         dates[node.index()] = date;
     }
 
-    /// Gives entries dates from now on.
+    /// Makes the vector record the dates of its entries from now on.
     pub fn keep_dates(&mut self) {
         self.grow_to(0).dates.get_or_insert_default();
     }
 
+    /// Returns true if the vector records the dates of its entries.
     #[inline]
     pub fn is_dated(&self) -> bool {
         self.dates().is_some()
@@ -269,10 +281,11 @@ impl VersionVector {
         self.raise(dot.node, dot.counter);
     }
 
-    /// Drops the entries that were raised longest ago until `max_entries` are left; that of `own` stays.
-    /// Dynamo keeps the clocks of a much-moved object small in this way (DeCandia et al. 2007, §4.4).
-    /// Descendants of a dropped entry look concurrent with it from then on. Undated entries go first, and of
-    /// equal ones that of the lower node.
+    /// Drops the entries that were raised longest ago, until `max_entries` are left. The entry of
+    /// `own` always stays. Undated entries go first, and the lower node goes first on a tie.
+    ///
+    /// Dynamo bounds its vector clocks in this way (DeCandia et al. 2007, §4.4). The price is that
+    /// a descendant can look concurrent with its ancestor.
     pub fn truncate(&mut self, max_entries: usize, own: NodeId) {
         loop {
             let others = || {
@@ -293,29 +306,27 @@ impl VersionVector {
     fn remove_entry(&mut self, node: NodeId) {
         let counters = &mut self.grow_to(node.index() + 1).counters;
         counters[node.index()] = 0;
-        counters.truncate(
-            counters
-                .iter()
-                .rposition(|counter| *counter > 0)
-                .map_or(0, |last| last + 1),
-        );
+        while counters.last() == Some(&0) {
+            counters.pop();
+        }
         self.set_date(node, UNDATED);
     }
 
+    /// Returns true if the write named `dot` is among those that this vector counts.
     pub fn covers(&self, dot: Dot) -> bool {
         #[cfg(feature = "testing")]
         COMPARISONS.set(COMPARISONS.get() + 1);
         self.get(dot.node) >= dot.counter
     }
 
-    /// True if this vector covers every entry of `other`.
+    /// Returns true if this vector covers every entry of `other`.
     pub fn includes(&self, other: &Self) -> bool {
         let own = self.counters();
         let others = other.counters();
         others.len() <= own.len() && others.iter().zip(own).all(|(other, own)| other <= own)
     }
 
-    /// The non-zero entries, by node.
+    /// Returns the non-zero entries, by node.
     pub fn entries(&self) -> impl Iterator<Item = (NodeId, u32)> + '_ {
         self.counters()
             .iter()
@@ -417,10 +428,10 @@ mod tests {
             }
             vector
         };
-        let check = |entries: &[(u16, u32, i64)], most, expected: &str| {
+        let check = |entries: &[(u16, u32, i64)], max_entries, expected: &str| {
             let mut truncated = dated(entries);
-            truncated.truncate(most, NodeId(0));
-            assert_eq!(truncated, vector(expected), "{entries:?} to {most}");
+            truncated.truncate(max_entries, NodeId(0));
+            assert_eq!(truncated, vector(expected), "{entries:?} to {max_entries}");
         };
         check(&[(0, 1, 0), (1, 1, 9), (2, 1, 5)], 2, "A1,B1");
         check(&[(0, 1, 0), (1, 1, 5), (2, 1, 9)], 2, "A1,C1");

@@ -1,29 +1,34 @@
-//! One written version of a key: its value, timestamp, dot (its name among all writes) and context (the
-//! writes that it was made on top of).
+//! One written version of a key: its value, timestamp, dot (its name among all writes) and context
+//! (the writes that it was made on top of).
 
 use std::{cmp::Ordering, fmt, sync::Arc};
-
-use crate::base::{KeyId, WriteId};
 
 use super::{
     revision::RevisionPath,
     value::Value,
     vector::{Dot, Timestamp, VersionVector},
 };
+use crate::base::{KeyId, WriteId};
 
-/// An immutable written version. `context` holds the dots it descends from, itself excluded: what its
-/// coordinator held, what the coordinator wrote before, and what its client had seen.
+/// One immutable version of a key, made by one write.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Version {
+    /// The id of the write, which is unique in the run.
     pub id: WriteId,
+    /// The key that was written.
     pub key: KeyId,
-    /// Its place among the writes of its key, from 1, in the order in which replicas accepted
-    /// them. The simulation counts this for people; no protocol reads it.
+    /// The number of the version among those of its key, from 1, in the order in which replicas
+    /// accepted them. It is only for display, and no protocol reads it.
     pub number: u32,
+    /// The value that was written.
     pub value: Value,
+    /// The timestamp that last-write-wins compares.
     pub stamp: Timestamp,
+    /// The name of the write in version vectors.
     pub dot: Dot,
+    /// The writes that this one descends from, without itself.
     pub context: VersionVector,
+    /// The path of revisions, if the conflict policy keeps one.
     pub revisions: RevisionPath,
     /// The versions that a replica must reflect before it may show this one.
     pub dependencies: CausalDependencies,
@@ -32,6 +37,7 @@ pub struct Version {
 /// What people call a version: `cart:v2` is the second version of the key `cart`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct VersionName {
+    /// The key.
     pub key: KeyId,
     /// See [`Version::number`].
     pub number: u32,
@@ -59,24 +65,25 @@ impl VersionCounts {
     }
 }
 
-/// Versions of any keys, in the order in which the client's session met them, without dependencies of their
-/// own. `None` if the client asked for no order.
+/// The versions, of any keys, that must be visible before a write. They are sorted by id and have
+/// no dependencies of their own. `None` if the client's guarantees need none.
 pub type CausalDependencies = Option<Arc<Vec<Arc<Version>>>>;
 
 /// The relation of one version to another, by their contexts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CausalOrder {
+    /// Both are the same version.
     Same,
-    /// Descends from the other.
+    /// This version descends from the other.
     After,
-    /// Is an ancestor of the other.
+    /// This version is an ancestor of the other.
     Before,
     /// Neither was written on top of the other.
     Concurrent,
 }
 
 impl CausalOrder {
-    /// The relation of the other version to this one.
+    /// Returns the relation of the other version to this one.
     #[must_use]
     pub fn reversed(self) -> Self {
         match self {
@@ -88,7 +95,7 @@ impl CausalOrder {
 }
 
 impl Version {
-    /// A version that was written on top of nothing.
+    /// Returns a version without ancestors or dependencies.
     #[inline]
     pub fn new(id: WriteId, name: VersionName, value: Value, stamp: Timestamp, dot: Dot) -> Self {
         Self {
@@ -104,6 +111,7 @@ impl Version {
         }
     }
 
+    /// Returns the key and the number of this version.
     #[inline]
     pub fn name(&self) -> VersionName {
         VersionName {
@@ -112,6 +120,7 @@ impl Version {
         }
     }
 
+    /// Returns the causal relation of this version to `other`.
     #[inline]
     pub fn relation(&self, other: &Self) -> CausalOrder {
         if self.id == other.id {
@@ -125,18 +134,20 @@ impl Version {
         }
     }
 
-    /// True if this version was written on top of `other`, as far as the contexts can tell. If they are
-    /// truncated, whole clocks are compared (Dynamo), and a descendant can look concurrent (`docs/rules.md#dynamo`).
-    /// Of two writes that made the same revision, the later one stands for both.
+    /// Returns true if this version was written on top of `other`, as far as the contexts can tell.
+    /// If they are truncated, whole clocks are compared (Dynamo), and a descendant can look
+    /// concurrent (`docs/rules.md#dynamo`). Of two writes that made the same revision, the later
+    /// one stands for both.
     #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {
-        let by_revision = |edits| edits > 0 || self.id > other.id;
-        self.context.covers(other.dot)
+        if self.context.covers(other.dot)
             && (!self.context.is_dated() || self.includes_history_of(other))
-            || self
-                .revisions
-                .distance_from(&other.revisions)
-                .is_some_and(by_revision)
+        {
+            return true;
+        }
+        self.revisions
+            .distance_from(&other.revisions)
+            .is_some_and(|edits| edits > 0 || self.id > other.id)
     }
 
     #[cold]
@@ -144,19 +155,21 @@ impl Version {
         self.history().includes(&other.history())
     }
 
-    /// True if the context has the dot of `other`, or the path of revisions has its revision.
+    /// Returns true if the context has the dot of `other`, or the path of revisions has its
+    /// revision.
     #[inline]
     pub fn covers(&self, other: &Self) -> bool {
         self.context.covers(other.dot) || self.revisions.distance_from(&other.revisions).is_some()
     }
 
-    /// True for the reading of a counter or a set: its context contains its own dot.
+    /// Returns true if this version stands for the state of a counter or a set. Only then does a
+    /// context contain the version's own dot.
     pub fn is_reading(&self) -> bool {
         self.dot.counter > 0 && self.context.covers(self.dot)
     }
 
-    /// True if a replica with this version learns nothing from `other`: they are the same, or this one
-    /// descends from it. If `other` is a reading, everything that it had seen counts.
+    /// Returns true if `other` is this version or one of its ancestors. If `other` is the state of
+    /// a counter or a set, this version must include all of its updates.
     pub fn reflects(&self, other: &Self) -> bool {
         if other.is_reading() {
             return self.context.includes(&other.context);
@@ -164,11 +177,12 @@ impl Version {
         self.id == other.id || self.covers(other)
     }
 
-    /// The order of last-write-wins: stamp, then tombstone, then value bytes (Cassandra's rule). Only between
-    /// indistinguishable cells the dot decides, so that every replica picks the same one. No other system
-    /// modelled here documents an order for equal stamps: Cosmos DB says that "the system determines the
-    /// winner" (and lets a delete win with any stamp, which is not modelled), DynamoDB's global tables say
-    /// nothing.
+    /// Compares two versions for last-write-wins by Cassandra's rule: the timestamp decides, then a
+    /// tombstone wins, then the larger value. If all of these are equal, the dot decides, so that
+    /// every replica picks the same version.
+    ///
+    /// The other modelled systems document no order for equal timestamps. Cosmos DB lets a delete
+    /// win with any timestamp, which is not modelled.
     #[inline]
     pub fn last_write_order(&self, other: &Self) -> Ordering {
         self.stamp
@@ -183,8 +197,8 @@ impl Version {
             .then_with(|| self.dot.cmp(&other.dot))
     }
 
-    /// The version as others depend on it: without its own dependencies, so that no chain of versions stays
-    /// in memory.
+    /// Returns this version without its dependencies. Other writes depend on that copy, so that no
+    /// long chain of versions stays in memory.
     #[inline]
     pub fn without_dependencies(self: &Arc<Self>) -> Arc<Self> {
         if self.dependencies.is_none() {
@@ -208,7 +222,7 @@ impl Version {
         })
     }
 
-    /// The context with the version's own dot added.
+    /// Returns the context with the version's own dot added.
     pub fn history(&self) -> VersionVector {
         let mut history = self.context.clone();
         history.add(self.dot, self.stamp);

@@ -6,34 +6,55 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::{Probability, RandomStream, SimDuration};
 
-/// A distribution of delays. Logarithms, powers and cosines come from `libm`, so that every platform
-/// draws the same bits.
+/// A distribution of delays. Logarithms, powers and cosines come from `libm`, so that every
+/// platform draws the same bits.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum LatencyDistribution {
-    /// Always the same.
+    /// Always the same delay.
     Fixed(SimDuration),
-    /// Any between the two, each as likely as the next.
-    Uniform { min: SimDuration, max: SimDuration },
-    /// Mostly short, now and then several times the mean.
-    Exponential { mean: SimDuration },
-    /// Truncated at zero: a negative draw counts as zero.
-    Normal {
+    /// Every delay in a range is equally likely.
+    Uniform {
+        /// The shortest delay.
+        min: SimDuration,
+        /// The longest delay.
+        max: SimDuration,
+    },
+    /// Mostly short delays, and now and then several times the mean.
+    Exponential {
+        /// The mean delay.
         mean: SimDuration,
+    },
+    /// A normal distribution in which a negative draw counts as zero.
+    Normal {
+        /// The mean delay.
+        mean: SimDuration,
+        /// The standard deviation.
         deviation: SimDuration,
     },
-    /// `sigma` is the standard deviation of the logarithm.
-    Lognormal { median: SimDuration, sigma: f64 },
-    /// At least `scale`; the smaller `shape`, the heavier the tail.
-    Pareto { scale: SimDuration, shape: f64 },
-    /// One of several, by weight; the weights add up to 100 %.
+    /// Delays whose logarithms have a normal distribution.
+    Lognormal {
+        /// The median delay.
+        median: SimDuration,
+        /// The standard deviation of the logarithm.
+        sigma: f64,
+    },
+    /// Delays with a heavy tail.
+    Pareto {
+        /// The shortest delay.
+        scale: SimDuration,
+        /// The exponent. A smaller one makes the tail heavier.
+        shape: f64,
+    },
+    /// A weighted choice among distributions. The weights add up to 100%.
     Mixture(Arc<[(Probability, Self)]>),
-    /// One of the samples, each as likely as the next.
+    /// A uniform choice among measured delays.
     Empirical(Arc<[SimDuration]>),
     /// Quantiles in rising order, linear in between.
     Quantiles(Arc<[(Probability, SimDuration)]>),
 }
 
 impl LatencyDistribution {
+    /// Draws one delay from `stream`.
     #[inline]
     pub fn sample(&self, stream: &mut RandomStream) -> SimDuration {
         match self {
@@ -77,7 +98,7 @@ impl LatencyDistribution {
         &parts[parts.len() - 1].1
     }
 
-    /// The delay that one message in a million exceeds.
+    /// Returns the delay that one message in a million exceeds.
     pub fn tail_latency(&self) -> SimDuration {
         const ONE_IN: f64 = 1e6;
         // The same quantile of a normal distribution, in standard deviations above its mean.
@@ -105,7 +126,8 @@ impl LatencyDistribution {
         }
     }
 
-    /// A typical value for people to read: the median if it is simple to compute, else the mean.
+    /// Returns a typical delay for display: the median if it is simple to compute, or else the
+    /// mean.
     pub fn typical(&self) -> SimDuration {
         let duration = SimDuration::from_nanos_f64;
         match self {
@@ -151,12 +173,14 @@ impl fmt::Display for LatencyDistribution {
     }
 }
 
-/// One draw by Box and Muller's method. Always takes two uniform draws.
+/// Draws from the standard normal distribution by the Box–Muller method, which takes two uniform
+/// draws.
 fn standard_normal(stream: &mut RandomStream) -> f64 {
     let radius = (-2.0 * libm::log(stream.unit())).sqrt();
     radius * libm::cos(std::f64::consts::TAU * stream.unit())
 }
 
+/// Draws a delay by linear interpolation between the quantiles `points`.
 fn interpolate(points: &[(Probability, SimDuration)], stream: &mut RandomStream) -> SimDuration {
     let draw = stream.below(1_000_000);
     let above = points
@@ -167,7 +191,8 @@ fn interpolate(points: &[(Probability, SimDuration)], stream: &mut RandomStream)
         Some(0) => return points[0].1,
         Some(above) => above,
     };
-    let ((low_at, low), (high_at, high)) = (points[above - 1], points[above]);
+    let (low_at, low) = points[above - 1];
+    let (high_at, high) = points[above];
     let width = u64::from(high_at.per_million() - low_at.per_million()).max(1);
     let along = draw - u64::from(low_at.per_million());
     let rise = u128::from(high.0.saturating_sub(low.0)) * u128::from(along) / u128::from(width);

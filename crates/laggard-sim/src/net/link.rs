@@ -10,25 +10,35 @@ use crate::base::{NodeId, Probability, RandomPurpose, Seed, SimDuration, SimTime
 /// Whether a message may overtake earlier ones on the same link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeliveryOrder {
+    /// Messages arrive in the order in which they were sent.
     Fifo,
+    /// Each message has its own delay, so it may overtake others.
     Unordered,
 }
 
 /// The behaviour of one directed link.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LinkProfile {
+    /// The distribution of the one-way delay.
     pub delay: LatencyDistribution,
+    /// The probability that a message is lost.
     pub loss: Probability,
+    /// The probability that a message arrives twice.
     pub duplicate: Probability,
+    /// Whether messages may overtake each other.
     pub order: DeliveryOrder,
 }
 
 /// A change of one link property during a run. Affects messages that are sent afterwards.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum LinkChange {
+    /// Sets [`LinkProfile::delay`].
     Delay(LatencyDistribution),
+    /// Sets [`LinkProfile::loss`].
     Loss(Probability),
+    /// Sets [`LinkProfile::duplicate`].
     Duplicate(Probability),
+    /// Sets [`LinkProfile::order`].
     Order(DeliveryOrder),
 }
 
@@ -40,54 +50,72 @@ pub enum LinkSelector {
     /// Both directions between two nodes.
     Between(NodeId, NodeId),
     /// One direction only.
-    OneWay { from: NodeId, to: NodeId },
+    OneWay {
+        /// The sender.
+        from: NodeId,
+        /// The receiver.
+        to: NodeId,
+    },
 }
 
-/// The fate of a message, decided when it is sent. Partitions and crashes are checked when it arrives.
+/// One direction of a TCP connection between two replicas.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Connection {
+    /// The sender.
+    pub from: NodeId,
+    /// The receiver.
+    pub to: NodeId,
+    /// The number that tells this connection from others between the same replicas.
+    pub channel: u8,
+}
+
+/// The fate of a message, decided when it is sent. Partitions and crashes are checked when it
+/// arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DeliveryPlan {
+    /// The time at which the message arrives.
     pub arrives: SimTime,
-    /// The link loses the message, at `arrives`.
+    /// True if the link loses the message. The loss is recorded at `arrives`.
     pub lost: bool,
     /// The arrival of a second copy.
     pub duplicate: Option<SimTime>,
 }
 
-/// Linux: `TCP_RTO_MIN`.
+/// The shortest retransmission timeout (Linux: `TCP_RTO_MIN`).
 const MIN_RTO: SimDuration = SimDuration::millis(200);
-/// Linux: `TCP_RTO_MAX`.
+/// The longest retransmission timeout (Linux: `TCP_RTO_MAX`).
 const MAX_RTO: SimDuration = SimDuration::secs(120);
-/// Linux: `tcp_retries2`.
+/// The number of retransmissions before TCP gives up (Linux: `tcp_retries2`).
 const MAX_RETRANSMISSIONS: u32 = 15;
 
-/// All links between `nodes` nodes.
+/// The directed links between all replicas of a cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Network {
     nodes: usize,
     profiles: Vec<LinkProfile>,
     /// Row-major by (from, to): an index into `profiles`; empty while all links are alike.
     table: Vec<u16>,
-    /// Multiplies every drawn delay. The `-` and `=` keys change it.
+    /// The percentage by which every drawn delay is multiplied.
     pub latency_percent: u32,
     /// The last arrival on each link that keeps messages in order.
     last_arrival: BTreeMap<(NodeId, NodeId), SimTime>,
     /// The last arrival on each connection of a stream.
-    last_stream_arrival: BTreeMap<(NodeId, NodeId, u8), SimTime>,
+    last_stream_arrival: BTreeMap<Connection, SimTime>,
 }
 
 impl LinkProfile {
+    /// Returns a link that only delays messages. It neither loses nor duplicates them, and they
+    /// may overtake each other.
     pub fn plain(delay: LatencyDistribution) -> Self {
-        let loss = Probability::NEVER;
-        let duplicate = Probability::NEVER;
         Self {
             delay,
-            loss,
-            duplicate,
+            loss: Probability::NEVER,
+            duplicate: Probability::NEVER,
             order: DeliveryOrder::Unordered,
         }
     }
 
-    /// True if the link neither loses, duplicates nor orders messages.
+    /// Returns true if the link neither loses, duplicates nor orders messages.
     fn only_delays(&self) -> bool {
         self.loss.is_never() && self.duplicate.is_never() && self.order == DeliveryOrder::Unordered
     }
@@ -103,6 +131,7 @@ impl LinkProfile {
 }
 
 impl Network {
+    /// Returns a network of `nodes` replicas in which every link has `profile`.
     pub fn new(nodes: usize, profile: LinkProfile) -> Self {
         Self {
             nodes,
@@ -114,6 +143,7 @@ impl Network {
         }
     }
 
+    /// Returns the profile of the link from `from` to `to`.
     pub fn profile(&self, from: NodeId, to: NodeId) -> &LinkProfile {
         &self.profiles[self.profile_index(self.cell(from, to))]
     }
@@ -126,7 +156,7 @@ impl Network {
         self.table.get(cell).copied().map_or(0, usize::from)
     }
 
-    /// The distinct profiles of all links.
+    /// Returns the distinct profiles of all links.
     pub fn profiles(&self) -> Vec<&LinkProfile> {
         if self.table.is_empty() {
             return self.profiles.iter().take(1).collect();
@@ -134,7 +164,9 @@ impl Network {
         let mut used = vec![false; self.profiles.len()];
         for (cell, index) in self.table.iter().enumerate() {
             // A node has no link to itself.
-            used[usize::from(*index)] |= cell / self.nodes != cell % self.nodes;
+            if cell / self.nodes != cell % self.nodes {
+                used[usize::from(*index)] = true;
+            }
         }
         self.profiles
             .iter()
@@ -144,7 +176,7 @@ impl Network {
             .collect()
     }
 
-    /// True if every link delays messages as in `other`. Messages on their way do not matter.
+    /// Returns true if every link delays messages as in `other`. Messages in flight do not matter.
     pub fn has_same_delays(&self, other: &Self) -> bool {
         self.nodes == other.nodes
             && self.latency_percent == other.latency_percent
@@ -152,12 +184,14 @@ impl Network {
             && self.profiles == other.profiles
     }
 
+    /// Changes one property of the links in `scope`.
     pub fn change(&mut self, scope: LinkSelector, change: &LinkChange) {
         match scope {
-            LinkSelector::All => self
-                .profiles
-                .iter_mut()
-                .for_each(|profile| profile.change(change)),
+            LinkSelector::All => {
+                for profile in &mut self.profiles {
+                    profile.change(change);
+                }
+            }
             LinkSelector::Between(a, b) => {
                 self.change_one(a, b, change);
                 self.change_one(b, a, change);
@@ -166,7 +200,7 @@ impl Network {
         }
     }
 
-    /// Every link that can deliver a message now delivers all of them, at once.
+    /// Makes every link that can deliver any message deliver all messages without delay.
     pub(crate) fn remove_chance(&mut self) {
         self.latency_percent = 0;
         for profile in &mut self.profiles {
@@ -214,8 +248,8 @@ impl Network {
         self.table[cell] = u16::try_from(index).unwrap_or(0);
     }
 
-    /// Stores `profile` in a slot that no link uses, else at the end. So there are never many more profiles
-    /// than links, however long a run lasts.
+    /// Stores `profile` in a slot that no link uses, else at the end. So there are never many more
+    /// profiles than links, however long a run lasts.
     fn store_profile(&mut self, profile: LinkProfile) -> usize {
         let mut used = vec![false; self.profiles.len()];
         used[0] = true;
@@ -235,11 +269,11 @@ impl Network {
         }
     }
 
-    /// The fate of a message that is sent at `now`: a pure function of the seed, its link and its name. So a
-    /// change of one property changes no other draw.
+    /// Decides the fate of a message that is sent at `now`. The draws depend only on the seed, the
+    /// link and `name`, so changing one property of a link changes no other draw.
     #[expect(
         clippy::inline_always,
-        reason = "the draws of several messages then overlap"
+        reason = "inlining lets the processor compute the draws of several messages in parallel"
     )]
     #[inline(always)]
     pub fn plan_delivery(
@@ -253,17 +287,13 @@ impl Network {
         let identity = name.identity(from, to);
         let profile = self.profile(from, to);
         if !profile.only_delays() {
-            return self.plan_with_faults(seed, (from, to), identity, now);
+            return self.plan_with_faults(seed, from, to, identity, now);
         }
         let mut stream = seed.stream(RandomPurpose::MessageFate, identity);
         stream.skip(2); // The draws for a loss and for a duplicate.
-        let arrives = now
-            + profile
-                .delay
-                .sample(&mut stream)
-                .scaled(self.latency_percent);
+        let delay = profile.delay.sample(&mut stream);
         DeliveryPlan {
-            arrives,
+            arrives: now + delay.scaled(self.latency_percent),
             lost: false,
             duplicate: None,
         }
@@ -273,7 +303,8 @@ impl Network {
     fn plan_with_faults(
         &mut self,
         seed: Seed,
-        (from, to): (NodeId, NodeId),
+        from: NodeId,
+        to: NodeId,
         identity: [u64; 2],
         now: SimTime,
     ) -> DeliveryPlan {
@@ -294,6 +325,7 @@ impl Network {
                 duplicate,
             };
         }
+
         let previous = self.last_arrival.entry((from, to)).or_default();
         let arrives = arrives.max(*previous);
         let duplicate = duplicate.map(|copy| copy.max(arrives));
@@ -305,20 +337,21 @@ impl Network {
         }
     }
 
-    /// As [`Self::plan_delivery`], for the `connection`-th TCP connection from `from` to `to` (`docs/rules.md#tcp`).
-    /// TCP sends lost messages again, so they are late; none arrives twice, and none overtakes an earlier one
-    /// on the same connection, even if the link would let it.
+    /// As [`Self::plan_delivery`], but for a message on a TCP connection (`docs/rules.md#tcp`). TCP
+    /// retransmits a lost message, so it arrives late. No message arrives twice or overtakes an
+    /// earlier one on the same connection.
     ///
-    /// The retransmission timeout is that of RFC 6298 and Linux: a round trip and 200 ms, doubled after every
-    /// loss, at most 120 s. After 15 retransmissions in vain (`tcp_retries2`) TCP gives the connection up;
-    /// only then is the message lost.
+    /// The retransmission timeout follows RFC 6298 and Linux. It starts at a round trip plus 200 ms
+    /// and doubles after every loss, up to 120 s. The message is lost only if 15 retransmissions
+    /// fail.
     pub fn plan_stream_delivery(
         &mut self,
         seed: Seed,
-        (from, to, connection): (NodeId, NodeId, u8),
+        connection: Connection,
         name: MessageSeedKey,
         now: SimTime,
     ) -> DeliveryPlan {
+        let Connection { from, to, .. } = connection;
         let identity = name.identity(from, to);
         let mut stream = seed.stream(RandomPurpose::MessageFate, identity);
         let percent = self.latency_percent;
@@ -326,6 +359,7 @@ impl Network {
         let mut lost = stream.hits(profile.loss);
         stream.skip(1); // The draw for a duplicate: a TCP receiver discards it.
         let delay = profile.delay.sample(&mut stream).scaled(percent);
+
         let mut retransmissions = seed.stream(RandomPurpose::Retransmission, identity);
         let mut timeout = SimDuration(delay.0.saturating_mul(2).saturating_add(MIN_RTO.0));
         let mut waited = SimDuration::ZERO;
@@ -337,12 +371,12 @@ impl Network {
             lost = retransmissions.hits(profile.loss);
         }
         let waited = if lost { SimDuration::ZERO } else { waited };
-        let previous = self
-            .last_stream_arrival
-            .entry((from, to, connection))
-            .or_default();
+
+        let previous = self.last_stream_arrival.entry(connection).or_default();
         let arrives = (now + waited + delay).max(*previous);
-        *previous = if lost { *previous } else { arrives };
+        if !lost {
+            *previous = arrives;
+        }
         DeliveryPlan {
             arrives,
             lost,
@@ -350,7 +384,7 @@ impl Network {
         }
     }
 
-    /// The typical one-way latency between two nodes, with the current settings.
+    /// Returns the typical one-way latency between two nodes, with the current settings.
     pub fn typical(&self, from: NodeId, to: NodeId) -> SimDuration {
         self.profile(from, to)
             .delay
@@ -358,7 +392,8 @@ impl Network {
             .scaled(self.latency_percent)
     }
 
-    /// The one-way latency that one message in a million exceeds, with the current settings.
+    /// Returns the one-way latency that one message in a million exceeds, with the current
+    /// settings.
     pub fn tail_latency(&self, from: NodeId, to: NodeId) -> SimDuration {
         self.profile(from, to)
             .delay
@@ -379,7 +414,7 @@ pub struct MessageSeedKey {
 }
 
 impl MessageSeedKey {
-    /// The identity of a message for [`Seed::stream`].
+    /// Returns the identity of a message for [`Seed::stream`].
     fn identity(self, from: NodeId, to: NodeId) -> [u64; 2] {
         [
             u64::from(from.0) << 48 | u64::from(to.0) << 32 | self.kind << 24 | self.attempt,

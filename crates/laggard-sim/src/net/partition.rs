@@ -1,5 +1,6 @@
-//! Partitions: directed links that carry nothing. Several can exist at once and heal separately. A partition
-//! is checked when a message arrives (`docs/rules.md#network`), so it also drops messages that were in flight.
+//! Partitions: directed links that carry nothing. Several can exist at once and heal separately. A
+//! partition is checked when a message arrives (`docs/rules.md#network`), so it also drops messages
+//! that were in flight.
 
 use std::sync::Arc;
 
@@ -17,22 +18,31 @@ pub enum PartitionShape {
     /// One link, in both directions.
     Link(NodeId, NodeId),
     /// One link, in one direction.
-    OneWay { from: NodeId, to: NodeId },
+    OneWay {
+        /// The sender.
+        from: NodeId,
+        /// The receiver.
+        to: NodeId,
+    },
 }
 
 /// A partition and its effect so far.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Partition {
+    /// The id, which is unique in the run.
     pub id: PartitionId,
+    /// The name that the command gave it, if any.
     pub name: Option<Arc<str>>,
+    /// The links that it cuts.
     pub shape: PartitionShape,
+    /// The time at which it began.
     pub since: SimTime,
-    /// Messages that this partition has dropped.
+    /// The number of messages that it has dropped.
     pub dropped: u64,
 }
 
 impl PartitionShape {
-    /// True if this partition drops messages from `from` to `to`.
+    /// Returns true if this partition drops messages from `from` to `to`.
     pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         match self {
             Self::Groups(groups) => {
@@ -48,7 +58,7 @@ impl PartitionShape {
         }
     }
 
-    /// The group of each node; 0 for nodes in none.
+    /// Returns the group of each node; 0 for nodes in none.
     fn groups(&self, nodes: usize) -> Vec<usize> {
         let mut group = vec![0; nodes];
         match self {
@@ -71,16 +81,18 @@ impl PartitionShape {
 #[derive(Debug, Clone, Default)]
 pub struct ActivePartitions {
     active: Vec<Partition>,
-    /// Row-major by (from, to): 1 + the index of the first partition that blocks; empty without partitions.
+    /// Row-major by (from, to): 1 + the index of the first partition that blocks; empty without
+    /// partitions.
     blocked: Vec<u8>,
     nodes: usize,
     next: u32,
 }
 
-/// More partitions than this at once are a user's mistake.
+/// The largest number of partitions at one time. Their indices must fit into a byte.
 pub(crate) const MAX_PARTITIONS: usize = 200;
 
 impl ActivePartitions {
+    /// Returns a network of `nodes` replicas without partitions.
     pub fn new(nodes: usize) -> Self {
         Self {
             nodes,
@@ -88,21 +100,22 @@ impl ActivePartitions {
         }
     }
 
+    /// Returns the partitions that exist now, oldest first.
     pub fn active(&self) -> &[Partition] {
         &self.active
     }
 
-    /// All partitions so far, healed ones included.
+    /// Returns the number of partitions so far, including those that have healed.
     pub fn created_count(&self) -> u32 {
         self.next
     }
 
-    /// True if a partition drops messages from `from` to `to`.
+    /// Returns true if a partition drops messages from `from` to `to`.
     pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         !self.blocked.is_empty() && self.blocked[from.index() * self.nodes + to.index()] > 0
     }
 
-    /// The partition that drops messages from `from` to `to`.
+    /// Returns the partition that drops messages from `from` to `to`.
     pub fn first_partition(&self, from: NodeId, to: NodeId) -> Option<PartitionId> {
         let partition = usize::from(*self.blocked.get(from.index() * self.nodes + to.index())?);
         Some(self.active.get(partition.checked_sub(1)?)?.id)
@@ -110,7 +123,7 @@ impl ActivePartitions {
 
     /// As [`Self::first_partition`], and counts a dropped message there.
     #[inline]
-    pub fn drop_message(&mut self, from: NodeId, to: NodeId) -> Option<PartitionId> {
+    pub(crate) fn drop_message(&mut self, from: NodeId, to: NodeId) -> Option<PartitionId> {
         if self.active.is_empty() {
             return None;
         }
@@ -122,7 +135,7 @@ impl ActivePartitions {
         Some(id)
     }
 
-    /// Starts a partition; `None` if there are too many.
+    /// Starts a partition, or `None` if there are too many.
     pub fn start(
         &mut self,
         name: Option<Arc<str>>,
@@ -145,7 +158,7 @@ impl ActivePartitions {
         Some(id)
     }
 
-    /// Ends a partition, and returns it with its count.
+    /// Ends a partition and returns it, or returns `None` if it does not exist.
     pub fn heal(&mut self, id: PartitionId) -> Option<Partition> {
         let index = self
             .active
@@ -165,7 +178,9 @@ impl ActivePartitions {
         for (number, partition) in (1_u8..).zip(&self.active) {
             let mut block = |from: usize, to: usize| {
                 let entry = &mut self.blocked[from * self.nodes + to];
-                *entry = if *entry == 0 { number } else { *entry };
+                if *entry == 0 {
+                    *entry = number;
+                }
             };
             match &partition.shape {
                 PartitionShape::Link(a, b) => {
@@ -176,16 +191,19 @@ impl ActivePartitions {
                 PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
                     let group = partition.shape.groups(self.nodes);
                     for from in 0..self.nodes {
-                        (0..self.nodes)
-                            .filter(|to| group[from] != group[*to])
-                            .for_each(|to| block(from, to));
+                        for to in 0..self.nodes {
+                            if group[from] != group[to] {
+                                block(from, to);
+                            }
+                        }
                     }
                 }
             }
         }
     }
 
-    /// Groups of nodes that still reach each other in both directions, in the order of their first nodes.
+    /// Returns the groups of replicas that are still connected in both directions, in the order of
+    /// their first replicas.
     pub fn sides(&self) -> Vec<Vec<NodeId>> {
         let mut unseen: Vec<NodeId> = (0..self.nodes).map(NodeId::at).collect();
         if self.active.is_empty() {
@@ -198,10 +216,12 @@ impl ActivePartitions {
         sides
     }
 
-    /// The one of [`Self::sides`] with this node; `None` if it has all nodes.
+    /// Returns the one of [`Self::sides`] that contains `node`, or `None` if there is only one
+    /// side.
     pub fn side_of(&self, node: NodeId) -> Option<Vec<NodeId>> {
         let mut unseen: Vec<NodeId> = (0..self.nodes).map(NodeId::at).collect();
-        Some(self.take_side(node.index(), &mut unseen)).filter(|_| !unseen.is_empty())
+        let side = self.take_side(node.index(), &mut unseen);
+        if unseen.is_empty() { None } else { Some(side) }
     }
 
     /// Removes the side of the node at `index` from `unseen`.
@@ -228,7 +248,7 @@ mod tests {
     const C: NodeId = NodeId(2);
 
     #[test]
-    fn each_partition_kills_and_is_healed_on_its_own() {
+    fn each_partition_drops_messages_and_heals_on_its_own() {
         let mut partitions = ActivePartitions::new(3);
         let split = partitions
             .start(

@@ -9,37 +9,48 @@ use crate::{
     base::{NodeId, SimDuration},
 };
 
-/// The rules of a level of `laggard play`. Its story is the script of the preset.
+/// The rules of a level of `laggard play`. The player interferes with the script of the preset.
 #[derive(Debug, Clone)]
 pub struct GameLevel {
+    /// The player's goal in words.
     pub goal: Arc<str>,
-    /// Judged when the script has ended.
+    /// The condition that must hold at the end of the script for the player to win.
     pub reached: Condition,
+    /// The number of moves that the player may make.
     pub max_moves: usize,
-    /// As the preset claims it; `None`: the level cannot be won.
+    /// The fewest moves that win, according to the preset, or `None` if the level cannot be won.
     pub least_moves: Option<usize>,
+    /// The moves that are allowed.
     pub rules: Vec<MoveRule>,
+    /// The kinds of moments at which the player may move.
     pub turns: Vec<TurnKind>,
+    /// Hints for the player, in the order in which they are shown.
     pub hints: Vec<Arc<str>>,
+    /// The explanation that is shown after the level.
     pub debrief: Arc<str>,
+    /// The guarantee that the system does not give. It completes "This system never promised".
     pub never_promised: Option<Arc<str>>,
+    /// The report of the real outage on which the level is based.
     pub source: Option<Arc<str>>,
+    /// The settings that the player can try against the attack.
     pub cures: Vec<CureConfig>,
     /// Its line in the file, from 1.
     pub line: usize,
 }
 
-/// One entry of `allow`.
+/// A move that a level allows, from one entry of its `allow` list.
 #[derive(Debug, Clone)]
 pub struct MoveRule {
+    /// The kind of move.
     pub kind: MoveKind,
-    /// The replicas that it may hit, each once.
+    /// The replicas that the move may affect, without duplicates.
     pub replicas: Vec<NodeId>,
     /// After this time the move ends by itself.
     pub duration: Option<SimDuration>,
-    /// In nanoseconds. Only that of a clock can be negative.
+    /// The delay, latency or clock offset of the move, in nanoseconds. Only a clock offset can be
+    /// negative.
     pub amount: i64,
-    /// The author's words; `{}` stands for the replica.
+    /// The author's description of the move. `{}` stands for the replica.
     pub text: Option<Arc<str>>,
 }
 
@@ -81,7 +92,7 @@ pub enum MoveKind {
 }
 
 impl MoveKind {
-    /// False if it concerns a message, or the whole cluster.
+    /// Returns false if the move affects a message or the whole cluster, and not a replica.
     pub fn hits_replicas(self) -> bool {
         !matches!(
             self,
@@ -89,6 +100,7 @@ impl MoveKind {
         )
     }
 
+    /// Returns true if the move can end after a duration.
     pub fn can_end(self) -> bool {
         matches!(
             self,
@@ -96,6 +108,7 @@ impl MoveKind {
         )
     }
 
+    /// Returns true if the move needs a [`MoveRule::amount`].
     pub fn has_amount(self) -> bool {
         matches!(self, Self::Delay | Self::Slow | Self::Clock)
     }

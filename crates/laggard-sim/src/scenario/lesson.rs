@@ -1,4 +1,5 @@
-//! What a scenario says about teaching: its place in the course, and what the phones of a class may do.
+//! What a scenario says about teaching: its place in the course, and what the phones of a class may
+//! do.
 
 use serde::{Deserialize, Serialize};
 

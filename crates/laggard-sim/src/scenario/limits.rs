@@ -1,41 +1,43 @@
-//! The limits of a preset: wide enough for every lesson, and narrow enough that a typing mistake cannot fill the memory. The
-//! documentation is generated from them.
+//! The limits of a preset: wide enough forevery lesson, and narrow enough that a typing mistake
+//! cannot fill the memory. The documentation is generated from them.
 
 use crate::base::SimDuration;
 
-/// Replicas of a cluster.
+/// The most replicas in a cluster.
 pub const MAX_REPLICAS: usize = 1_000;
-/// Clients of a run at one time, those that join later included; each has a session of its own.
+/// The most clients at one time, including those that join later.
 pub const MAX_CLIENTS: usize = 1_000;
-/// Clients of a run, those that have left included: the history has all of them.
+/// The most clients in a whole run. Those that have left count, because the history keeps them.
 pub const MAX_TOTAL_CLIENTS: usize = 10_000;
-/// Keys of a run, those that people add later included.
+/// The most keys in a run, including those that are added later.
 pub const MAX_KEYS: usize = 10_000;
-/// Steps of a script.
+/// The most steps in a script.
 pub const MAX_STEPS: usize = 10_000;
-/// Expectations of a preset.
+/// The most expectations in a preset.
 pub const MAX_EXPECTATIONS: usize = 1_000;
-/// Entries of `network.links`.
+/// The most entries in `network.links`.
 pub const MAX_LINKS: usize = 1_000;
-/// Directed links that all entries of `network.links` together may name, each zone counted as its replicas.
+/// The most directed links that all entries of `network.links` may name together. A zone counts as
+/// its replicas.
 pub const MAX_DIRECTED_LINKS: usize = 4_000_000;
-/// Directed links that one `set` may change.
+/// The most directed links that one `set` may change.
 pub const MAX_SET_LINKS: usize = 1_000;
 /// The largest `latency_percent`.
 pub const MAX_LATENCY_PERCENT: u64 = 10_000;
-/// Samples, quantiles or parts of one distribution.
+/// The most samples, quantiles or parts in one distribution.
 pub const MAX_POINTS: usize = 10_000;
-/// Characters of the name of a replica, zone, client or partition.
+/// The most characters in the name of a replica, zone, client or partition.
 pub const MAX_NAME_LENGTH: usize = 32;
-/// Characters of a key.
+/// The most characters in a key.
 pub const MAX_KEY_LENGTH: usize = 64;
-/// Characters of a value: as much as HTTP takes, so that a saved session can be opened again.
+/// The most characters in a value. HTTP accepts as many, so that a saved session can be opened
+/// again.
 pub const MAX_VALUE_LENGTH: usize = 4_096;
-/// Elements that a set starts with.
+/// The most elements in the initial value of a set.
 pub const MAX_ELEMENTS: usize = 1_000;
 /// The largest step of a counter, and its largest initial value.
 pub const MAX_AMOUNT: u32 = 1_000_000_000;
-/// Any time or span: ten years.
+/// The longest time or duration, which is ten years.
 pub const MAX_SPAN: SimDuration = SimDuration::secs(3_650 * 24 * 60 * 60);
 /// The shortest period of anti-entropy.
 pub const MIN_PERIOD: SimDuration = SimDuration::millis(1);

@@ -1,19 +1,20 @@
-//! One thing of a preset that might have been different, to play a run again with. Each protocol names those of its own
-//! settings that are worth a try, in its section.
+//! Changes to a preset, with which a run can be played again for comparison.
 
 mod changed_commands;
 
 pub use changed_commands::step_key;
 
-/// One thing that might have been different.
+/// A change to a preset, made of one or more assignments.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PresetChange {
-    /// Each as `PATH=VALUE`, for `laggard run PRESET --set`.
+    /// The assignments, each as `PATH=VALUE`, as `laggard run PRESET --set` takes them.
     pub set: Vec<String>,
+    /// The change in words.
     pub description: String,
 }
 
 impl PresetChange {
+    /// Returns a change with one assignment.
     pub fn new(set: impl Into<String>, words: impl Into<String>) -> Self {
         Self {
             set: vec![set.into()],
@@ -21,7 +22,8 @@ impl PresetChange {
         }
     }
 
-    /// Whether `other` asks for more of the same, and need not be tried where this one helps.
+    /// Returns true if `other` is a stronger form of this change, and so need not be tried if this
+    /// one helps.
     pub fn covers(&self, other: &Self) -> bool {
         let (Some(own), Some(other)) = (self.set.first(), other.set.first()) else {
             return false;

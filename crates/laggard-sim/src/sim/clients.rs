@@ -1,27 +1,33 @@
 //! Clients: operations from request to answer.
 //!
-//! A client stands beside its coordinator: its requests and answers take no time and cross no partition.
+//! A client stands beside its coordinator: its requests and answers take no time and cross no
+//! partition.
 //!
 //! ```text
 //! state         a client, and an operation that it waits for
-//! workload      the random operations of a preset
-//! routing       which replica serves an operation, under session guarantees
-//! balancer      the same for SQL servers
-//! health_check  whether the balancer offers a server
+//! workload      the random operations of a scenario
+//! routing       chooses the replica for an operation
+//! guarantees    checks whether that replica can provide the session guarantees
+//! balancer      chooses the server for an operation on a SQL database
+//! health_check  decides whether the balancer offers a server
 //! ```
 
-mod balancer;
+pub(super) mod balancer;
+mod guarantees;
 pub(super) mod health_check;
 mod routing;
 pub(super) mod state;
 pub(super) mod workload;
 
-use self::state::{ClientState, OpenOperation};
+use self::{
+    balancer::Balancer,
+    state::{ClientState, LastCommit, OpenOperation},
+};
 use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{
-        ClientChange, ClientOperation, ConsistencyLevel, KeyOperation, NodeStatus, OperationKind,
-        RequiredResponses, SharedOperation,
+        ClientChange, ClientOperation, ConsistencyLevel, GuaranteeFallback, KeyOperation,
+        NodeStatus, OperationKind, RequiredResponses, SessionGuarantee, SharedOperation,
     },
     base::{ClientId, NodeId, OperationId, SimDuration},
     data::VersionVector,
@@ -30,6 +36,9 @@ use crate::{
         sql::{ServerPool, SqlError},
     },
 };
+
+/// The interval at which a waiting read tries again, if its coordinator has no copy of the key.
+const READ_RETRY_INTERVAL: SimDuration = SimDuration::millis(50);
 
 impl Simulation {
     pub(super) fn active_client_count(&self) -> usize {
@@ -41,7 +50,7 @@ impl Simulation {
 
     pub(super) fn set_client(&mut self, client: ClientId, change: &ClientChange) {
         self.clients[client.index()].apply_change(change);
-        // Operations that waited for a dropped guarantee can go on.
+        // Operations that waited for a guarantee that the client has now given up can continue.
         for node in self.node_ids() {
             if self.waiting_operations > 0 {
                 self.resume_operations(node);
@@ -57,13 +66,9 @@ impl Simulation {
         self.clients[client.index()].leave();
     }
 
-    /// `seed_key` identifies the operation for its random draws.
+    /// Starts an operation. `seed_key` identifies it for its random draws.
     pub(super) fn submit(&mut self, request: &ClientOperation, seed_key: u64) {
-        // A load balancer may offer no server.
-        let server = match self.settings.sql() {
-            Some(_) => self.balance(request),
-            None => request.node.or_else(|| Some(self.route(request.client))),
-        };
+        let server = self.choose_coordinator(request);
         let op = self.next_op;
         self.next_op.0 = op.0.wrapping_add(1);
         let ClientOperation {
@@ -78,7 +83,8 @@ impl Simulation {
             .settings
             .protocol
             .required(block_for.count, request, node);
-        let connect_timeout = self.connect_timeout(request, node);
+        let connect_timeout =
+            Balancer::of(self).and_then(|balancer| balancer.connect_timeout(request, node));
         let action = SharedOperation::from(request.action.clone());
         self.record(EventKind::Asked {
             op,
@@ -95,6 +101,7 @@ impl Simulation {
                 outcome: OperationOutcome::Sql(SqlError::NoServer),
             });
         }
+
         let state = &self.clients[client.index()];
         let open = OpenOperation {
             client,
@@ -116,6 +123,7 @@ impl Simulation {
         let timeout = connect_timeout.map_or(timeout, |limit| limit.min(timeout));
         let deadline = self.now + timeout + wait.map_or(SimDuration::ZERO, |wait| wait.timeout);
         let has_deadline = open.has_deadline();
+
         self.open.insert(op, open);
         if connect_timeout.is_none() {
             self.send_to_coordinator(op);
@@ -125,7 +133,18 @@ impl Simulation {
         }
     }
 
-    /// The responses that `node` needs for an operation at `level`.
+    /// Returns the replica that gets `request`, or `None` if a load balancer offers no server.
+    fn choose_coordinator(&mut self, request: &ClientOperation) -> Option<NodeId> {
+        if self.settings.sql().is_some() {
+            balancer::choose_server(self, request)
+        } else if request.node.is_some() {
+            request.node
+        } else {
+            Some(routing::choose_replica(self, request.client))
+        }
+    }
+
+    /// Returns the responses that `node` needs for an operation at `level`.
     fn block_for(&self, level: ConsistencyLevel, node: NodeId) -> RequiredResponses {
         self.settings.block_for(level, self.topology.zone_of(node))
     }
@@ -140,19 +159,21 @@ impl Simulation {
         let status = self.nodes[node.index()].status;
         if status == NodeStatus::Crashed {
             return self.finish(op, OperationOutcome::CoordinatorDown);
-        } else if status.queues_messages() {
+        }
+        if status.queues_messages() {
             // The request stays in the socket of a frozen process and times out.
             return;
         }
-        if let Some(guarantee) = self.unmet_guarantee(op) {
+        if let Some(guarantee) = guarantees::unmet_by_write(self, op) {
             return self.on_ineligible_replica(op, guarantee);
         }
         let Some(open) = self.open.get_mut(op) else {
             return;
         };
-        // Each attempt has messages of its own.
+        // Each attempt gets its own random draws for its messages.
         let cause = open.seed_key ^ (u64::from(open.attempts) << 56);
         open.attempts = open.attempts.saturating_add(1);
+
         let OpenOperation {
             client,
             key,
@@ -168,6 +189,7 @@ impl Simulation {
         if !self.settings.protocol.has_no_leader() {
             block_for.count = required;
         }
+
         let ClientState {
             timeout, session, ..
         } = &self.clients[client.index()];
@@ -188,11 +210,13 @@ impl Simulation {
             timeout: timeout.unwrap_or(self.settings.timeout),
             client: node,
             freshness,
-            last_read: session.last_version(key).flatten(),
+            last_read: session.last_version(key),
             dependencies,
-            min_position: self.min_position(client, node),
+            min_position: Balancer::of(self)
+                .map_or(0, |balancer| balancer.min_position(client, node)),
         };
         let stamp = session.observed_clock();
+
         self.run_replica(
             node,
             cause,
@@ -203,13 +227,14 @@ impl Simulation {
         );
     }
 
+    /// Passes a coordinator's answer to the client, unless it would break a session guarantee.
     pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome) {
         let Some(open) = self.open.get(op) else {
             return;
         };
         let stamp = self.nodes[open.node.index()].replica.last_timestamp();
         let broken = match &answer {
-            OperationOutcome::Found(held) => self.broken_guarantee(open, held),
+            OperationOutcome::Found(held) => guarantees::broken_by_read(self, open, held),
             _ => None,
         };
         self.clients[open.client.index()]
@@ -221,27 +246,124 @@ impl Simulation {
         }
     }
 
-    /// Ends an operation for its client; does nothing if it has ended already.
+    /// Fails, redirects or defers an operation whose replica cannot provide `guarantee`.
+    fn on_ineligible_replica(&mut self, op: OperationId, guarantee: SessionGuarantee) {
+        let Some(open) = self.open.get(op) else {
+            return;
+        };
+        match self.clients[open.client.index()].policy.when_unable {
+            GuaranteeFallback::Fail => self.finish(op, OperationOutcome::NotFresh(guarantee)),
+            GuaranteeFallback::Redirect => self.redirect(op, guarantee),
+            GuaranteeFallback::Wait => self.defer(op, guarantee),
+        }
+    }
+
+    /// Sends an operation to the nearest replica that it has not tried, or fails it if none is
+    /// left.
+    fn redirect(&mut self, op: OperationId, guarantee: SessionGuarantee) {
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        let from = open.node;
+        open.tried.push(from);
+
+        let home = self.clients[open.client.index()].node;
+        let action = open.action.clone();
+        let mut excluded = open.tried.clone();
+        if let Some(balancer) = Balancer::of(self) {
+            excluded.extend(balancer.withheld_servers(&action));
+        }
+        let Some(to) = routing::nearest_up(self, home, &excluded) else {
+            return self.finish(op, OperationOutcome::NotFresh(guarantee));
+        };
+
+        if let Some(open) = self.open.get_mut(op) {
+            open.node = to;
+        }
+        self.record(EventKind::Redirected {
+            op,
+            from,
+            to,
+            guarantee,
+        });
+        self.send_to_coordinator(op);
+    }
+
+    /// Lets an operation wait until its replica has caught up.
+    fn defer(&mut self, op: OperationId, guarantee: SessionGuarantee) {
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        let OpenOperation { node, key, .. } = *open;
+        let is_read = open.action.is_read();
+        let is_first_wait = open.waits_for.is_none() && open.attempts <= 1;
+        open.waits_for = Some(guarantee);
+
+        self.waiting_operations += 1;
+        if is_first_wait {
+            self.record(EventKind::Deferred {
+                op,
+                node,
+                guarantee,
+            });
+        }
+        // A coordinator without a copy never stores the key, so no write would wake the read.
+        if is_read && !self.placement().is_owner(node, key) {
+            self.queue.push(
+                self.now + READ_RETRY_INTERVAL,
+                ScheduledEvent::ReadRetry(op),
+            );
+        }
+    }
+
+    /// Continues the operations that waited for a change of the data at `node`.
+    pub(super) fn resume_operations(&mut self, node: NodeId) {
+        self.waiting_operations = self
+            .open
+            .iter()
+            .filter(|(_, open)| open.waits_for.is_some())
+            .count();
+        let waits_here = |open: &OpenOperation| open.node == node && open.waits_for.is_some();
+        for op in self.open.ids(waits_here) {
+            // An earlier operation of this loop may have resumed this one already.
+            if self.open.get(op).is_some_and(waits_here) && guarantees::can_be_served(self, op) {
+                self.send_to_coordinator(op);
+            }
+        }
+    }
+
+    /// Repeats a read that waits at a coordinator without a copy of the key.
+    pub(super) fn retry_read(&mut self, op: OperationId) {
+        if self
+            .open
+            .get(op)
+            .is_some_and(|open| open.waits_for.is_some())
+        {
+            self.send_to_coordinator(op);
+        }
+    }
+
+    /// Ends an operation for its client, unless it has ended already.
     pub(super) fn finish(&mut self, op: OperationId, outcome: OperationOutcome) {
         let Some(open) = self.open.remove(op) else {
             return;
         };
         let conflicts = self.settings.conflict_resolution(open.key);
-        let ClientState {
-            session,
-            last_commit,
-            ..
-        } = &mut self.clients[open.client.index()];
+        let client = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
-            (OperationOutcome::Found(held), _) => session.record_read(open.key, held, || conflicts),
+            (OperationOutcome::Found(held), _) => {
+                client.session.record_read(open.key, held, conflicts)
+            }
             (OperationOutcome::Written(_) | OperationOutcome::Waited { .. }, Some(version)) => {
-                session.record_write(version, conflicts);
-                let server = self.nodes[open.node.index()]
-                    .replica
-                    .sql()
-                    .zip(self.settings.sql());
-                *last_commit =
-                    server.map(|(it, policy)| (self.now, it.awaited_position(policy, self.seed)));
+                client.session.record_write(version, conflicts);
+                if let Some(policy) = self.settings.sql()
+                    && let Some(server) = self.nodes[open.node.index()].replica.sql()
+                {
+                    client.last_commit = Some(LastCommit {
+                        at: self.now,
+                        position: server.awaited_position(policy, self.seed),
+                    });
+                }
             }
             _ => {}
         }
@@ -253,7 +375,8 @@ impl Simulation {
             return;
         };
         if let Some(guarantee) = open.waits_for {
-            // Its replica never took it up.
+            // The operation is still waiting for its replica to catch up, so it certainly had no
+            // effect.
             return self.finish(op, OperationOutcome::NotFresh(guarantee));
         }
         self.give_up(op, |received, required| OperationOutcome::TimedOut {
@@ -262,7 +385,8 @@ impl Simulation {
         });
     }
 
-    /// Ends an operation without an answer. `outcome` gets the numbers of received and of required responses.
+    /// Ends an operation without an answer. `outcome` gets the numbers of received and of required
+    /// responses.
     fn give_up(&mut self, op: OperationId, outcome: impl Fn(u16, u16) -> OperationOutcome) {
         let Some(open) = self.open.get(op) else {
             return;
@@ -273,27 +397,30 @@ impl Simulation {
         self.finish(op, outcome(received, required));
     }
 
-    /// Hands a replica that thaws the requests that lie in its sockets.
+    /// Hands a thawed replica the requests that waited in its sockets.
     pub(super) fn deliver_queued_requests(&mut self, node: NodeId) {
-        for op in self
-            .open
-            .ids(|open| open.node == node && open.attempts == 0 && open.waits_for.is_none())
-        {
+        let is_queued = |open: &OpenOperation| {
+            open.node == node && open.attempts == 0 && open.waits_for.is_none()
+        };
+        for op in self.open.ids(is_queued) {
             self.send_to_coordinator(op);
         }
     }
 
-    /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but never the
-    /// fate of their writes.
+    /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but
+    /// never the fate of their writes.
     pub(super) fn fail_pending_operations(&mut self, node: NodeId) {
         for op in self.open.ids(|open| open.node == node) {
             let was_waiting = self
                 .open
                 .get(op)
                 .is_none_or(|open| open.waits_for.is_some());
-            let down = OperationOutcome::CoordinatorDown;
-            let crashed = OperationOutcome::CoordinatorCrashed;
-            self.finish(op, if was_waiting { down } else { crashed });
+            let outcome = if was_waiting {
+                OperationOutcome::CoordinatorDown
+            } else {
+                OperationOutcome::CoordinatorCrashed
+            };
+            self.finish(op, outcome);
         }
     }
 
@@ -328,17 +455,16 @@ impl Simulation {
         self.schedule_workload();
     }
 
-    /// No application writes to a standby by lot. Nor does a client of Redis: it asks for the primary first.
+    /// Returns the replica for a workload operation under a protocol with a leader. Real
+    /// applications do not write to a random standby, so an operation that needs the primary goes
+    /// there.
     fn workload_node(&self, request: &ClientOperation) -> Option<NodeId> {
         let mut node = request.node;
         let kind = request.action.kind();
         if self.settings.sql().is_some() && node.is_some() && kind == OperationKind::Write {
             node = self.offered(ServerPool::Primary).first().copied();
         }
-        self.required_primary(
-            node.unwrap_or(self.clients[request.client.index()].node),
-            kind,
-        )
-        .or(node)
+        let asked = node.unwrap_or(self.clients[request.client.index()].node);
+        self.required_primary(asked, kind).or(node)
     }
 }

@@ -10,19 +10,23 @@ pub(super) mod error;
 
 use std::sync::Arc;
 
-use self::check::matching_partitions;
+use self::check::{CommandChecker, matching_partitions};
 use super::{CommandError, Fact, Simulation, clients::state::ClientState};
 use crate::{
     action::{Command, HealTarget, NodeFault, NodeStatus, SettingChange, WorkloadSwitch},
-    base::{KeyId, NodeId},
+    base::NodeId,
     net::Partition,
     protocol::{AdminCommand, DropReason, EventKind, Liveness, ReplicaEvent},
 };
 
 impl Simulation {
-    /// Applies a command now, as one step. A refused command changes nothing and counts as no step.
+    /// Applies a command now, as one step, and appends its facts to `facts`.
+    ///
+    /// # Errors
+    /// Fails if the command is impossible in the current state. A refused command changes nothing
+    /// and does not count as a step.
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
-        self.check_command(command)?;
+        CommandChecker::new(self).check_command(command)?;
         self.step += 1;
         self.forecasts.clear();
         self.recording(facts, |simulation| {
@@ -34,18 +38,25 @@ impl Simulation {
         Ok(())
     }
 
-    /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
-    /// join and add a key, in this order; then it submits one operation of that client on that key.
+    /// Checks the commands of one external call without applying any.
+    ///
+    /// A call may remove a client, add a client and add a key, in this order, and then submit one
+    /// operation of that client on that key.
+    ///
+    /// # Errors
+    ///
+    /// Returns the error of the first command that would be refused.
     pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
         let leaving = if let Some(Command::Leave(client)) = commands.first() {
             Some(*client)
         } else {
             None
         };
+        let checker = CommandChecker::new(self);
         commands.iter().try_for_each(|command| match command {
-            Command::Join(newcomer) => self.check_newcomer(newcomer, leaving),
-            Command::Submit(request) => self.check_operation(request),
-            other => self.check_command(other),
+            Command::Join(newcomer) => checker.check_newcomer(newcomer, leaving),
+            Command::Submit(request) => checker.check_operation(request),
+            other => checker.check_command(other),
         })
     }
 
@@ -106,11 +117,8 @@ impl Simulation {
     }
 
     fn repair(&mut self, only: Option<NodeId>) {
-        for node in self
-            .node_ids()
-            .filter(|node| only.is_none_or(|only| only == *node))
-        {
-            if self.is_up(node) {
+        for node in self.node_ids() {
+            if only.is_none_or(|only| only == node) && self.is_up(node) {
                 self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Repair));
             }
         }
@@ -134,6 +142,7 @@ impl Simulation {
             | SettingChange::StandbyNames(_)
             | SettingChange::Protocol(_) => self.settings.protocol.apply_setting(setting),
         }
+
         for node in self.node_ids() {
             if self.settings.sql().is_some() && self.is_up(node) {
                 self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Reload));
@@ -222,18 +231,15 @@ impl Simulation {
             fault: NodeFault::Thaw,
             count,
         });
-        let late = self
-            .settings
-            .protocol
-            .drops_expired_requests()
-            .then_some(self.settings.timeout);
+        let drops_expired = self.settings.protocol.drops_expired_requests();
         for message in &queued {
-            if late.is_some_and(|timeout| self.now.since(message.sent) > timeout) {
+            if drops_expired && self.now.since(message.sent) > self.settings.timeout {
                 self.record_drop(message, DropReason::Expired);
             } else {
                 self.deliver(message);
             }
         }
+
         if self.settings.protocol.keeps_requests_while_frozen() {
             self.deliver_queued_requests(node);
         }
@@ -241,29 +247,5 @@ impl Simulation {
         for timer in std::mem::take(&mut self.nodes[node.index()].fired_timers) {
             self.on_timer(node, life, timer);
         }
-    }
-}
-
-impl Command {
-    /// True for settings and names; false for actions on a client, a partition or a process.
-    fn changes_config(&self) -> bool {
-        matches!(
-            self,
-            Self::AddKey(_)
-                | Self::Skew { .. }
-                | Self::SetLink { .. }
-                | Self::Set(_)
-                | Self::Join(_)
-                | Self::Leave(_)
-                | Self::SetClient { .. }
-                | Self::Workload(_)
-        )
-    }
-}
-
-impl KeyId {
-    /// The key that the next [`Command::AddKey`] will add.
-    pub fn next_free(keys: &[Arc<str>]) -> Self {
-        Self(u32::try_from(keys.len()).unwrap_or(u32::MAX))
     }
 }

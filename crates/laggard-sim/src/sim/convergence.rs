@@ -20,26 +20,30 @@ use crate::{
 /// An obstacle that must end before the replicas' disagreement counts as final.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ConvergenceBlocker {
+    /// A partition exists.
     Partition,
-    /// Crashed or frozen.
+    /// This replica has crashed or is frozen.
     AbsentReplica(NodeId),
+    /// The workload runs, or a client waits for an answer.
     Clients,
 }
 
 impl Simulation {
-    /// The first obstacle: a partition, a replica that is down, or clients at work.
+    /// Returns the first obstacle: a partition, a replica that is down, or clients at work.
     pub fn convergence_blocker(&self) -> Option<ConvergenceBlocker> {
         if !self.partitions.active().is_empty() {
             return Some(ConvergenceBlocker::Partition);
         }
-        let absent = self.nodes.iter().find(|node| node.status != NodeStatus::Up);
-        let absent = absent.map(|node| ConvergenceBlocker::AbsentReplica(node.replica.id));
-        absent.or_else(|| {
-            (self.workload.running || !self.open.is_empty()).then_some(ConvergenceBlocker::Clients)
-        })
+        if let Some(node) = self.nodes.iter().find(|node| node.status != NodeStatus::Up) {
+            return Some(ConvergenceBlocker::AbsentReplica(node.replica.id));
+        }
+        if self.workload.running || !self.open.is_empty() {
+            return Some(ConvergenceBlocker::Clients);
+        }
+        None
     }
 
-    /// True if all replicas of every key hold the same state.
+    /// Returns true if all replicas of every key hold the same state.
     pub fn converged(&self) -> bool {
         if self.placement().is_fully_replicated() {
             let first = self.nodes[0].replica.digest();
@@ -52,8 +56,9 @@ impl Simulation {
         })
     }
 
-    /// True if no pending event can change any replica's data. Gossip without news does not count,
-    /// nor does anything that waits for a command (a frozen inbox, a partition).
+    /// Returns true if no pending event can change any replica's data. Gossip without new data does
+    /// not count, and neither does anything that waits for a command, such as the inbox of a frozen
+    /// replica.
     pub fn settled(&self) -> bool {
         !self.workload.running
             && !self
@@ -62,15 +67,21 @@ impl Simulation {
             && !self.may_come(AwaitedChange::Data)
     }
 
-    /// True if a replica's role, belief or hints may change without a command.
+    /// Returns true if a replica's role, belief or hints may change without a command.
     pub fn status_may_change(&self) -> bool {
         self.may_suspect_wrongly()
             || self.has_expiring_hint()
             || self.may_come(AwaitedChange::Status)
     }
 
-    /// True if a message on its way will bring `write` to a replica that lacks it, as things are now: the
-    /// link does not lose it, no partition drops it, and its receiver runs.
+    fn may_come(&self, awaited: AwaitedChange) -> bool {
+        self.forecasts.may_come(awaited, self.position(), || {
+            look_ahead::forecast(self, awaited)
+        })
+    }
+
+    /// Returns true if a message in flight will bring `write` to a replica that lacks it, as things
+    /// are now: the link does not lose it, no partition drops it, and its receiver runs.
     pub fn is_spreading(&self, write: &Version) -> bool {
         self.carriers(write).any(|message| {
             message.body.carries_write(write)
@@ -79,7 +90,8 @@ impl Simulation {
         }) || self.will_apply(write)
     }
 
-    /// True if a replica can reach another one, and holds another state of one of that replica's keys.
+    /// Returns true if some replica can reach another that holds a different state of one of its
+    /// own keys.
     pub(super) fn connected_replicas_differ(&self) -> bool {
         let differs = |from, to, key| {
             let held = self.held(from, key);
@@ -96,7 +108,8 @@ impl Simulation {
         })
     }
 
-    /// True if no client, message or replica has data that it could pass on. Most runs end so, and need no look-ahead.
+    /// Returns true if no client, message or replica has data that it could pass on. Most runs end
+    /// like this, and then need no look-ahead.
     pub(super) fn has_no_data_to_move(&self) -> bool {
         let arriving = || {
             self.arrivals()
@@ -127,29 +140,32 @@ impl Simulation {
             .any(|message| message.id == id && message.body.carries_write(write))
     }
 
-    /// True if the message has data that its receiver lacks, or asks for a write. The answer to gossip counts only
-    /// once it is on its way: otherwise a later write would make news of a message that was sent before it.
+    /// Returns true if the message has data that its receiver lacks, or asks for a write. The
+    /// answer to gossip counts only once it is in flight. Otherwise a later write would turn an
+    /// earlier message into one with new data.
     pub(super) fn carries_new_data(&self, message: &NetworkMessage) -> bool {
-        self.brings_new_data(message, |node, key, held| self.is_new_to(node, key, held))
+        brings_new_data(self, message, |node, key, held| {
+            self.is_new_to(node, key, held)
+        })
     }
 }
 
 /// Asks the protocol of a message whether it brings new data.
 macro_rules! new_data_checks {
     ($($protocol:ident $folder:ident { $($_rest:tt)* })*) => {
-        impl Simulation {
-            /// True if `message` brings new data when it arrives. `learns` tells whether a state is new to a
-            /// replica.
-            pub(crate) fn brings_new_data(
-                &self,
-                message: &NetworkMessage,
-                learns: impl Fn(NodeId, KeyId, &KeyState) -> bool,
-            ) -> bool {
-                let NetworkMessage { from, to, .. } = *message;
-                match &message.body {
-                    $(ProtocolMessage::$protocol(contents) => crate::protocol::$folder::quiescence::brings_new_data(self, from, to, contents, learns),)*
-                    ProtocolMessage::Heartbeat(_) => false,
-                }
+        /// Returns true if `message` brings new data when it arrives. `is_new` tells whether a
+        /// state is new to a replica.
+        pub(crate) fn brings_new_data(
+            simulation: &Simulation,
+            message: &NetworkMessage,
+            is_new: impl Fn(NodeId, KeyId, &KeyState) -> bool,
+        ) -> bool {
+            let NetworkMessage { from, to, .. } = *message;
+            match &message.body {
+                $(ProtocolMessage::$protocol(contents) => {
+                    crate::protocol::$folder::quiescence::brings_new_data(simulation, from, to, contents, is_new)
+                })*
+                ProtocolMessage::Heartbeat(_) => false,
             }
         }
     };

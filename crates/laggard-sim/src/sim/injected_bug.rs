@@ -1,11 +1,11 @@
-//! Deliberate bugs, by which tests see whether a checker finds them. They need the feature `testing`. Each bug sits
-//! at a point that all traffic passes, and the rest of the engine works as usual.
+//! Deliberate bugs, with which tests show that the checkers find them. They need the feature
+//! `testing`. Each bug sits at a point that all traffic passes, and everything else works as usual.
 //!
 //! ```text
 //! replica ── output ──► apply_output      wrong or missing answers and messages
 //!           arrival ──► deliver           wrong handling, but a correct acknowledgement
 //!             timer ──► on_timer          ignored
-//!     session token ──► broken_guarantee  ignored
+//!     session token ──► broken_by_read    ignored
 //! ```
 
 use super::{NetworkMessage, Simulation};
@@ -14,11 +14,12 @@ use crate::{
     data::{KeyState, Version},
     protocol::{
         OperationOutcome, ProtocolMessage, ReplicaEvent, ReplicaOutput, Timer,
-        leaderless::LeaderlessMessage as Said,
-        primary::{MemberTimer, ReplicaSetMessage as Stream, Resync, ResyncAnswer},
+        leaderless::LeaderlessMessage,
+        primary::{MemberTimer, ReplicaSetMessage, Resync, ResyncAnswer},
     },
 };
 
+/// A bug that [`Simulation::with_bug`] adds to a protocol.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum InjectedBug {
     /// A replica acknowledges writes that it does not store.
@@ -47,188 +48,145 @@ pub enum InjectedBug {
     NeverStepsDown,
 }
 
-impl Simulation {
-    /// The same simulation with a bug.
-    pub fn with_bug(mut self, bug: InjectedBug) -> Self {
-        self.injected_bug = Some(bug);
-        self
-    }
-
-    pub(super) fn ignores_tokens(&self) -> bool {
-        self.injected_bug == Some(InjectedBug::IgnoresTokens)
-    }
-
-    /// Changes an answer or a message; `None` if the bug suppresses it.
-    pub(super) fn corrupt_output(&self, output: ReplicaOutput) -> Option<ReplicaOutput> {
-        let Some(bug) = self.injected_bug else {
-            return Some(output);
-        };
-        Some(match (bug, output) {
-            (InjectedBug::NeverAnswers, ReplicaOutput::Reply { .. }) => return None,
-            (
-                InjectedBug::AnswersEmpty,
-                ReplicaOutput::Reply {
-                    op,
-                    answer: OperationOutcome::Found(_),
-                },
-            ) => ReplicaOutput::Reply {
-                op,
-                answer: OperationOutcome::Found(KeyState::Empty),
-            },
-            (
-                bug,
-                ReplicaOutput::Send {
-                    to,
-                    body: ProtocolMessage::Leaderless(said),
-                },
-            ) => match (bug, said) {
-                (
-                    InjectedBug::GossipsNothing,
-                    Said::Sync { .. } | Said::SyncReply { .. } | Said::Compare(_),
-                ) => return None,
-                (
-                    InjectedBug::DropsDependencies,
-                    Said::Write {
-                        op,
-                        key,
-                        held,
-                        attempt,
-                        instead_of,
-                    },
-                ) => {
-                    let held = without_dependencies(&held);
-                    ReplicaOutput::Send {
-                        to,
-                        body: Said::Write {
-                            op,
-                            key,
-                            held,
-                            attempt,
-                            instead_of,
-                        }
-                        .into(),
-                    }
+impl InjectedBug {
+    /// Changes an answer or a message. Returns `None` if the bug suppresses it.
+    pub(super) fn corrupt_output(self, mut output: ReplicaOutput) -> Option<ReplicaOutput> {
+        match &mut output {
+            ReplicaOutput::Reply { .. } if self == Self::NeverAnswers => return None,
+            ReplicaOutput::Reply {
+                answer: OperationOutcome::Found(held),
+                ..
+            } if self == Self::AnswersEmpty => {
+                *held = KeyState::Empty;
+            }
+            ReplicaOutput::Send {
+                body: ProtocolMessage::Leaderless(message),
+                ..
+            } => match message {
+                LeaderlessMessage::Sync { .. }
+                | LeaderlessMessage::SyncReply { .. }
+                | LeaderlessMessage::Compare(_)
+                    if self == Self::GossipsNothing =>
+                {
+                    return None;
                 }
-                (_, said) => ReplicaOutput::Send {
-                    to,
-                    body: said.into(),
-                },
+                LeaderlessMessage::Write { held, .. } if self == Self::DropsDependencies => {
+                    *held = without_dependencies(held);
+                }
+                _ => {}
             },
-            (_, output) => output,
-        })
+            _ => {}
+        }
+        Some(output)
     }
 
-    pub(super) fn ignores_timer(&self, timer: Timer) -> bool {
-        self.injected_bug == Some(InjectedBug::NeverStepsDown)
-            && timer == Timer::Primary(MemberTimer::Cron)
+    pub(super) fn ignores_timer(self, timer: Timer) -> bool {
+        self == Self::NeverStepsDown && timer == Timer::Primary(MemberTimer::Cron)
     }
 
-    /// Delivers a message wrongly; false if the bug does not affect it.
-    pub(super) fn deliver_with_bug(&mut self, message: &NetworkMessage) -> bool {
-        let Some(bug) = self.injected_bug else {
-            return false;
-        };
+    /// Delivers a message wrongly. Returns false if the bug does not affect it.
+    pub(super) fn deliver(self, simulation: &mut Simulation, message: &NetworkMessage) -> bool {
         let &NetworkMessage {
             from, to, cause, ..
         } = message;
         match &message.body {
-            ProtocolMessage::Leaderless(said) => {
-                let answer = match (bug, said) {
-                    (InjectedBug::WritesUnstored, &Said::Write { op, attempt, .. }) => {
-                        Said::WriteAck { op, attempt }
-                    }
-                    (
-                        InjectedBug::RepairsUnstored,
-                        &Said::Repair {
-                            op,
-                            ref held,
-                            attempt,
-                            ..
-                        },
-                    ) => Said::RepairAck {
-                        op,
-                        content: held.digest(),
-                        attempt,
-                    },
-                    (
-                        InjectedBug::HintsUnstored,
-                        &Said::Hint {
-                            cause,
-                            key,
-                            attempt,
-                            ..
-                        },
-                    ) => Said::HintAck {
-                        cause,
-                        key,
-                        attempt,
-                    },
-                    (InjectedBug::CountsOneAckForAll, &Said::WriteAck { op, attempt }) => {
-                        for node in self.node_ids().filter(|node| *node != to) {
-                            self.deliver_body(
-                                (node, to, cause),
-                                &Said::WriteAck { op, attempt }.into(),
-                            );
-                        }
-                        return true;
-                    }
-                    _ => return false,
-                };
-                self.apply_output(
-                    to,
-                    ReplicaOutput::Send {
-                        to: from,
-                        body: answer.into(),
-                    },
-                    cause,
-                );
+            ProtocolMessage::Leaderless(LeaderlessMessage::WriteAck { .. })
+                if self == Self::CountsOneAckForAll =>
+            {
+                for node in simulation.node_ids().filter(|node| *node != to) {
+                    simulation.run_replica(to, cause, received(node, &message.body));
+                }
             }
-            ProtocolMessage::Primary(stream) => {
-                let changed = match (bug, &**stream) {
-                    (InjectedBug::AcknowledgesAhead, &Stream::Ack { session, round, .. }) => {
-                        Stream::Ack {
-                            session,
-                            round,
-                            offset: u64::MAX,
-                        }
-                    }
-                    (InjectedBug::KeepsOldData, Stream::Resync { session, answer })
-                        if answer.how == Resync::Full =>
-                    {
-                        let held = self
-                            .key_ids()
-                            .flat_map(|key| self.held(to, key).versions().to_vec());
-                        let answer = ResyncAnswer {
-                            versions: held.collect(),
-                            ..answer.clone()
-                        };
-                        Stream::Resync {
-                            session: *session,
-                            answer,
-                        }
-                    }
-                    _ => return false,
+            ProtocolMessage::Leaderless(request) => {
+                let Some(answer) = self.false_acknowledgement(request) else {
+                    return false;
                 };
-                self.deliver_body(
-                    (from, to, cause),
-                    &ProtocolMessage::Primary(Box::new(changed)),
-                );
+                let output = ReplicaOutput::Send {
+                    to: from,
+                    body: answer.into(),
+                };
+                simulation.apply_output(to, output, cause);
+            }
+            ProtocolMessage::Primary(original) => {
+                let Some(changed) = self.changed_message(simulation, to, original) else {
+                    return false;
+                };
+                let body = ProtocolMessage::Primary(Box::new(changed));
+                simulation.run_replica(to, cause, received(from, &body));
             }
             _ => return false,
         }
         true
     }
 
-    fn deliver_body(&mut self, (from, to, cause): (NodeId, NodeId, u64), body: &ProtocolMessage) {
-        self.run_replica(
-            to,
-            cause,
-            ReplicaEvent::Message {
-                from,
-                body,
-                stamp: None,
-            },
-        );
+    /// Returns the acknowledgement of a request that this bug keeps the replica from storing.
+    fn false_acknowledgement(self, request: &LeaderlessMessage) -> Option<LeaderlessMessage> {
+        match *request {
+            LeaderlessMessage::Write { op, attempt, .. } if self == Self::WritesUnstored => {
+                Some(LeaderlessMessage::WriteAck { op, attempt })
+            }
+            LeaderlessMessage::Repair {
+                op,
+                ref held,
+                attempt,
+                ..
+            } if self == Self::RepairsUnstored => Some(LeaderlessMessage::RepairAck {
+                op,
+                content: held.digest(),
+                attempt,
+            }),
+            LeaderlessMessage::Hint {
+                cause,
+                key,
+                attempt,
+                ..
+            } if self == Self::HintsUnstored => Some(LeaderlessMessage::HintAck {
+                cause,
+                key,
+                attempt,
+            }),
+            _ => None,
+        }
+    }
+
+    /// Returns what `receiver` gets in place of `message`, if this bug changes it.
+    fn changed_message(
+        self,
+        simulation: &Simulation,
+        receiver: NodeId,
+        message: &ReplicaSetMessage,
+    ) -> Option<ReplicaSetMessage> {
+        match *message {
+            ReplicaSetMessage::Ack { session, round, .. } if self == Self::AcknowledgesAhead => {
+                Some(ReplicaSetMessage::Ack {
+                    session,
+                    round,
+                    offset: u64::MAX,
+                })
+            }
+            ReplicaSetMessage::Resync {
+                session,
+                ref answer,
+            } if self == Self::KeepsOldData && answer.how == Resync::Full => {
+                let old_versions = simulation
+                    .key_ids()
+                    .flat_map(|key| simulation.held(receiver, key).versions().to_vec());
+                let answer = ResyncAnswer {
+                    versions: old_versions.collect(),
+                    ..answer.clone()
+                };
+                Some(ReplicaSetMessage::Resync { session, answer })
+            }
+            _ => None,
+        }
+    }
+}
+
+fn received(from: NodeId, body: &ProtocolMessage) -> ReplicaEvent<'_> {
+    ReplicaEvent::Message {
+        from,
+        body,
+        stamp: None,
     }
 }
 

@@ -1,5 +1,4 @@
-//! The names of replicas, clients, keys and writes. A clone is cheap, so sentences can be built later. Each anomaly keeps
-//! one, so a new name must not copy the others.
+//! The names of replicas, clients, keys and writes, for display.
 
 use std::{fmt, sync::Arc};
 
@@ -9,11 +8,14 @@ use crate::{
     scenario::Scenario,
 };
 
-/// What people read for a write whose number the run no longer remembers.
+/// The text for a write whose version number the run no longer remembers.
 pub const FORGOTTEN_VERSION: &str = "an old version";
 
 type NameList = ChunkedList<Arc<str>, 64>;
 
+/// The names in a run at one instant. An id that does not exist has the name `?`.
+///
+/// A clone is cheap and shares its lists, so a record can keep one and build its sentence later.
 #[derive(Clone)]
 pub struct DisplayNames {
     scenario: Arc<Scenario>,
@@ -22,7 +24,7 @@ pub struct DisplayNames {
 }
 
 impl fmt::Debug for DisplayNames {
-    /// The names would fill pages with the whole preset.
+    /// Prints no contents, because they include the whole scenario.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Names")
     }
@@ -47,18 +49,22 @@ impl DisplayNames {
         Arc::make_mut(&mut self.keys).push(Arc::clone(name));
     }
 
+    /// Returns the scenario of the run.
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
     }
 
+    /// Returns the number of keys.
     pub fn key_count(&self) -> usize {
         self.keys.len()
     }
 
+    /// Returns the name of a client.
     pub fn client(&self, client: ClientId) -> &str {
         self.clients.get(client.index()).map_or("?", |name| name)
     }
 
+    /// Returns the name of a replica.
     pub fn node(&self, node: NodeId) -> &str {
         self.scenario
             .replicas
@@ -66,10 +72,12 @@ impl DisplayNames {
             .map_or("?", |replica| &replica.name)
     }
 
+    /// Returns the names of several replicas.
     pub fn nodes(&self, nodes: &[NodeId]) -> Vec<&str> {
         nodes.iter().map(|node| self.node(*node)).collect()
     }
 
+    /// Returns the name of a key.
     pub fn key(&self, key: KeyId) -> &str {
         self.keys.get(key.index()).map_or("?", |name| name)
     }

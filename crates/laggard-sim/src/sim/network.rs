@@ -1,6 +1,6 @@
-//! Sending and delivery. Loss is drawn when a message is sent and happens when it would arrive; partitions
-//! and crashes are checked on arrival. The user can deliver, drop, duplicate, delay or hold a message on its
-//! way.
+//! Sending and delivery. Loss is drawn when a message is sent and happens when it would arrive;
+//! partitions and crashes are checked on arrival. The user can deliver, drop, duplicate, delay or
+//! hold a message in flight.
 //!
 //! ```text
 //! message      a message in flight
@@ -13,19 +13,22 @@ pub(super) mod index;
 pub(super) mod message;
 
 use self::message::{HeldMessage, MessageSummary};
-use super::{EventQueue, NetworkMessage, Simulation, simulation::ScheduledEvent};
+use super::{
+    EventQueue, NetworkMessage, Simulation, clients::balancer::Balancer, simulation::ScheduledEvent,
+};
 use crate::{
     action::{MessageFault, NodeStatus},
     base::{MessageId, NodeId, PartitionId, SimTime},
     data::Version,
-    net::{DeliveryPlan, MessageSeedKey},
+    net::{Connection, DeliveryPlan, MessageSeedKey},
     protocol::{DropReason, EventKind, MessageHeader, ProtocolMessage, ReplicaEvent},
 };
 
-/// Messages that wait at a frozen replica. As with a socket's buffer, later ones are lost.
+/// The most messages that wait at a frozen replica. Later ones are lost, as at a full socket
+/// buffer.
 const MAX_INBOX: usize = 4_096;
 
-/// A queue up to this size is searched for the carriers of a write; a longer one has an index.
+/// The largest queue that is scanned for the carriers of a write. A longer one gets an index.
 const MAX_SEARCHED: usize = if cfg!(test) { 4 } else { 256 };
 
 impl Simulation {
@@ -41,14 +44,18 @@ impl Simulation {
             asks,
         } = body.header();
         if self.tracks_knowledge
-            && let Some(question) = asks
+            && let Some((id, key, held)) = asks
         {
-            self.nodes[from.index()].knowledge.record_request(question);
+            self.nodes[from.index()]
+                .knowledge
+                .record_request(id, key, held);
         }
+
         let physical = self.clock(from);
         let sender = &mut self.nodes[from.index()].replica;
         sender.stamp_message(self.settings.clocks, physical);
         let stamp = sender.last_timestamp();
+
         let cause = own_cause.unwrap_or(cause);
         let seed_key = MessageSeedKey {
             kind: kind as u64,
@@ -62,7 +69,7 @@ impl Simulation {
         } = match channel {
             Some(channel) => self.network.plan_stream_delivery(
                 self.seed,
-                (from, to, channel),
+                Connection { from, to, channel },
                 seed_key,
                 self.now,
             ),
@@ -70,6 +77,7 @@ impl Simulation {
                 .network
                 .plan_delivery(self.seed, from, to, seed_key, self.now),
         };
+
         let message = NetworkMessage {
             id: self.next_message,
             from,
@@ -121,10 +129,11 @@ impl Simulation {
             && let Some(patience) = self.settings.protocol.connection_timeout()
             && let Some(next) =
                 self.stalled_connections
-                    .retry_time(message, (self.now, patience), &self.partitions)
+                    .retry_time(message, self.now, patience, &self.partitions)
         {
             return self.schedule_arrival(next, message.clone());
         }
+
         let target = &mut self.nodes[message.to.index()];
         let reason = if message.lost {
             Some(DropReason::Lost)
@@ -157,7 +166,23 @@ impl Simulation {
         }
     }
 
-    /// Drops a message at a partition. If it carries writes and its connection survives, TCP sends it again.
+    /// Sends the answer of the kernel of a machine whose SQL server has crashed or is frozen.
+    fn send_kernel_reply(&mut self, message: &NetworkMessage) {
+        if let ProtocolMessage::Sql(body) = &message.body
+            && !Balancer::of(self).is_some_and(|balancer| balancer.is_host_gone(message.to))
+            && let Some(reply) = body.kernel_reply(self.status(message.to))
+        {
+            self.send(
+                message.to,
+                message.from,
+                Box::new(reply).into(),
+                message.cause,
+            );
+        }
+    }
+
+    /// Drops a message at a partition. If it carries writes and its connection survives, TCP sends
+    /// it again.
     fn on_partition(&mut self, message: &NetworkMessage, partition: PartitionId) {
         self.record_drop(message, DropReason::Partition(partition));
         if message.body.is_streamed()
@@ -211,7 +236,9 @@ impl Simulation {
             op,
         });
         #[cfg(feature = "testing")]
-        if self.deliver_with_bug(message) {
+        if let Some(bug) = self.injected_bug
+            && bug.deliver(self, message)
+        {
             return;
         }
         let stamp = Some(stamp);
@@ -224,59 +251,78 @@ impl Simulation {
             .position(|held| held.message.id == id)
     }
 
-    /// Removes a message: returns it, its arrival time, and since when the user holds it.
-    fn take(&mut self, id: MessageId) -> Option<(NetworkMessage, SimTime, Option<SimTime>)> {
-        if let Some(place) = self.find_held(id) {
+    /// Removes a message in flight or on hold.
+    fn take(&mut self, id: MessageId) -> Option<TakenMessage> {
+        if let Some(index) = self.find_held(id) {
             let HeldMessage {
                 since,
                 due,
                 message,
-            } = self.held_messages.remove(place);
-            return Some((message, due, Some(since)));
+            } = self.held_messages.remove(index);
+            return Some(TakenMessage {
+                message,
+                due,
+                held_since: Some(since),
+            });
         }
-        let wanted = |event: &ScheduledEvent| matches!(event, ScheduledEvent::Arrival(message) if message.id == id);
-        match self.queue.take(wanted)? {
-            (arrives, ScheduledEvent::Arrival(message)) => Some((message, arrives, None)),
+        let is_wanted =
+            |event: &ScheduledEvent| event.message().is_some_and(|message| message.id == id);
+        match self.queue.take(is_wanted)? {
+            (due, ScheduledEvent::Arrival(message)) => Some(TakenMessage {
+                message,
+                due,
+                held_since: None,
+            }),
             _ => None,
         }
     }
 
     pub(super) fn apply_message_fault(&mut self, id: MessageId, fault: MessageFault) {
-        let Some((mut message, due, held)) = self.take(id) else {
+        let Some(TakenMessage {
+            mut message,
+            due,
+            held_since,
+        }) = self.take(id)
+        else {
             return;
         };
         let now = self.now;
-        let ends = (message.from, message.to);
+        let NetworkMessage { from, to, .. } = message;
+        let is_held = held_since.is_some();
         if fault == MessageFault::Duplicate {
             self.transmit(message.clone(), due.max(now));
         }
+
+        // `None` puts the message on hold, or leaves it there.
         let arrives = match fault {
             MessageFault::Deliver => Some(now),
             MessageFault::Drop => {
                 message.lost = true;
                 Some(now)
             }
-            MessageFault::Duplicate => held.is_none().then_some(due),
-            MessageFault::Delay(span) => Some(if held.is_some() { now } else { due } + span),
+            MessageFault::Duplicate if is_held => None,
+            MessageFault::Duplicate => Some(due),
+            MessageFault::Delay(span) if is_held => Some(now + span),
+            MessageFault::Delay(span) => Some(due + span),
             MessageFault::Hold => None,
         };
         match arrives {
             Some(at) => self.schedule_arrival(at, message),
             None => self.held_messages.push(HeldMessage {
-                since: held.unwrap_or(now),
+                since: held_since.unwrap_or(now),
                 due,
                 message,
             }),
         }
         self.record(EventKind::MessageFault {
             message: id,
-            from: ends.0,
-            to: ends.1,
+            from,
+            to,
             fault,
         });
     }
 
-    /// Messages that the user holds back.
+    /// Returns the messages that the user holds back.
     pub(crate) fn held_messages(&self) -> impl Iterator<Item = &NetworkMessage> {
         self.held_messages.iter().map(|held| &held.message)
     }
@@ -293,41 +339,52 @@ impl Simulation {
     fn index_message(&mut self, slot: u32) {
         if let Some(message) = self.queue.get(slot).and_then(ScheduledEvent::message) {
             self.message_index
-                .add((slot, message), self.queue.messages_by_slot());
+                .add(slot, message, self.queue.messages_by_slot());
         }
     }
 
-    /// Messages on their way that may carry `write`, and some others; without those that the user holds back.
+    /// Returns every message in flight that carries `write`, and perhaps some others. Messages that
+    /// the user holds back are left out.
     pub(crate) fn carriers(&self, write: &Version) -> impl Iterator<Item = &NetworkMessage> {
         let all = || self.queue.messages_by_slot();
+        // Exactly one of these two iterators exists. Chaining them avoids a box.
         let is_short = self.queue.slot_count() <= MAX_SEARCHED;
-        let places = (!is_short)
-            .then(|| self.message_index.of(write.id, all))
+        let scanned = is_short.then(|| all().map(|(_, message)| message));
+        let indexed = (!is_short).then(|| self.message_index.of(write.id, all));
+
+        let scanned = scanned
             .into_iter()
-            .flatten();
-        let indexed = places.filter_map(|place| {
-            let message = self
-                .queue
-                .get(place.slot)
-                .and_then(ScheduledEvent::message)?;
-            (message.id == place.message).then_some(message)
+            .flatten()
+            .filter(|message| message.label.carries >= Some(write.id));
+        let indexed = indexed.into_iter().flatten().filter_map(|entry| {
+            // The slot may hold another event by now.
+            let message = self.queue.get(entry.slot)?.message()?;
+            (message.id == entry.message).then_some(message)
         });
-        let may_carry = |message: &&NetworkMessage| message.label.carries >= Some(write.id);
-        let searched = is_short.then(|| all().map(|(_, message)| message).filter(may_carry));
-        searched.into_iter().flatten().chain(indexed)
+        scanned.chain(indexed)
     }
 
-    /// Messages that will arrive or be dropped, without those that the user holds back.
+    /// Returns the messages in flight with their arrival times, without those that the user holds
+    /// back.
     pub(crate) fn arrivals(&self) -> impl Iterator<Item = (SimTime, &NetworkMessage)> {
         self.queue
             .iter()
             .filter_map(|(at, event)| Some((at, event.message()?)))
     }
 
-    /// True if the link does not lose this message, no partition drops it, and its receiver runs.
+    /// Returns true if the link does not lose this message, no partition drops it, and its receiver
+    /// runs.
     pub(super) fn will_arrive(&self, message: &NetworkMessage) -> bool {
         !message.lost && !self.partitions.blocks(message.from, message.to) && self.is_up(message.to)
     }
+}
+
+/// A message that was taken out of the network, to apply a fault to it.
+struct TakenMessage {
+    message: NetworkMessage,
+    /// The time at which it arrives, or would have arrived if it had not been held.
+    due: SimTime,
+    held_since: Option<SimTime>,
 }
 
 impl ScheduledEvent {

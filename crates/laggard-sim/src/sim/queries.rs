@@ -2,37 +2,63 @@
 
 use std::sync::Arc;
 
-use super::{DisplayNames, PeerKnowledge, Simulation};
+use thiserror::Error;
+
+use super::{
+    ClusterView, DisplayNames, HeldBackView, HintView, MessageView, PeerKnowledge, Simulation,
+    clients::balancer::Balancer, view,
+};
 use crate::{
     action::{ClientSpec, ClusterSettings, NodeStatus},
-    base::{ClientId, KeyId, NodeId, OperationId, Probability, SimTime, WriteId},
+    base::{ClientId, KeyId, MessageId, NodeId, OperationId, Probability, SimTime, WriteId},
     data::{KeyState, Version},
-    net::{ActivePartitions, Network},
-    protocol::{LogView, Placement, Replica, Topology},
+    net::{ActivePartitions, MessageSeedKey, Network},
+    protocol::{LogView, Placement, Replica, Topology, sql::ServerPool},
     scenario::Scenario,
 };
 
-/// Larger clusters do not track knowledge.
+/// The largest cluster in which knowledge can be tracked.
 const MAX_TRACKED_REPLICAS: usize = 64;
 
-/// The scenario and the present settings.
+/// The reason why a simulation cannot track what its replicas know of each other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+pub enum KnowledgeError {
+    /// The protocol has a leader, so its messages carry log positions and not states.
+    #[error("replicas that follow a log learn positions in it, not what others hold")]
+    FollowsLog,
+    /// The cluster has more than 64 replicas.
+    #[error("there are too many replicas to track what each knows of the others")]
+    TooManyReplicas,
+}
+
+/// The whole cluster, its scenario and its current settings.
 impl Simulation {
+    /// Returns a copy of the whole cluster's state as plain data.
+    pub fn view(&self) -> ClusterView {
+        ClusterView::of(self)
+    }
+
+    /// Returns the scenario from which the run started.
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
     }
 
+    /// Returns the current settings, which commands may have changed.
     pub fn settings(&self) -> &ClusterSettings {
         &self.settings
     }
 
+    /// Returns the links with their current profiles.
     pub fn network(&self) -> &Network {
         &self.network
     }
 
+    /// Returns the partitions that exist now.
     pub fn partitions(&self) -> &ActivePartitions {
         &self.partitions
     }
 
+    /// Returns the replicas' zones.
     pub fn topology(&self) -> &Topology {
         &self.topology
     }
@@ -41,23 +67,42 @@ impl Simulation {
         Placement::new(&self.topology, &self.settings)
     }
 
+    /// Returns the current names of replicas, clients and keys.
     pub fn names(&self) -> DisplayNames {
         self.names.clone()
     }
 
+    /// Returns the names of the keys, indexed by [`KeyId`].
     pub fn keys(&self) -> &[Arc<str>] {
         &self.keys
     }
 
+    /// Returns the ids of all keys.
     pub fn key_ids(&self) -> impl Iterator<Item = KeyId> + use<> {
         (0..self.keys.len()).map(KeyId::at)
     }
 
+    /// Returns the ids of all replicas.
     pub fn node_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.nodes.len()).map(NodeId::at)
     }
 
-    /// The size of a clone: its scheduled events, the replicas' slots and the clients' sessions.
+    /// Returns the messages in flight, in no particular order. Gossip without new data is left out,
+    /// unless the user holds it back.
+    pub fn messages(&self) -> impl Iterator<Item = MessageView> {
+        view::messages(self)
+    }
+
+    /// Returns the key for the random draws of each message in flight. A duplicate has the key of
+    /// its original.
+    pub fn message_seed_keys(&self) -> impl Iterator<Item = (MessageId, MessageSeedKey)> {
+        self.arrivals()
+            .map(|(_, message)| message)
+            .chain(self.held_messages())
+            .map(|message| (message.id, message.seed_key()))
+    }
+
+    /// Returns a rough size of a clone, counted in events, stored keys, log entries and sessions.
     pub fn weight(&self) -> u64 {
         let logs: usize = self.nodes.iter().map(|node| node.replica.weight()).sum();
         let clients: usize = self
@@ -72,13 +117,13 @@ impl Simulation {
 
 /// The data, and where it is placed.
 impl Simulation {
-    /// The state of `key` at `node`; empty if `node` is no replica of the key.
+    /// Returns the state of `key` at `node`; empty if `node` is no replica of the key.
     #[inline]
     pub fn held(&self, node: NodeId, key: KeyId) -> &KeyState {
         self.nodes[node.index()].replica.held(key)
     }
 
-    /// True if `write` would bring `node` nothing new.
+    /// Returns true if `write` would bring `node` nothing new.
     pub(crate) fn reflects(&self, node: NodeId, write: &Version) -> bool {
         self.held(node, write.key)
             .reflects(write, self.settings.conflict_resolution(write.key))
@@ -86,20 +131,45 @@ impl Simulation {
 
     /// Replaces an empty state by the deletion that left it, if its tombstone was purged.
     pub fn with_purged_tombstone(&self, key: KeyId, held: &KeyState) -> KeyState {
-        let forgotten = self
+        if !held.is_empty() {
+            return held.clone();
+        }
+        let newest_purged = self
             .nodes
             .iter()
-            .filter_map(|node| node.replica.store().purged_tombstone(key));
-        match forgotten
-            .filter(|_| held.is_empty())
-            .max_by(|a, b| a.last_write_order(b))
-        {
+            .filter_map(|node| node.replica.store().purged_tombstone(key))
+            .max_by(|a, b| a.last_write_order(b));
+        match newest_purged {
             Some(deletion) => KeyState::One(Arc::clone(deletion)),
-            None => held.clone(),
+            None => KeyState::Empty,
         }
     }
 
-    /// True if the two replicas hold different data.
+    /// Returns the writes that `node` keeps for replicas that could not take them.
+    pub fn hints(&self, node: NodeId) -> impl Iterator<Item = HintView> {
+        let hints = self.replica_at(node).leaderless().hints();
+        hints.filter_map(|hint| {
+            let write = hint.held.newest()?;
+            Some(HintView {
+                target: hint.target,
+                write,
+            })
+        })
+    }
+
+    /// Returns the versions at `node` that wait for their dependencies.
+    pub fn held_back(&self, node: NodeId) -> impl Iterator<Item = HeldBackView> {
+        let waiting = self.replica_at(node).leaderless().held_back();
+        waiting.filter_map(move |(_, held)| {
+            let missing = self.dependency_check(node).blocked_by(held);
+            Some(HeldBackView {
+                write: held.newest()?,
+                waits_for: missing.map(|version| (version.key, version.id)).collect(),
+            })
+        })
+    }
+
+    /// Returns true if the two replicas hold different data.
     pub(crate) fn differ(&self, a: NodeId, b: NodeId) -> bool {
         self.replica_at(a).digest() != self.replica_at(b).digest()
     }
@@ -114,11 +184,12 @@ impl Simulation {
         write < self.next_write
     }
 
-    /// The replicas of `key`, in order of preference.
+    /// Returns the replicas of `key`, in order of preference.
     pub fn owners(&self, key: KeyId) -> impl Iterator<Item = NodeId> {
         crate::protocol::owners(self.placement(), key)
     }
 
+    /// Returns true if `node` is one of the replicas of `key`.
     #[inline]
     pub fn is_owner(&self, node: NodeId, key: KeyId) -> bool {
         usize::from(self.settings.copies) == self.nodes.len() || self.is_placed(node, key)
@@ -129,8 +200,8 @@ impl Simulation {
         self.placement().is_owner(node, key)
     }
 
-    /// For each ring, all replicas in the order of preference for `key`, and whether each holds it; empty if
-    /// no ring places keys.
+    /// Returns, for each ring, all replicas in their order of preference for `key`, and whether
+    /// each holds it. Empty under a protocol with a leader.
     pub fn preference_list(&self, key: KeyId) -> Vec<Vec<(NodeId, bool)>> {
         if self.settings.protocol.has_no_leader() {
             self.placement().preference_list(key).collect()
@@ -147,6 +218,7 @@ impl Simulation {
 
 /// The replicas, and what they know of each other.
 impl Simulation {
+    /// Returns whether a replica is up, crashed or frozen.
     pub fn status(&self, node: NodeId) -> NodeStatus {
         self.nodes[node.index()].status
     }
@@ -159,7 +231,8 @@ impl Simulation {
         &self.nodes[node.index()].replica
     }
 
-    /// True if both processes run, and messages from `from` can arrive at `to`, sooner or later.
+    /// Returns true if both processes run, and messages from `from` can arrive at `to`, sooner or
+    /// later.
     pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
         let profile = self.network.profile(from, to);
         // A lost message may have a copy that arrives.
@@ -168,13 +241,14 @@ impl Simulation {
         self.is_up(from) && self.is_up(to) && !self.partitions.blocks(from, to) && carries
     }
 
-    /// The nanoseconds by which a replica's own clock is ahead.
+    /// Returns the nanoseconds by which a replica's own clock is ahead.
     pub fn skew(&self, node: NodeId) -> i64 {
         self.clock(node)
             .0
             .saturating_sub(i64::try_from(self.now.0).unwrap_or(i64::MAX))
     }
 
+    /// Returns true if the replica `by` believes, rightly or wrongly, that `about` is up.
     pub fn believes_up(&self, by: NodeId, about: NodeId) -> bool {
         let liveness = self.nodes[by.index()]
             .liveness
@@ -183,18 +257,28 @@ impl Simulation {
         by == about || liveness.up[about.index()]
     }
 
-    /// An error if the simulation cannot track knowledge, with the reason.
-    pub fn check_knowledge_tracking(&self) -> Result<(), &'static str> {
+    /// Returns the SQL servers to which the load balancer sends writes (at most one) or reads.
+    /// Empty under another protocol.
+    pub fn offered(&self, pool: ServerPool) -> Vec<NodeId> {
+        Balancer::of(self).map_or_else(Vec::new, |balancer| balancer.offered(pool))
+    }
+
+    /// Checks that [`Self::track_knowledge`] works for this cluster.
+    ///
+    /// # Errors
+    /// Fails if the protocol has a leader or the cluster is too large.
+    pub fn check_knowledge_tracking(&self) -> Result<(), KnowledgeError> {
         if !self.settings.protocol.has_no_leader() {
-            Err("replicas that follow a log learn positions in it, not what others hold")
+            Err(KnowledgeError::FollowsLog)
         } else if self.nodes.len() > MAX_TRACKED_REPLICAS {
-            Err("there are too many replicas to track what each knows of the others")
+            Err(KnowledgeError::TooManyReplicas)
         } else {
             Ok(())
         }
     }
 
-    /// The last state that `by` heard from `of`; `None` if it never did, or if knowledge is not tracked.
+    /// Returns what the replica `by` last received from `of`. Returns `None` if it received
+    /// nothing, or if knowledge is not tracked.
     pub fn peer_knowledge(&self, by: NodeId, of: NodeId) -> Option<&PeerKnowledge> {
         self.nodes.get(by.index())?.knowledge.peer(of)
     }
@@ -202,46 +286,48 @@ impl Simulation {
 
 /// The clients and their operations.
 impl Simulation {
-    /// Every client that ever took part, by id.
+    /// Returns every client that has ever taken part, indexed by [`ClientId`].
     pub fn clients(&self) -> &[ClientSpec] {
         &self.client_specs
     }
 
-    /// The client with this name, unless it has left.
+    /// Returns the client with this name, unless it has left.
     pub fn client_named(&self, name: &str) -> Option<ClientId> {
         let mut all = self.client_specs.iter().zip(&self.clients);
         all.position(|(spec, client)| &*spec.name == name && !client.has_left)
             .map(ClientId::at)
     }
 
-    /// True if this client exists and has not left.
+    /// Returns true if this client exists and has not left.
     pub fn has_client(&self, client: ClientId) -> bool {
         self.clients
             .get(client.index())
             .is_some_and(|client| !client.has_left)
     }
 
-    /// True for the user of a preset without clients, who writes as another client at each replica. A participant who
-    /// joins is one client at every replica.
+    /// Returns true for the default client of a scenario that names none. It stands for the user,
+    /// who counts as a different client at each replica.
     pub fn is_keyboard(&self, client: ClientId) -> bool {
         client == ClientId(0) && self.scenario.has_no_clients()
     }
 
+    /// Returns true if `client` waits for the answer to an operation.
     pub fn is_waiting(&self, client: ClientId) -> bool {
         self.open.iter().any(|(_, open)| open.client == client)
     }
 
-    /// The id of the next operation.
+    /// Returns the id of the next operation.
     pub fn next_op(&self) -> OperationId {
         self.next_op
     }
 
-    /// Operations that clients still wait for.
+    /// Returns the number of operations that clients still wait for.
     pub fn open_operations(&self) -> usize {
         self.open.len()
     }
 
-    /// Operations with a deadline; WAIT with a timeout of 0 has none.
+    /// Returns the number of open operations that have a deadline. `WAIT` with a timeout of 0 has
+    /// none.
     pub fn operations_with_timeout(&self) -> usize {
         self.open
             .iter()
@@ -249,7 +335,8 @@ impl Simulation {
             .count()
     }
 
-    /// Operations that replicas still work on, even if their clients no longer wait.
+    /// Returns the number of operations that coordinators still work on, even if their clients no
+    /// longer wait.
     pub fn coordinating(&self) -> usize {
         self.nodes
             .iter()
@@ -257,16 +344,16 @@ impl Simulation {
             .sum()
     }
 
+    /// Returns true if the workload is still submitting operations.
     pub fn workload_running(&self) -> bool {
         self.workload.running
     }
 
-    /// The time at which a running workload stops by itself.
+    /// Returns the time at which a running workload stops by itself.
     pub fn workload_stops(&self) -> Option<SimTime> {
-        self.scenario
-            .workload
-            .as_ref()
-            .filter(|_| self.workload.running)?
-            .stop_at
+        if !self.workload.running {
+            return None;
+        }
+        self.scenario.workload.as_ref()?.stop_at
     }
 }

@@ -1,9 +1,10 @@
-//! The event queue: small keys over a slab of payloads. Events of one instant leave in the order of their arrival.
+//! The event queue. It sorts small keys and keeps the events themselves in a slab. A key waits in
+//! one of three places:
 //!
 //! ```text
-//!   wheel    sorted lists, one for each 33 µs of the next 67 ms      most messages of a busy run; few lists have two
-//!   heap     what is due later, or finds its list long               timers, bursts, and all events of a small queue
-//!   pages    of 67 ms each, unsorted until they are due              what a full heap need not sort yet
+//!   wheel   a sorted list for each 33 µs of the next 67 ms    most messages of a busy run
+//!   heap    keys that are due later or met a long list        timers, bursts, small queues
+//!   pages   an unsorted list for each later 67 ms             the overflow of a full heap
 //! ```
 //!
 //! Varghese and Lauck, "Hashed and hierarchical timing wheels" (SOSP 1987).
@@ -15,15 +16,17 @@ use std::{
 
 use crate::base::SimTime;
 
+/// A priority queue of events by time. Events of the same instant leave in the order in which they
+/// were pushed.
 #[derive(Debug, Clone)]
 pub struct EventQueue<T> {
     /// The earliest of all keys.
     first: QueueKey,
     wheel: Option<Box<TimingWheel>>,
-    /// Its first key is earlier than every page.
+    /// The heap's first key is earlier than every key in `pages`.
     heap: BinaryHeap<Reverse<QueueKey>>,
     pages: BTreeMap<u64, Vec<Reverse<QueueKey>>>,
-    /// The number of events that have come, and of those that have left.
+    /// The numbers of events that have been pushed and removed.
     pushed: u64,
     popped: u64,
     slots: Vec<QueueSlot<T>>,
@@ -31,7 +34,8 @@ pub struct EventQueue<T> {
     free: u32,
 }
 
-/// From the highest bits to the lowest: the time, the number of earlier events, the slot.
+/// The sort key of an event. From the highest bits to the lowest, it holds the time, the number of
+/// earlier pushes, and the slot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct QueueKey(u128);
 
@@ -54,24 +58,27 @@ struct TimingWheel {
     len: usize,
 }
 
-/// Later than every key.
+/// A key that is later than every real one.
 const NO_KEY: QueueKey = QueueKey(u128::MAX);
 const NO_SLOT: u32 = u32::MAX;
-/// Leaves 38 bits to count events.
+/// The bits of a key that hold the slot. That leaves 38 bits to count pushes.
 const SLOT_BITS: u32 = 26;
 const TICK_BITS: u32 = 15;
 const TICKS: usize = 2_048;
 const PAGE_BITS: u32 = 26;
 /// Later events (after 292 years) are due at this time.
 const MAX_TIME: u64 = (1 << 63) - 1;
-/// A new key passes at most this many in its list: each costs a look at a large slot.
+/// The most keys that a new key may pass in its list. Each step reads a large slot.
 const MAX_WALK: usize = 2;
 /// A queue gets its wheel once it has this many slots.
 const SLOTS_WITHOUT_WHEEL: usize = if cfg!(test) { 6 } else { 24 };
 /// A heap of this size takes only the events of its first page.
 const FULL_HEAP: usize = if cfg!(test) { 4 } else { 1_024 };
 
-#[expect(clippy::cast_possible_truncation, reason = "each takes its own bits")]
+#[expect(
+    clippy::cast_possible_truncation,
+    reason = "each method extracts some of the key's bits"
+)]
 impl QueueKey {
     fn at(self) -> SimTime {
         SimTime((self.0 >> 64) as u64)
@@ -100,10 +107,13 @@ fn earlier(one: QueueKey, other: QueueKey) -> QueueKey {
 }
 
 impl TimingWheel {
-    /// Inserts a key that is newer than all others. Returns the slot after it in its list; `None` if it does not fit.
+    /// Inserts a key that is newer than all others. Returns the slot after it in its list, or
+    /// `None` if it does not fit.
     #[inline]
     fn insert<T>(&mut self, key: QueueKey, slots: &mut [QueueSlot<T>]) -> Option<u32> {
-        (key.tick().wrapping_sub(self.tick) < TICKS as u64).then_some(())?;
+        if key.tick().wrapping_sub(self.tick) >= TICKS as u64 {
+            return None;
+        }
         let head = self.heads[key.list()];
         let next = if slots
             .get(head as usize)
@@ -118,20 +128,22 @@ impl TimingWheel {
         Some(next)
     }
 
-    /// Time has come to this key; `next` follows it if it is in a list. Returns false if it is in none.
+    /// Moves the wheel to the time of `key` and removes the key, whose successor in its list is
+    /// `next`. Returns false if the key is not in the wheel.
     #[inline]
     fn advance(&mut self, key: QueueKey, next: u32) -> bool {
         self.tick = key.tick();
         let is_here = self.heads[key.list()] == key.slot();
         if is_here {
             self.heads[key.list()] = next;
+            // This clears the bit of a list that is now empty. A branch would be unpredictable.
             self.filled[key.list() / 64] ^= u64::from(next == NO_SLOT) << (key.list() % 64);
             self.len -= 1;
         }
         is_here
     }
 
-    /// The first slot of the first list from `now` on that is not empty.
+    /// Returns the first slot of the first list from `now` on that is not empty.
     #[inline]
     fn first(&self, now: usize) -> u32 {
         let mut list = now;
@@ -163,25 +175,22 @@ fn insert_after<T>(mut before: u32, key: QueueKey, slots: &mut [QueueSlot<T>]) -
 
 impl<T> Default for EventQueue<T> {
     fn default() -> Self {
-        let heap = BinaryHeap::with_capacity(12);
-        let slots = Vec::with_capacity(12);
-        let first = NO_KEY;
-        let pages = BTreeMap::new();
         Self {
-            first,
+            first: NO_KEY,
             wheel: None,
-            heap,
-            pages,
+            heap: BinaryHeap::with_capacity(12),
+            pages: BTreeMap::new(),
             pushed: 0,
             popped: 0,
-            slots,
+            slots: Vec::with_capacity(12),
             free: NO_SLOT,
         }
     }
 }
 
 impl<T> EventQueue<T> {
-    /// Returns the slot. No event may be due before one that has left.
+    /// Adds an event and returns its slot. `at` must not be earlier than the last event that was
+    /// popped.
     #[inline]
     pub fn push(&mut self, at: SimTime, payload: T) -> u32 {
         let index = if self.free == NO_SLOT {
@@ -193,13 +202,17 @@ impl<T> EventQueue<T> {
         let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
         self.first = earlier(self.first, key);
         self.pushed += 1;
+
         let next = self
             .wheel
             .as_mut()
             .and_then(|wheel| wheel.insert(key, &mut self.slots));
         let next = next.unwrap_or_else(|| self.push_far(key));
+
         let slot = &mut self.slots[index as usize];
-        (self.free, slot.next, slot.key) = (slot.next, next, key);
+        self.free = slot.next;
+        slot.next = next;
+        slot.key = key;
         slot.payload = Some(payload);
         index
     }
@@ -215,7 +228,8 @@ impl<T> EventQueue<T> {
             payload: None,
         });
         if self.slots.len() == SLOTS_WITHOUT_WHEEL {
-            // No key fits before the next event leaves.
+            // This tick is so far away that no key fits the wheel until the next pop sets the real
+            // one.
             let tick = u64::MAX / 2;
             let heads = [NO_SLOT; TICKS];
             let filled = [0; TICKS / 64];
@@ -229,7 +243,8 @@ impl<T> EventQueue<T> {
         slot.expect("fewer than 67 million events are pending")
     }
 
-    /// Returns the slot after this key in its list: it has none.
+    /// Adds a key that does not fit the wheel. Returns [`NO_SLOT`], because it has no successor in
+    /// a list.
     #[inline(never)]
     fn push_far(&mut self, key: QueueKey) -> u32 {
         if self.heap.len() >= FULL_HEAP && key.page() > self.first_in_heap().page() {
@@ -249,12 +264,15 @@ impl<T> EventQueue<T> {
         Some(self.first.at()).filter(|at| at.0 <= MAX_TIME)
     }
 
+    /// Removes the earliest event and returns it with its time.
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
-        let (key, at) = (self.first, self.next_at()?);
+        let at = self.next_at()?;
+        let key = self.first;
         let next = std::mem::replace(&mut self.slots[key.slot() as usize].next, self.free);
         self.free = key.slot();
         self.popped += 1;
+
         if !self
             .wheel
             .as_mut()
@@ -262,6 +280,7 @@ impl<T> EventQueue<T> {
         {
             self.pop_far();
         }
+
         let near = self
             .wheel
             .as_ref()
@@ -287,7 +306,11 @@ impl<T> EventQueue<T> {
             .iter_mut()
             .find(|slot| slot.payload.as_ref().is_some_and(&wanted))?;
         let taken = (slot.key.at(), slot.payload.take()?);
-        (slot.next, self.free, self.popped) = (self.free, slot.key.slot(), self.popped + 1);
+        slot.next = self.free;
+        self.free = slot.key.slot();
+        self.popped += 1;
+
+        // The key could be anywhere, so move all remaining keys into a new heap.
         self.heap = self
             .slots
             .iter()
@@ -308,7 +331,7 @@ impl<T> EventQueue<T> {
         self.pushed - self.popped
     }
 
-    /// The largest number of events that were pending at once.
+    /// Returns the largest number of events that were pending at once.
     pub(crate) fn slot_count(&self) -> usize {
         self.slots.len()
     }
@@ -317,14 +340,14 @@ impl<T> EventQueue<T> {
         self.slots.get(slot as usize)?.payload.as_ref()
     }
 
-    /// Pending payloads by slot.
+    /// Returns the pending events with their slots.
     pub(crate) fn slots(&self) -> impl Iterator<Item = (u32, &T)> {
         (0..)
             .zip(&self.slots)
             .filter_map(|(index, slot)| Some((index, slot.payload.as_ref()?)))
     }
 
-    /// Pending payloads with their times, in no particular order: sort before a result depends on it.
+    /// Returns the pending events with their times, in no particular order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
         self.slots
             .iter()
@@ -354,7 +377,7 @@ mod tests {
                     pending.push((at, count));
                     count += 1;
                 }
-                // One that is taken out leaves all others as they were.
+                // Taking one event out must leave all others as they were.
                 if left == 7 && !pending.is_empty() {
                     let taken = pending.remove(pending.len() / 2);
                     prop_assert_eq!(queue.take(|payload| *payload == taken.1), Some(taken));

@@ -1,4 +1,5 @@
-//! Lets replicas act and performs their outputs. Also keeps their timers, their clocks and their beliefs.
+//! Lets replicas act and performs their outputs. Also keeps their timers, their clocks and their
+//! beliefs.
 //!
 //! ```text
 //! node       one machine: its replica, its process and its clock
@@ -24,7 +25,7 @@ use crate::{
 };
 
 impl Simulation {
-    /// Every replica sets its first timers.
+    /// Lets every replica set its first timers.
     pub(super) fn start_replicas(&mut self) {
         for node in self.node_ids() {
             self.run_replica(node, 0, ReplicaEvent::Start);
@@ -70,7 +71,10 @@ impl Simulation {
     #[inline(never)]
     pub(super) fn on_timer(&mut self, node: NodeId, life: u32, timer: Timer) {
         #[cfg(feature = "testing")]
-        if self.ignores_timer(timer) {
+        if self
+            .injected_bug
+            .is_some_and(|bug| bug.ignores_timer(timer))
+        {
             return;
         }
         let target = &mut self.nodes[node.index()];
@@ -84,11 +88,12 @@ impl Simulation {
         }
     }
 
-    /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
-    /// its messages and their answers inherit it.
+    /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it
+    /// acts for: its messages and their answers inherit it.
     pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
         let mut outputs = mem::take(&mut self.outputs);
-        let (clock, monotonic) = (self.clock(node), self.monotonic());
+        let clock = self.clock(node);
+        let monotonic = self.monotonic();
         let SimulatedNode {
             replica, liveness, ..
         } = &mut self.nodes[node.index()];
@@ -110,6 +115,7 @@ impl Simulation {
             network: &self.network,
         };
         replica.handle(event, &mut inputs, &mut outputs);
+
         let mut stored = false;
         for output in outputs.drain(..) {
             stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
@@ -123,7 +129,10 @@ impl Simulation {
 
     pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
         #[cfg(feature = "testing")]
-        let Some(output) = self.corrupt_output(output) else {
+        let Some(output) = (match self.injected_bug {
+            Some(bug) => bug.corrupt_output(output),
+            None => Some(output),
+        }) else {
             return;
         };
         match output {
@@ -149,12 +158,12 @@ impl Simulation {
         }
     }
 
-    /// The reading of every machine's monotonic clock.
+    /// Returns the reading of every machine's monotonic clock.
     pub(crate) fn monotonic(&self) -> SimDuration {
         SimDuration(self.now.0)
     }
 
-    /// The reading of a replica's own clock: the true time, its drift and its skew.
+    /// Returns the reading of a replica's own clock: the true time, its drift and its skew.
     pub(crate) fn clock(&self, node: NodeId) -> LocalTime {
         self.nodes[node.index()].clock(self.now)
     }
@@ -167,7 +176,7 @@ impl Simulation {
         }
     }
 
-    /// A restarted process believes all others up.
+    /// Makes a restarted replica believe that all others are up.
     pub(super) fn reset_liveness(&mut self, by: NodeId) {
         let Some(liveness) = &self.nodes[by.index()].liveness else {
             return;
@@ -180,30 +189,28 @@ impl Simulation {
         }
     }
 
-    /// Each replica comes to believe up all whose heartbeats can reach it, directly or through others. Then
-    /// failure detection ends. For a copy with luck.
+    /// Ends failure detection, and makes each replica believe that every replica is up whose
+    /// heartbeats can reach it, directly or through others. Only a look-ahead does this.
     pub(super) fn spread_heartbeats(&mut self) {
-        if self
-            .settings
-            .leaderless_mut()
-            .and_then(|rules| rules.failure_detector.take())
-            .is_none()
-        {
+        let rules = self.settings.leaderless_mut();
+        let detector = rules.and_then(|rules| rules.failure_detector.take());
+        if detector.is_none() {
             return;
         }
         for about in self.node_ids() {
-            let mut open = vec![about];
+            let mut reached = vec![about];
             let mut unreached = self.node_ids().collect::<Vec<_>>();
-            while let Some(by) = open.pop() {
+            while let Some(by) = reached.pop() {
                 if !self.believes_up(by, about) {
                     self.set_liveness(by, about, Liveness::Up);
                 }
-                open.extend(unreached.extract_if(.., |next| self.can_reach(by, *next)));
+                reached.extend(unreached.extract_if(.., |next| self.can_reach(by, *next)));
             }
         }
     }
 
-    /// From now on replicas remember what they hear. Only a replay for the fog does that.
+    /// Makes replicas remember, from now on, what they receive from each other. See
+    /// [`Self::peer_knowledge`]. Does nothing if [`Self::check_knowledge_tracking`] fails.
     pub fn track_knowledge(&mut self) {
         self.tracks_knowledge = self.check_knowledge_tracking().is_ok();
     }

@@ -7,6 +7,7 @@ use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventQueue, Fact, NetworkMessage,
     clients::{
+        balancer,
         health_check::HealthCheck,
         state::{ClientState, OpenOperation},
         workload::WorkloadGenerator,
@@ -18,7 +19,8 @@ use super::{
 use crate::{
     action::{ClientSpec, ClusterSettings},
     base::{
-        KeyId, MessageId, NodeId, OperationId, OperationTable, RunPosition, Seed, SimTime, WriteId,
+        KeyId, MessageId, NodeId, OperationId, OperationTable, RunPosition, Seed, SimDuration,
+        SimTime, WriteId,
     },
     data::{
         CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionCounts,
@@ -33,47 +35,61 @@ use crate::{
 
 /// A running cluster at one instant.
 ///
-/// Drive it with [`Self::apply`] (a command), [`Self::step`] (the next event) and [`Self::advance_to`]
-/// (every event up to a time); read it with [`Self::view`] and the getters.
+/// Drive it with [`Self::apply`] (a command), [`Self::step`] (the next event) and
+/// [`Self::advance_to`] (every event up to a time); read it with [`Self::view`] and the getters.
 #[derive(Debug, Clone)]
 pub struct Simulation {
+    // What is simulated.
     pub(super) scenario: Arc<Scenario>,
     pub(super) seed: Seed,
+    pub(super) settings: ClusterSettings,
+    pub(super) topology: Topology,
+    pub(super) keys: Arc<Vec<Arc<str>>>,
+    pub(super) names: DisplayNames,
+
+    // Time and events.
     pub(super) now: SimTime,
     pub(super) step: u64,
     pub(super) queue: EventQueue<ScheduledEvent>,
-    pub(super) message_index: LazyMessageIndex,
     pub(super) forecasts: ForecastCache,
-    pub(super) held_messages: Vec<HeldMessage>,
-    pub(super) stalled_connections: StalledConnections,
-    pub(crate) nodes: Vec<SimulatedNode>,
-    /// The beliefs that all replicas share: a crash is known at once (it refuses connections), a partition or
-    /// a freeze is only silence.
-    pub(super) shared_liveness: PeerLiveness,
-    pub(super) topology: Topology,
+
+    // The network. Messages in flight are events in `queue`.
     pub(super) network: Network,
     pub(super) partitions: ActivePartitions,
-    pub(super) settings: ClusterSettings,
-    pub(super) clients: Vec<ClientState>,
-    /// By client: its name and initial settings.
-    pub(super) client_specs: Arc<Vec<ClientSpec>>,
-    pub(super) open: OperationTable<OpenOperation>,
-    pub(super) keys: Arc<Vec<Arc<str>>>,
-    pub(super) names: DisplayNames,
-    pub(super) next_op: OperationId,
+    pub(super) next_message: MessageId,
+    pub(super) message_index: LazyMessageIndex,
+    pub(super) held_messages: Vec<HeldMessage>,
+    pub(super) stalled_connections: StalledConnections,
+
+    // The replicas.
+    pub(crate) nodes: Vec<SimulatedNode>,
+    /// The beliefs of all replicas without a failure detector. They notice a crash at once, because
+    /// connections are refused, but not a partition or a freeze.
+    pub(super) shared_liveness: PeerLiveness,
     pub(super) next_write: WriteId,
     pub(super) version_counts: VersionCounts,
-    pub(super) next_message: MessageId,
-    pub(super) workload: WorkloadGenerator,
-    /// Used by chain replication only: the process that decides the order of its replicas.
-    pub(crate) master: ChainMaster,
-    /// Used under Patroni only: its etcd, and by replica the balancer's opinion for each pool.
-    pub(crate) etcd: LockStore,
-    pub(super) health_checks: Vec<[HealthCheck; 2]>,
     /// See [`Self::track_knowledge`].
     pub(super) tracks_knowledge: bool,
-    /// An upper bound for the operations that wait for a replica to become eligible.
+
+    // The clients.
+    pub(super) clients: Vec<ClientState>,
+    /// The name and the initial settings of each client.
+    pub(super) client_specs: Arc<Vec<ClientSpec>>,
+    pub(super) open: OperationTable<OpenOperation>,
+    pub(super) next_op: OperationId,
+    /// An upper bound on the number of operations that wait for their replicas to catch up.
     pub(super) waiting_operations: usize,
+    pub(super) workload: WorkloadGenerator,
+
+    // Services that only some protocols use.
+    /// The process that decides the order of a chain.
+    pub(crate) master: ChainMaster,
+    /// Patroni's etcd.
+    pub(crate) etcd: LockStore,
+    /// The load balancer's checks of each server, for each pool. Empty without Patroni.
+    pub(super) health_checks: Vec<[HealthCheck; 2]>,
+
+    // Buffers of the current step.
     /// The caller's list of facts, borrowed for one step. It is empty between steps.
     pub(super) facts: Vec<Fact>,
     /// The outputs of the replica that is acting. The list keeps its memory between steps.
@@ -82,7 +98,7 @@ pub struct Simulation {
     pub(super) injected_bug: Option<InjectedBug>,
 }
 
-/// A scheduled event. Private: callers see facts.
+/// An event in the queue. Callers never see these, only the facts that result from them.
 #[derive(Debug, Clone)]
 #[repr(u64)]
 pub(super) enum ScheduledEvent {
@@ -107,11 +123,13 @@ pub(super) enum ScheduledEvent {
 }
 
 impl Simulation {
+    /// Starts a run of `scenario` at time zero. `seed` determines every random draw.
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         Self::with_new_seed(scenario, seed, seed)
     }
 
-    /// The workload follows from `workload_seed`, and every other draw from `seed`.
+    /// As [`Self::new`], but the workload follows from `workload_seed` and every other draw from
+    /// `seed`.
     pub fn with_new_seed(scenario: Arc<Scenario>, workload_seed: Seed, seed: Seed) -> Self {
         let count = scenario.replicas.len();
         let mut simulation = Self {
@@ -155,15 +173,23 @@ impl Simulation {
         simulation.put_initial_values();
         simulation.start_gossip();
         simulation.start_replicas();
-        simulation.start_health_checks();
+        balancer::start_health_checks(&mut simulation);
         if simulation.scenario.workload.is_some() {
             simulation.start_workload();
         }
         simulation
     }
 
-    /// Every initial value is the same version on every replica of its key. Every vector covers its dot, so
-    /// all writes come after it; only a tree of revisions can have another root.
+    /// Returns the same simulation with a deliberate bug.
+    #[cfg(feature = "testing")]
+    #[must_use]
+    pub fn with_bug(mut self, bug: InjectedBug) -> Self {
+        self.injected_bug = Some(bug);
+        self
+    }
+
+    /// Stores each initial value as one version on all replicas of its key. Every vector covers its
+    /// dot, so all writes descend from it, except in a tree of revisions.
     fn put_initial_values(&mut self) {
         let scenario = Arc::clone(&self.scenario);
         for (key, value) in &scenario.initial {
@@ -198,7 +224,8 @@ impl Simulation {
         };
         let mut revisions = RevisionPath::NONE;
         if self.settings.conflict_resolution(key).keeps_revisions() && !self.settings.is_crdt(key) {
-            // A first revision like any other: a write on an empty replica does not come after it.
+            // This is an ordinary first revision, so a write on an empty replica does not descend
+            // from it.
             dot = Dot {
                 node: self.owners(key).next().unwrap_or(dot.node),
                 counter: 1,
@@ -220,12 +247,14 @@ impl Simulation {
         })
     }
 
-    /// All later draws follow from `seed`, except those of the workload. Scheduled events keep their times.
+    /// Makes all later draws follow from `seed`, except those of the workload. Scheduled events
+    /// keep their times.
     pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
         self.forecasts.clear();
     }
 
+    /// Returns the current time and the number of steps so far.
     pub fn position(&self) -> RunPosition {
         RunPosition {
             step: self.step,
@@ -233,13 +262,14 @@ impl Simulation {
         }
     }
 
-    /// The time of the next event.
+    /// Returns the time of the next event.
     #[inline]
     pub fn next_at(&self) -> Option<SimTime> {
         self.queue.next_at()
     }
 
-    /// Performs the next event and appends its facts to `facts`. Returns false if no event is pending.
+    /// Performs the next event and appends its facts to `facts`. Returns false if no event is
+    /// pending.
     pub fn step(&mut self, facts: &mut Vec<Fact>) -> bool {
         let Some((at, event)) = self.queue.pop() else {
             return false;
@@ -265,12 +295,12 @@ impl Simulation {
             ScheduledEvent::Timeout(op) => self.on_timeout(op),
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
-            ScheduledEvent::HealthCheck => self.check_health(),
+            ScheduledEvent::HealthCheck => balancer::check_health(self),
         }
     }
 
-    /// Performs every event up to and including `time`, then sets the clock to it. A time in the past changes
-    /// nothing.
+    /// Performs every event up to and including `time`, then sets the clock to it. A time in the
+    /// past changes nothing.
     pub fn advance_to(&mut self, time: SimTime, facts: &mut Vec<Fact>) {
         while self.next_at().is_some_and(|at| at <= time) {
             self.step(facts);
@@ -278,7 +308,12 @@ impl Simulation {
         self.advance_clock(time);
     }
 
-    /// Moves the clock without performing events: `time` must not lie beyond the next one.
+    /// Lets `duration` pass, and performs every event in it.
+    pub fn advance_by(&mut self, duration: SimDuration, facts: &mut Vec<Fact>) {
+        self.advance_to(self.now + duration, facts);
+    }
+
+    /// Moves the clock without performing events. `time` must not be later than the next event.
     pub fn advance_clock(&mut self, time: SimTime) {
         debug_assert!(
             self.next_at().is_none_or(|at| at >= time),

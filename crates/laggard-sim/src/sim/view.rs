@@ -7,60 +7,104 @@ use super::{
     clients::state::ClientState,
 };
 use crate::{
-    action::{ClientPolicy, ClusterSettings, NodeStatus},
+    action::{ClientPolicy, ClientSpec, ClusterSettings, NodeStatus},
     base::{
         ClientId, KeyId, MessageId, NodeId, OperationId, Probability, RunPosition, SimDuration,
         SimTime, WriteId, ZoneId,
     },
     data::{KeyState, Timestamp},
-    net::{DeliveryOrder, LinkProfile, MessageSeedKey, Partition},
+    net::{DeliveryOrder, LinkProfile, Network, Partition},
     protocol::{MessageKind, ReplicaRole},
 };
 
 /// The cluster at one instant.
 #[derive(Debug, Clone)]
 pub struct ClusterView {
+    /// The instant.
     pub position: RunPosition,
+    /// The names of replicas, clients and keys.
     pub names: DisplayNames,
+    /// The names of the keys, indexed by [`KeyId`].
     pub keys: Vec<Arc<str>>,
+    /// The replicas, indexed by [`NodeId`].
     pub replicas: Vec<ReplicaView>,
-    /// Messages on their way, by id, without idle gossip (which brings nothing new).
+    /// The messages in flight, sorted by id. Gossip without new data is left out.
     pub messages: Vec<MessageView>,
+    /// The partitions that exist.
     pub partitions: Vec<Partition>,
-    /// Groups of replicas that still reach each other in both directions; one group without partitions.
+    /// Groups of replicas that still reach each other in both directions; one group without
+    /// partitions.
     pub sides: Vec<Vec<NodeId>>,
-    /// By replica.
+    /// The zone of each replica.
     pub zones: Vec<Option<ZoneId>>,
+    /// The current settings.
     pub settings: ClusterSettings,
+    /// The percentage by which all delays are multiplied.
     pub latency_percent: u32,
+    /// What all links have in common.
     pub links: LinksView,
     /// Operations that clients still wait for, with their coordinators.
     pub open: Vec<(OperationId, NodeId)>,
+    /// The id that the next write will get.
     pub next_write: WriteId,
-    /// By client.
+    /// The clients, indexed by [`ClientId`].
     pub clients: Vec<ClientView>,
 }
 
 impl ClusterView {
+    pub(super) fn of(simulation: &Simulation) -> Self {
+        let mut messages: Vec<MessageView> = messages(simulation).collect();
+        messages.sort_unstable_by_key(|message| message.id);
+        let replicas = simulation
+            .node_ids()
+            .map(|node| replica_view(simulation, node));
+        let zones = simulation
+            .node_ids()
+            .map(|node| simulation.topology.zone_of(node));
+        let open = simulation.open.iter().map(|(op, open)| (op, open.node));
+        let clients = simulation.clients.iter().zip(simulation.clients());
+        Self {
+            position: simulation.position(),
+            names: simulation.names(),
+            keys: simulation.keys.to_vec(),
+            replicas: replicas.collect(),
+            messages,
+            partitions: simulation.partitions.active().to_vec(),
+            sides: simulation.partitions.sides(),
+            zones: zones.collect(),
+            settings: simulation.settings.clone(),
+            latency_percent: simulation.network.latency_percent,
+            links: links_view(&simulation.network),
+            open: open.collect(),
+            next_write: simulation.next_write,
+            clients: clients
+                .map(|(state, spec)| client_view(state, spec))
+                .collect(),
+        }
+    }
+
+    /// Returns the clients that have not left.
     pub fn active_clients(&self) -> impl Iterator<Item = (ClientId, &ClientView)> {
-        let all = self
-            .clients
+        self.clients
             .iter()
             .enumerate()
-            .map(|(index, client)| (ClientId::at(index), client));
-        all.filter(|(_, client)| !client.has_left)
+            .filter(|(_, client)| !client.has_left)
+            .map(|(index, client)| (ClientId::at(index), client))
     }
 }
 
+/// One client at one instant.
 #[derive(Debug, Clone)]
 pub struct ClientView {
+    /// The client's name.
     pub name: Arc<str>,
-    /// Another client may use the name by now.
+    /// True if the client has left. Another client may use its name by now.
     pub has_left: bool,
-    /// The replica beside it.
+    /// The client's own replica.
     pub node: NodeId,
     /// The replica of its sticky session.
     pub bound_to: NodeId,
+    /// Its current session rules.
     pub policy: ClientPolicy,
     /// Its session token: by key, the versions that it must see. Its own writes come first.
     pub required_versions: Vec<(KeyId, Vec<WriteId>)>,
@@ -69,6 +113,7 @@ pub struct ClientView {
 /// A version that a replica has received but hides until its dependencies arrive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeldBackView {
+    /// The hidden write.
     pub write: WriteId,
     /// The missing dependencies.
     pub waits_for: Vec<(KeyId, WriteId)>,
@@ -79,35 +124,44 @@ pub struct HeldBackView {
 pub struct LinksView {
     /// The typical delay with the current settings.
     pub delay: Option<SimDuration>,
+    /// The probability of a loss.
     pub loss: Option<Probability>,
+    /// The probability of a duplicate.
     pub duplicate: Option<Probability>,
+    /// Whether messages may overtake each other.
     pub order: Option<DeliveryOrder>,
 }
 
 /// A write that a replica keeps for another one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HintView {
+    /// The replica for which the write is kept.
     pub target: NodeId,
     /// The newest write that it keeps.
     pub write: WriteId,
 }
 
+/// One replica at one instant.
 #[derive(Debug, Clone)]
 pub struct ReplicaView {
+    /// The replica's name.
     pub name: Arc<str>,
+    /// The name of its zone, if it has one.
     pub zone: Option<Arc<str>>,
+    /// Whether it is up, crashed or frozen.
     pub status: NodeStatus,
-    /// By key.
+    /// Its state of each key, indexed by [`KeyId`].
     pub held: Vec<KeyState>,
-    /// By key: whether this is one of its replicas.
+    /// Whether it is a replica of each key, indexed by [`KeyId`].
     pub owns: Vec<bool>,
-    /// Messages that wait until it thaws.
+    /// The number of messages that wait until it thaws.
     pub inbox: usize,
-    /// Messages that were dropped because it was down.
+    /// The number of messages that were dropped because it was down.
     pub dropped: u64,
     /// Nanoseconds by which its clock is ahead, drift included.
     pub skew: i64,
-    /// The last stamp issued, sent or received; with physical clocks, issued.
+    /// The last timestamp that it issued. A logical clock also counts those that it sent or
+    /// received.
     pub last_timestamp: Timestamp,
     /// Versions that wait for their dependencies, oldest first.
     pub held_back: Vec<HeldBackView>,
@@ -123,14 +177,22 @@ pub struct ReplicaView {
     pub sql: Option<SqlServerView>,
 }
 
+/// One message in flight.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MessageView {
+    /// The message's id.
     pub id: MessageId,
+    /// The sender.
     pub from: NodeId,
+    /// The receiver.
     pub to: NodeId,
+    /// What the message is for.
     pub kind: MessageKind,
+    /// The newest write that it carries, if any.
     pub carries: Option<WriteId>,
+    /// The time at which it was sent.
     pub sent: SimTime,
+    /// The time at which it arrives or is dropped.
     pub arrives: SimTime,
     /// The obstacle that will stop it, as things are now.
     pub blocked_by: Option<BlockedBy>,
@@ -141,18 +203,22 @@ pub struct MessageView {
 pub enum BlockedBy {
     /// The link will lose it.
     Loss,
+    /// A partition will drop it.
     Partition,
     /// A partition dropped it, and TCP sends it again when it is due.
     AwaitingRetry,
-    /// The user holds it back since this time. `arrives` is the time at which it would have arrived.
+    /// The user holds it back since this time. `arrives` is the time at which it would have
+    /// arrived.
     Held(SimTime),
 }
 
 impl MessageView {
+    /// Returns true if the link will lose the message.
     pub fn is_lost(&self) -> bool {
         self.blocked_by == Some(BlockedBy::Loss)
     }
 
+    /// Returns true if a partition stands in the message's way.
     pub fn is_blocked(&self) -> bool {
         matches!(
             self.blocked_by,
@@ -160,7 +226,7 @@ impl MessageView {
         )
     }
 
-    /// The time since which the user holds it back.
+    /// Returns the time since which the user holds it back.
     pub fn held_since(&self) -> Option<SimTime> {
         if let Some(BlockedBy::Held(since)) = self.blocked_by {
             Some(since)
@@ -170,186 +236,129 @@ impl MessageView {
     }
 }
 
-impl Simulation {
-    fn blocked_by(&self, message: &NetworkMessage, arrives: SimTime) -> Option<BlockedBy> {
-        if message.lost {
-            return Some(BlockedBy::Loss);
-        }
-        // A replica that is down promises no further attempt.
-        let again = self.stalled_connections.will_retry(message, arrives)
-            && self.status(message.from) != NodeStatus::Crashed;
-        let blocked_by = if again {
-            BlockedBy::AwaitingRetry
-        } else {
-            BlockedBy::Partition
-        };
-        self.partitions
-            .blocks(message.from, message.to)
-            .then_some(blocked_by)
-    }
+/// Returns the messages in flight, without idle gossip, followed by those that the user holds back.
+pub(super) fn messages(simulation: &Simulation) -> impl Iterator<Item = MessageView> {
+    let moving = simulation
+        .arrivals()
+        .filter(|(_, message)| !is_idle_gossip(simulation, message))
+        .map(|(at, message)| message_view(message, at, blocked_by(simulation, message, at)));
+    let held = simulation
+        .held_messages
+        .iter()
+        .map(|held| message_view(&held.message, held.due, Some(BlockedBy::Held(held.since))));
+    moving.chain(held)
+}
 
-    pub fn view(&self) -> ClusterView {
-        let mut messages: Vec<MessageView> = self.messages().collect();
-        messages.sort_unstable_by_key(|message| message.id);
-        ClusterView {
-            position: self.position(),
-            names: self.names(),
-            keys: self.keys.to_vec(),
-            replicas: self
-                .node_ids()
-                .map(|node| self.replica_view(node))
-                .collect(),
-            messages,
-            partitions: self.partitions.active().to_vec(),
-            sides: self.partitions.sides(),
-            zones: self
-                .node_ids()
-                .map(|node| self.topology.zone_of(node))
-                .collect(),
-            settings: self.settings.clone(),
-            latency_percent: self.network.latency_percent,
-            links: self.links_view(),
-            open: self.open.iter().map(|(op, open)| (op, open.node)).collect(),
-            next_write: self.next_write,
-            clients: self
-                .clients
-                .iter()
-                .zip(self.clients())
-                .map(client_view)
-                .collect(),
-        }
-    }
+fn is_idle_gossip(simulation: &Simulation, message: &NetworkMessage) -> bool {
+    message.label.kind.is_gossip()
+        && !simulation.carries_new_data(message)
+        && !simulation.is_awaited(message)
+        && !simulation.confirms_commit(message)
+}
 
-    fn links_view(&self) -> LinksView {
-        let profiles = self.network.profiles();
-        let delay =
-            |profile: &LinkProfile| profile.delay.typical().scaled(self.network.latency_percent);
-        LinksView {
-            delay: common(&profiles, delay),
-            loss: common(&profiles, |profile| profile.loss),
-            duplicate: common(&profiles, |profile| profile.duplicate),
-            order: common(&profiles, |profile| profile.order),
-        }
+fn blocked_by(
+    simulation: &Simulation,
+    message: &NetworkMessage,
+    arrives: SimTime,
+) -> Option<BlockedBy> {
+    if message.lost {
+        return Some(BlockedBy::Loss);
     }
-
-    fn replica_view(&self, id: NodeId) -> ReplicaView {
-        let node = &self.nodes[id.index()];
-        let spec = &self.scenario.replicas[id.index()];
-        let mut role = node.replica.current_role(&self.settings, &self.master);
-        if let Some(role) = &mut role {
-            role.is_running &= node.status != NodeStatus::Crashed;
-        }
-        ReplicaView {
-            name: Arc::clone(&spec.name),
-            zone: spec.zone.clone(),
-            status: node.status,
-            held: self
-                .key_ids()
-                .map(|key| node.replica.held(key).clone())
-                .collect(),
-            owns: self
-                .key_ids()
-                .map(|key| self.placement().is_owner(id, key))
-                .collect(),
-            inbox: node.inbox.len(),
-            dropped: node.dropped,
-            skew: self.skew(id),
-            last_timestamp: node.replica.last_timestamp(),
-            held_back: self.held_back(id).collect(),
-            hints: self.hints(id).collect(),
-            believes_down: self
-                .node_ids()
-                .filter(|about| !self.believes_up(id, *about))
-                .collect(),
-            role,
-            member: self.member_view(id),
-            sql: self.sql_view(id),
-        }
+    if !simulation.partitions.blocks(message.from, message.to) {
+        return None;
     }
-
-    /// The writes that `node` keeps for others.
-    pub fn hints(&self, node: NodeId) -> impl Iterator<Item = HintView> {
-        let hints = self.replica_at(node).leaderless().hints();
-        hints.filter_map(|hint| {
-            Some(HintView {
-                target: hint.target,
-                write: hint.held.newest()?,
-            })
-        })
-    }
-
-    /// Versions at `node` that wait for their dependencies.
-    pub fn held_back(&self, node: NodeId) -> impl Iterator<Item = HeldBackView> {
-        self.replica_at(node)
-            .leaderless()
-            .held_back()
-            .filter_map(move |(_, held)| {
-                let blocked = self.dependency_check(node).blocked_by(held);
-                let waits_for = blocked
-                    .map(|dependency| (dependency.key, dependency.id))
-                    .collect();
-                Some(HeldBackView {
-                    write: held.newest()?,
-                    waits_for,
-                })
-            })
-    }
-
-    /// The identity of each message on its way for its random draws, apart from its link. A duplicate has its
-    /// original's.
-    pub fn message_seed_keys(&self) -> impl Iterator<Item = (MessageId, MessageSeedKey)> {
-        let all = self
-            .arrivals()
-            .map(|(_, message)| message)
-            .chain(self.held_messages());
-        all.map(|message| (message.id, message.seed_key()))
-    }
-
-    /// Messages on their way, in no order. Gossip without news is left out, unless the user holds it back.
-    pub fn messages(&self) -> impl Iterator<Item = MessageView> {
-        let moving = self
-            .arrivals()
-            .map(|(at, message)| (at, message, self.blocked_by(message, at)));
-        let held = self.held_messages.iter();
-        let held = held.map(|it| (it.due, &it.message, Some(BlockedBy::Held(it.since))));
-        moving
-            .chain(held)
-            .filter_map(|(arrives, message, blocked_by)| {
-                let kind = message.label.kind;
-                let idle = kind.is_gossip()
-                    && !matches!(blocked_by, Some(BlockedBy::Held(_)))
-                    && !self.carries_new_data(message)
-                    && !self.is_awaited(message)
-                    && !self.confirms_commit(message);
-                (!idle).then_some(MessageView {
-                    id: message.id,
-                    from: message.from,
-                    to: message.to,
-                    kind,
-                    carries: message.label.carries,
-                    sent: message.sent,
-                    arrives,
-                    blocked_by,
-                })
-            })
+    // A sender that has crashed makes no further attempt.
+    let will_retry = simulation.stalled_connections.will_retry(message, arrives)
+        && simulation.status(message.from) != NodeStatus::Crashed;
+    if will_retry {
+        Some(BlockedBy::AwaitingRetry)
+    } else {
+        Some(BlockedBy::Partition)
     }
 }
 
-fn client_view((client, spec): (&ClientState, &crate::action::ClientSpec)) -> ClientView {
-    let required = client.session.required_versions();
+fn message_view(
+    message: &NetworkMessage,
+    arrives: SimTime,
+    blocked_by: Option<BlockedBy>,
+) -> MessageView {
+    MessageView {
+        id: message.id,
+        from: message.from,
+        to: message.to,
+        kind: message.label.kind,
+        carries: message.label.carries,
+        sent: message.sent,
+        arrives,
+        blocked_by,
+    }
+}
+
+fn links_view(network: &Network) -> LinksView {
+    let profiles = network.profiles();
+    let delay = |profile: &LinkProfile| profile.delay.typical().scaled(network.latency_percent);
+    LinksView {
+        delay: common(&profiles, delay),
+        loss: common(&profiles, |profile| profile.loss),
+        duplicate: common(&profiles, |profile| profile.duplicate),
+        order: common(&profiles, |profile| profile.order),
+    }
+}
+
+fn replica_view(simulation: &Simulation, id: NodeId) -> ReplicaView {
+    let node = &simulation.nodes[id.index()];
+    let spec = &simulation.scenario.replicas[id.index()];
+    let mut role = node
+        .replica
+        .current_role(&simulation.settings, &simulation.master);
+    if let Some(role) = &mut role
+        && node.status == NodeStatus::Crashed
+    {
+        role.is_running = false;
+    }
+    let held = simulation
+        .key_ids()
+        .map(|key| node.replica.held(key).clone());
+    let owns = simulation
+        .key_ids()
+        .map(|key| simulation.placement().is_owner(id, key));
+    let believes_down = simulation
+        .node_ids()
+        .filter(|about| !simulation.believes_up(id, *about));
+    ReplicaView {
+        name: Arc::clone(&spec.name),
+        zone: spec.zone.clone(),
+        status: node.status,
+        held: held.collect(),
+        owns: owns.collect(),
+        inbox: node.inbox.len(),
+        dropped: node.dropped,
+        skew: simulation.skew(id),
+        last_timestamp: node.replica.last_timestamp(),
+        held_back: simulation.held_back(id).collect(),
+        hints: simulation.hints(id).collect(),
+        believes_down: believes_down.collect(),
+        role,
+        member: simulation.member_view(id),
+        sql: simulation.sql_view(id),
+    }
+}
+
+fn client_view(client: &ClientState, spec: &ClientSpec) -> ClientView {
+    let tokens = client.session.tokens();
     ClientView {
         name: Arc::clone(&spec.name),
         has_left: client.has_left,
         node: client.node,
         bound_to: client.bound_to,
         policy: client.policy.clone(),
-        required_versions: required
-            .map(|(key, it)| (key, it.map(|v| v.id).collect()))
+        required_versions: tokens
+            .map(|(key, token)| (key, token.write_ids()))
             .collect(),
     }
 }
 
-/// The value that all profiles share; `None` without links.
+/// Returns the value that all profiles share, or `None` without links.
 fn common<T: PartialEq>(profiles: &[&LinkProfile], of: impl Fn(&LinkProfile) -> T) -> Option<T> {
     let first = of(profiles.first()?);
     profiles

@@ -5,17 +5,17 @@ use super::{QuantityKind, UnitError};
 /// A unit's name and how many of the smallest unit it holds.
 pub(super) type UnitScale = (&'static str, u64);
 
-/// Longer fractions are too fine for every unit.
+/// Longer fractions are too fine forevery unit.
 const MAX_FRACTION_DIGITS: usize = 24;
 
-/// `[+-]digits[.digits] unit`, taken apart.
+/// The parts of a text of the form `[+-]digits[.digits] unit`.
 #[derive(Debug)]
 pub(super) struct Decimal<'a> {
     quantity: QuantityKind,
     text: &'a str,
-    /// Without leading zeros.
+    /// The digits before the point, without leading zeros.
     whole: &'a str,
-    /// Without trailing zeros.
+    /// The digits after the point, without trailing zeros.
     fraction: &'a str,
     pub(super) unit: &'a str,
 }
@@ -58,7 +58,7 @@ impl<'a> Decimal<'a> {
         self.whole.is_empty() && self.fraction.is_empty()
     }
 
-    /// The factor of this number's unit. Zero needs no unit.
+    /// Returns the factor of this number's unit. Zero needs no unit.
     fn factor(&self, units: &[UnitScale]) -> Result<u64, UnitError> {
         match units.iter().find(|(name, _)| *name == self.unit) {
             Some((_, factor)) => Ok(*factor),
@@ -71,16 +71,17 @@ impl<'a> Decimal<'a> {
         }
     }
 
-    /// The exact number in the smallest of the `units`, without its sign, up to `max`. Errors name `most` as the maximum and
-    /// `finest` as the smallest step.
+    /// Returns the exact number in the smallest of the `units`, without its sign. It may be at most
+    /// `max`. For error messages, `max_text` spells that maximum and `finest` the smallest step.
     pub(super) fn to_integer<T: TryFrom<u128> + Ord + Copy>(
         &self,
         units: &[UnitScale],
-        (max, most): (T, &str),
+        max: T,
+        max_text: &str,
         finest: &str,
     ) -> Result<T, UnitError> {
         let factor = u128::from(self.factor(units)?);
-        let too_large = || UnitError::too_large(self.text, most);
+        let too_large = || UnitError::too_large(self.text, max_text);
         let too_fine = || {
             UnitError::new(
                 self.text,
@@ -91,7 +92,7 @@ impl<'a> Decimal<'a> {
         let denominator = self.denominator().ok_or_else(too_fine)?;
         let product = self
             .numerator()
-            .and_then(|it| it.checked_mul(factor))
+            .and_then(|digits| digits.checked_mul(factor))
             .ok_or_else(too_large)?;
         if product % denominator != 0 {
             return Err(too_fine());
@@ -102,7 +103,7 @@ impl<'a> Decimal<'a> {
             .ok_or_else(too_large)
     }
 
-    /// All digits as one number; `None` if they are too many.
+    /// Returns all digits as one number, or `None` if that overflows.
     pub(super) fn numerator(&self) -> Option<u128> {
         let mut digits = self.whole.bytes().chain(self.fraction.bytes());
         digits.try_fold(0_u128, |sum, digit| {
@@ -110,7 +111,7 @@ impl<'a> Decimal<'a> {
         })
     }
 
-    /// A power of ten; `None` if the fraction is too long.
+    /// Returns the power of ten that divides the numerator, or `None` if the fraction is too long.
     pub(super) fn denominator(&self) -> Option<u128> {
         (self.fraction.len() <= MAX_FRACTION_DIGITS)
             .then(|| self.fraction.bytes().map(|_| 10_u128).product())
@@ -132,7 +133,7 @@ fn digits(text: &str) -> (&str, &str) {
     )
 }
 
-/// `value` counted in `unit`s, as a decimal, if its digits end and it is at least one unit.
+/// Writes `value / unit` as a decimal. Returns `None` if it is below 1 or its digits never end.
 pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
     if value < unit {
         return None;
@@ -143,7 +144,7 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
     if rest > 0 {
         text.push('.');
     }
-    // A power-of-ten-smooth unit ends within this many digits, every other never does.
+    // If the digits end at all, they end within this many.
     for _ in 0..MAX_FRACTION_DIGITS {
         if rest == 0 {
             return Some(text);
@@ -157,7 +158,8 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
     None
 }
 
-/// The shortest of the decimals `value` has in `units`; of equals, the one listed first.
+/// Writes `value` in the one of the `units` that gives the shortest text. The earlier unit wins a
+/// tie.
 pub(super) fn shortest(value: u64, units: &[UnitScale]) -> String {
     let literals = units
         .iter()

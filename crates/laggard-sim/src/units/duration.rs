@@ -18,8 +18,8 @@ const SIGNED_DURATION: QuantityKind = QuantityKind {
 };
 const UNIT_NAMES: [&str; WRITTEN_COUNT] = ["ns", "us", "ms", "s", "min", "h", "d"];
 
-/// All units. Literals are written with the first [`WRITTEN_COUNT`]; of equally short ones the first unit wins. The others
-/// are only read: `m` for minutes, and both characters for micro.
+/// All units. Literals are written with the first [`WRITTEN_COUNT`]; of equally short ones the
+/// first unit wins. The others are only read: `m` for minutes, and both characters for micro.
 pub(super) const UNITS: &[UnitScale] = &[
     ("d", 86_400_000_000_000),
     ("h", 3_600_000_000_000),
@@ -35,14 +35,17 @@ pub(super) const UNITS: &[UnitScale] = &[
 
 const WRITTEN_COUNT: usize = 7;
 
-/// Nanoseconds of a literal such as `80ms`, `1.5s`, `2min`, `3h`, `1d`. Only zero may lack its unit.
+/// Parses a duration such as `80ms`, `1.5s`, `2min`, `3h` or `1d` into nanoseconds.
+///
+/// # Errors
+/// Fails if the duration is negative, too large or too fine, or if it is not zero and has no unit.
 pub fn parse_duration(text: &str) -> Result<u64, UnitError> {
     Decimal::parse(DURATION, text)?
         .not_negative()?
-        .to_integer(UNITS, (u64::MAX, "213503d"), "1ns")
+        .to_integer(UNITS, u64::MAX, "213503d", "1ns")
 }
 
-/// As [`parse_duration`]; none for `off`.
+/// As [`parse_duration`], but returns `None` for `off`.
 pub fn parse_duration_or_off(text: &str) -> Result<Option<u64>, UnitError> {
     if text == "off" {
         Ok(None)
@@ -51,10 +54,10 @@ pub fn parse_duration_or_off(text: &str) -> Result<Option<u64>, UnitError> {
     }
 }
 
-/// Nanoseconds of a literal which may carry a sign, such as `-250ms` or `+2s`.
+/// As [`parse_duration`], but allows a sign, as in `-250ms` or `+2s`.
 pub fn parse_signed_duration(text: &str) -> Result<i64, UnitError> {
     let decimal = Decimal::parse(SIGNED_DURATION, text)?;
-    let nanoseconds = decimal.to_integer(UNITS, (i64::MAX, "106751d"), "1ns")?;
+    let nanoseconds = decimal.to_integer(UNITS, i64::MAX, "106751d", "1ns")?;
     Ok(if decimal.is_negative() {
         -nanoseconds
     } else {
@@ -62,12 +65,13 @@ pub fn parse_signed_duration(text: &str) -> Result<i64, UnitError> {
     })
 }
 
-/// The shortest literal that [`parse_duration`] reads back as `nanoseconds`.
+/// Returns the shortest literal that [`parse_duration`] reads back as `nanoseconds`.
 pub fn write_duration(nanoseconds: u64) -> String {
     shortest(nanoseconds, &UNITS[..WRITTEN_COUNT])
 }
 
-/// The shortest literal that [`parse_signed_duration`] reads back, with its sign unless it is zero.
+/// Returns the shortest literal that [`parse_signed_duration`] reads back, with its sign unless it
+/// is zero.
 ///
 /// `i64::MIN`, which no literal gives, is written as the nearest value that one does.
 pub fn write_signed_duration(nanoseconds: i64) -> String {
@@ -99,11 +103,13 @@ const SIZE_UNITS: &[UnitScale] = &[
     ("B", 1),
 ];
 
-/// Bytes of a literal such as `512B`, `64KiB` or `1MiB`; `kB`, `MB` and `GB` are powers of ten.
+/// Parses a size such as `512B`, `64KiB` or `1MiB` into bytes. `kB`, `MB` and `GB` are powers of
+/// ten.
 pub fn parse_size(text: &str) -> Result<u64, UnitError> {
     Decimal::parse(SIZE, text)?.not_negative()?.to_integer(
         SIZE_UNITS,
-        (u64::MAX, "17179869183GiB"),
+        u64::MAX,
+        "17179869183GiB",
         "1B",
     )
 }

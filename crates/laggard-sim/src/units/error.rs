@@ -21,12 +21,12 @@ impl UnitError {
         }
     }
 
-    /// More than the simulation can hold, or more than all.
-    pub(super) fn too_large(text: &str, most: &str) -> Self {
-        Self::new(text, format!("is too large: {most} is the most"), None)
+    /// Returns the error for a quantity above the maximum `max`.
+    pub(super) fn too_large(text: &str, max: &str) -> Self {
+        Self::new(text, format!("is too large: {max} is the most"), None)
     }
 
-    /// The next thing to try.
+    /// Returns advice on what to write instead, if there is any.
     pub fn help(&self) -> Option<String> {
         self.help.clone()
     }
@@ -43,13 +43,13 @@ pub(super) struct QuantityKind {
 }
 
 impl QuantityKind {
-    /// Not a number followed by a unit.
+    /// Returns the error for a text that is not a number followed by a unit.
     pub(super) fn malformed(self, text: &str) -> UnitError {
         let help = format!("write a number and its unit, such as `{}`", self.example);
         UnitError::new(text, format!("is not {}", self.name), Some(help))
     }
 
-    /// A number followed by letters that name no unit of this quantity.
+    /// Returns the error for a unit that this kind of quantity does not have.
     pub(super) fn unknown_unit(self, text: &str, unit: &str) -> UnitError {
         let help = match nearest(unit, self.units.iter().copied()) {
             Some(near) => format!("did you mean `{near}`?"),

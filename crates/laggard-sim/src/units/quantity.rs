@@ -21,11 +21,11 @@ use crate::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SignedDuration(pub i64);
 
-/// A span of time; none for `off`.
+/// A duration, or `None` for `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DurationOrOff(pub Option<SimDuration>);
 
-/// How long a read waits before it asks one replica more; none for `off`.
+/// How long a read waits before it asks one more replica, or `None` for `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SpeculativeRetry(pub Option<SpeculationDelay>);
 
@@ -60,7 +60,8 @@ impl Visitor<'_> for QuantityText {
     }
 }
 
-/// How a quantity is read and described; and written, where a saved session has it.
+/// Implements `Deserialize` and `JsonSchema` for a quantity, and `Serialize` if a writer is given.
+/// The four literals are the schema's name, unit, pattern and description.
 macro_rules! quantity {
     ($quantity:ty => $name:literal $unit:literal $pattern:literal $shown:literal, $read:expr $(, $write:expr)?) => {
         impl<'de> Deserialize<'de> for $quantity {

@@ -2,10 +2,12 @@
 
 use super::{QuantityKind, UnitError, decimal::Decimal, duration::UNITS, parse_duration};
 
-/// How often something happens: `events` in every `per` nanoseconds, with no common divisor and `per` above zero.
+/// A rate as a reduced fraction: `events` in every `per` nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rate {
+    /// The number of events.
     pub events: u64,
+    /// The length of the period in nanoseconds, which is above zero.
     pub per: u64,
 }
 
@@ -16,7 +18,7 @@ const RATE: QuantityKind = QuantityKind {
     units: &["/s", "/min", "/h", "/ms"],
 };
 
-/// A literal such as `50/s`, `2/min`, `0.5/s` or `1/20ms`. Zero needs no unit.
+/// Parses a rate such as `50/s`, `2/min`, `0.5/s` or `1/20ms`. Zero needs no unit.
 pub fn parse_rate(text: &str) -> Result<Rate, UnitError> {
     let malformed = || RATE.malformed(text);
     let Some((count, per)) = text.split_once('/') else {

@@ -21,12 +21,12 @@ const DRIFT: QuantityKind = QuantityKind {
 const MILLION: u32 = 1_000_000;
 const PER_CENT: u64 = 10_000;
 
-/// Parts per million of a literal such as `5%` or `0.25%`. Only 0 needs no unit: a bare `1` may mean one per cent or
-/// all.
+/// Parses a share such as `5%` or `0.25%` into parts per million. Only 0 needs no unit, because a
+/// bare `1` could mean 1% or 100%.
 pub fn parse_share(text: &str) -> Result<u32, UnitError> {
     let decimal = Decimal::parse(SHARE, text)?.not_negative()?;
-    let to_ppm = |unit| decimal.to_integer(&[unit], (MILLION, "100%"), "0.0001%");
-    // A bare number up to one: a part of one, or per cent?
+    let to_ppm = |unit| decimal.to_integer(&[unit], MILLION, "100%", "0.0001%");
+    // A bare number up to 1 could be a fraction or a percentage, so the advice offers both.
     if decimal.unit.is_empty()
         && let Ok(part @ 1..) = to_ppm(("", MILLION.into()))
     {
@@ -40,7 +40,7 @@ pub fn parse_share(text: &str) -> Result<u32, UnitError> {
     to_ppm(("%", PER_CENT))
 }
 
-/// The shortest literal that [`parse_share`] reads back as `ppm` parts per million.
+/// Returns the shortest literal that [`parse_share`] reads back as `ppm` parts per million.
 pub fn write_share(ppm: u32) -> String {
     match in_unit(u64::from(ppm), PER_CENT) {
         Some(number) => format!("{number}%"),
@@ -49,11 +49,11 @@ pub fn write_share(ppm: u32) -> String {
     }
 }
 
-/// Parts per million by which a clock runs fast (or slow, if negative): `+200ppm`, `-50ppm`. Short of a million
-/// either way: a clock neither stops nor runs backwards.
+/// Parses a clock drift such as `+200ppm` or `-50ppm` into parts per million. Its size must be
+/// below a million, so that a clock neither stops nor runs backwards.
 pub fn parse_drift(text: &str) -> Result<i32, UnitError> {
     let decimal = Decimal::parse(DRIFT, text)?;
-    let ppm = decimal.to_integer(&[("ppm", 1)], (999_999_i32, "999999ppm"), "1ppm")?;
+    let ppm = decimal.to_integer(&[("ppm", 1)], 999_999_i32, "999999ppm", "1ppm")?;
     Ok(if decimal.is_negative() { -ppm } else { ppm })
 }
 

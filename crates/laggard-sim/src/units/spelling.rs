@@ -5,8 +5,9 @@ use strsim::damerau_levenshtein;
 /// A longer text is not a misspelt name, and comparing it would be slow.
 const MAX_LENGTH: usize = 40;
 
-/// The valid name nearest to `written`, if one is near: at most a third of its letters differ (or the one letter of
-/// a short name), or one is the start of the other. Of equals, the first.
+/// Returns the valid name that `written` most likely means, if any is close. A name is close if at
+/// most a third of its letters differ (or one letter, if it is short), or if one name begins with
+/// the other. The earlier name wins a tie.
 pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let folded = normalized(written);
     if folded.chars().count() > MAX_LENGTH {
@@ -29,7 +30,7 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
         .map(|(_, name)| name)
 }
 
-/// A name in the spelling of settings: `Read Repair` is `read_repair`.
+/// Returns a name in the spelling of settings, such as `read_repair` for `Read Repair`.
 pub fn normalized(name: &str) -> String {
     name.to_lowercase().replace([' ', '-'], "_")
 }

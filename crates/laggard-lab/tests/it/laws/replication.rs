@@ -684,7 +684,11 @@ fn a_stream_delivers_in_order_and_once() {
                 };
                 let delivery = scenario.network.plan_stream_delivery(
                     Seed(1),
-                    (NodeId(0), NodeId(1), 1),
+                    laggard_sim::net::Connection {
+                        from: NodeId(0),
+                        to: NodeId(1),
+                        channel: 1,
+                    },
                     name,
                     now,
                 );

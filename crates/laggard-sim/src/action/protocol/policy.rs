@@ -9,11 +9,13 @@ use crate::{
     data::ConflictResolution,
 };
 
-/// The message of an error in a preset, and its help.
+/// The message of an error in a preset, followed by the advice on what to write instead.
 pub type ErrorText = (&'static str, &'static str);
 
-/// The rules of one protocol. The defaults are those of protocols with one order of writes.
+/// The properties of one protocol. The default methods describe a protocol that puts all writes in
+/// one order.
 pub trait ProtocolPolicy {
+    /// Returns this policy as a trait object. The method also works through a `Box`.
     fn as_policy(&self) -> &(dyn ProtocolPolicy + 'static)
     where
         Self: Sized + 'static,
@@ -21,32 +23,36 @@ pub trait ProtocolPolicy {
         self
     }
 
-    /// Whether replicas are equals: each takes writes, and any two can compare what they hold, and repair it.
+    /// Returns true if the protocol is leaderless: every replica takes writes, and any two can
+    /// compare and repair their data.
     fn has_no_leader(&self) -> bool {
         false
     }
 
-    /// The name of the replica that takes writes, in singular and plural; `None` if every replica does.
+    /// Returns the name of the replica that takes writes, in singular and plural, or `None` if
+    /// every replica does.
     fn leader_roles(&self) -> Option<(&'static str, &'static str)>;
 
+    /// Returns the singular of [`Self::leader_roles`].
     fn leader_role(&self) -> Option<&'static str> {
         Some(self.leader_roles()?.0)
     }
 
-    /// Whether these settings mean anything under it.
+    /// Returns true if the protocol has this group of settings.
     fn supports(&self, settings: SettingGroup) -> bool;
 
-    /// False for a setting of this protocol that this system lacks; `key` is its name in presets.
+    /// Returns false for a setting that the protocol has but the modelled system lacks. `key` is
+    /// the setting's name in presets.
     fn has_key(&self, _key: &str) -> bool {
         true
     }
 
-    /// The resolution of concurrent versions; `None` if the key decides.
+    /// Returns the resolution of concurrent versions, or `None` if the key decides.
     fn conflicts(&self) -> Option<ConflictResolution> {
         Some(ConflictResolution::LogOrder)
     }
 
-    /// Fails if the protocol has no such `level`. The cluster checks the number of replicas.
+    /// Checks that the protocol has `level`. The number of replicas is not checked here.
     fn check_level(
         &self,
         level: ConsistencyLevel,
@@ -55,77 +61,83 @@ pub trait ProtocolPolicy {
         level.reject_freshness()
     }
 
-    /// The error and help for a preset that uses `level` in this way; `None` if that is allowed.
+    /// Returns the error and help for a preset that uses `level` in this way, or `None` if that is
+    /// allowed.
     fn level_error(&self, _level: ConsistencyLevel, _used: LevelUsage) -> Option<ErrorText> {
         None
     }
 
-    /// The error and help for a script with a setting that this protocol lacks; `None` if they depend on the setting.
+    /// Returns the error and help for a script with a setting that this protocol lacks, or `None`
+    /// if they depend on the setting.
     fn settings_error(&self) -> Option<ErrorText> {
         None
     }
 
-    /// Why this way to promote a replica is impossible here, and what to write instead.
+    /// Returns the error and help for a promotion by this method, or `None` if it is allowed.
     fn promotion_error(&self, _how: PromotionMethod) -> Option<ErrorText> {
         None
     }
 
-    /// True if one primary orders the writes and answers for them, and may lose its role without knowing it.
+    /// Returns true if one primary orders the writes and answers for them, and may lose its role
+    /// without knowing it.
     fn has_primary(&self) -> bool {
         false
     }
 
-    /// The number of replicas that must store a write of a client at `node`; `None` if its level decides.
+    /// Returns the number of replicas that must store a write of a client at `node`, or `None` if
+    /// its level decides.
     fn write_quorum(&self, _node: NodeId) -> Option<u16> {
         None
     }
 
-    /// True if two replicas may take themselves for the leader.
+    /// Returns true if two replicas may both believe that they are the leader.
     fn can_split_brain(&self) -> bool {
         self.has_primary()
     }
 
-    /// How long a connection on which writes are streamed outlives a cut; `None` where each message is sent once.
+    /// Returns how long a replication connection survives a partition, or `None` if each message is
+    /// sent only once.
     fn connection_timeout(&self) -> Option<SimDuration> {
         None
     }
 
-    /// Whether a replica that was frozen drops what waited for longer than a client does.
+    /// Returns true if a replica that thaws drops the requests that are older than the clients'
+    /// timeout.
     fn drops_expired_requests(&self) -> bool {
         false
     }
 
-    /// True if a replica that thaws executes the requests that clients sent it meanwhile.
+    /// Returns true if a replica that thaws executes the requests that clients sent it meanwhile.
     fn keeps_requests_while_frozen(&self) -> bool {
         false
     }
 
-    /// True if a replica can judge the condition of a conditional write.
+    /// Returns true if the protocol supports conditional writes.
     fn has_conditional_writes(&self) -> bool {
         self.has_primary()
     }
 
-    /// What of a replica's data outlives a crash.
+    /// Returns which of a replica's data survives a crash.
     fn durability(&self) -> Durability {
         Durability::Journal
     }
 
-    /// True if a replica that lost writes in a crash continues under a new actor id.
+    /// Returns true if a replica that lost writes in a crash continues under a new actor id.
     fn changes_actor_after_crash(&self) -> bool {
         self.has_no_leader() && self.durability() != Durability::Journal
     }
 
-    /// The longest time in which periodic work notices a change and acts on it, without the delays of messages. It
-    /// bounds the look-ahead that tells whether a run has settled.
+    /// Returns the longest time in which periodic work notices a change and acts on it, without the
+    /// delays of messages. It bounds the look-ahead that tells whether a run has settled.
     fn reaction_time(&self) -> SimDuration;
 }
 
-/// Settings of the whole cluster that mean something under some protocols only.
+/// A group of cluster settings that only some protocols have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SettingGroup {
-    /// N.
+    /// The replication factor N.
     Copies,
-    /// Levels, and what repairs.
+    /// Consistency levels, anti-entropy and hints.
     Levels,
     /// The number of good replicas that a write needs, and the lag of a good replica.
     GoodReplicas,
@@ -133,12 +145,15 @@ pub enum SettingGroup {
     Standbys,
 }
 
-/// What of a replica's data outlives a crash.
+/// The part of a replica's data that survives a crash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Durability {
     /// Everything (MongoDB's journal; Redis with an append-only file synced at every write).
     #[default]
     Journal,
     /// What the last snapshot holds (Redis by default: `save 3600 1`).
-    Snapshot { every: SimDuration },
+    Snapshot {
+        /// The time between two snapshots.
+        every: SimDuration,
+    },
 }

@@ -1,5 +1,5 @@
-//! The protocols, and their options with a fixed set of values. One table has the name of each option in presets and
-//! exports, and the protocol that it belongs to.
+//! The protocols, and those of their options that have a fixed set of values. The table at the end
+//! gives each option's name in presets and the protocols that have it.
 
 use std::ops::Deref;
 
@@ -18,13 +18,18 @@ use crate::{
 
 macro_rules! protocols {
     ($($protocol:ident $folder:ident { policy: $($policy:ident)+, $($_rest:tt)* })*) => {
-        /// Who takes writes.
+        /// The replication protocol of a cluster, with its settings.
+        ///
+        /// It dereferences to [`ProtocolPolicy`], which describes any protocol.
         #[derive(Debug, Clone, PartialEq)]
         pub enum Protocol {
-            $($protocol(type_in!(crate::protocol::$folder::policy, $($policy)+)),)*
+            $(
+                #[doc = concat!("See [`crate::protocol::", stringify!($folder), "`].")]
+                $protocol(type_in!(crate::protocol::$folder::policy, $($policy)+)),
+            )*
         }
 
-        /// The questions that every step asks, without a virtual call.
+        /// Every step asks these questions, so they avoid a virtual call.
         impl Protocol {
             /// See [`ProtocolPolicy::has_no_leader`].
             #[inline]
@@ -59,45 +64,45 @@ impl Default for Protocol {
     }
 }
 
-/// A rule of a protocol that has one word for each of its values.
+/// An option of a protocol that has a fixed set of named values.
 pub trait EnumOption: Copy + PartialEq + Into<ProtocolOption> + 'static {
-    /// The plainest first.
+    /// Every value, the simplest first.
     const ALL: &'static [Self];
 
-    /// The current value; `None` under a protocol without this option.
+    /// Returns the current value, or `None` under a protocol without this option.
     fn of(protocol: &Protocol) -> Option<Self>;
 
-    /// As presets spell it.
+    /// Returns the name of the value in presets.
     fn name(self) -> &'static str;
 }
 
-/// Each row is `Type key in Protocol` and the values of the type. `key` is the field of the protocol's policy, and also the
-/// key in presets. Editors show the row's doc comment.
+/// Defines the options. Each row is `Type key in Protocol`, followed by the values of the type.
+/// `key` is the field of the protocol's policy and also the key in presets. A row's doc comment
+/// becomes its description in the JSON Schema.
 macro_rules! rules {
     ($($(#[doc = $doc:literal])* $rule:ident $key:ident in $($protocol:ident)|+ {
         $($value:ident,)*
     })*) => {
-        /// A rule of a protocol that has one word for each of its values.
+        /// One option of a protocol, with its value.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
         pub enum ProtocolOption { $($(#[doc = $doc])* $rule($rule),)* }
 
-        /// Those that a step of a script sets, by their keys.
+        /// The options that a step of a script sets.
         #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         pub struct ProtocolOptions { $($(#[doc = $doc])* pub $key: Option<$rule>,)* }
 
         impl ProtocolOption {
-            /// In presets and exports.
+            /// Returns the key of the option in presets and exports.
             pub fn key(self) -> &'static str {
                 match self { $(Self::$rule(_) => stringify!($key),)* }
             }
-
 
             pub(in crate::action) fn is_in(self, protocol: &Protocol) -> bool {
                 match self { $(Self::$rule(_) => $rule::of(protocol).is_some(),)* }
             }
 
-            /// Leaves a protocol without such a rule as it is.
+            /// Sets the option, unless `protocol` lacks it.
             pub(in crate::action) fn set(self, protocol: &mut Protocol) {
                 match (self, protocol) {
                     $($((Self::$rule(value), Protocol::$protocol(policy)) => policy.$key = value,)+)*
@@ -107,6 +112,7 @@ macro_rules! rules {
         }
 
         impl ProtocolOptions {
+            /// Returns the options that are set.
             pub fn all(&self) -> impl Iterator<Item = ProtocolOption> {
                 [$(self.$key.map(ProtocolOption::$rule),)*].into_iter().flatten()
             }

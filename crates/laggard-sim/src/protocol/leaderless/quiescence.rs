@@ -218,7 +218,7 @@ impl Simulation {
                     .iter()
                     .any(|(key, held)| *key == write.key && is_new(message.to, *key, held))
             }
-            _ => self.brings_new_data(message, is_new),
+            _ => crate::sim::brings_new_data(self, message, is_new),
         }
     }
 

@@ -1,55 +1,61 @@
-//! The commands of a run under a change of its preset. `changed.rs` does the same to the steps of a script, so that a
-//! replay and `laggard run --set` agree.
+//! Applies a change of a preset to the commands of a run. The crate `laggard-preset` does the same
+//! to the steps of a script, so that a replay and `laggard run --set` agree.
 
 use crate::{
     action::{
         CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
         SettingChange, WritePrecondition,
     },
+    base::NodeId,
     scenario::{PresetChange, Scenario},
 };
 
 impl PresetChange {
-    /// The command as the changed run receives it; `None` if it would undo the change.
+    /// Returns the command as the changed run receives it, or `None` if it would undo the change.
     pub fn applied_to(&self, command: &Command, scenario: &Scenario) -> Option<Command> {
-        let sets_levels = self.value_of("levels").is_some();
-        let promotion = |instead_of: usize, method| {
-            let path = format!(
-                "promote_instead_of.{}",
-                scenario.replicas.get(instead_of)?.name
-            );
-            Some(Command::Promote(
-                scenario.node_named(self.value_of(&path)?)?,
-                method,
-            ))
-        };
+        if self.is_undone_by(command) {
+            return None;
+        }
         let replacement = match command {
-            Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_))
-                if sets_levels =>
-            {
-                return None;
-            }
-            Command::Set(setting)
-                if self
-                    .value_of(&format!("set.{}", step_key(setting)))
-                    .is_some() =>
-            {
-                return None;
-            }
-            Command::Skew { .. } if self.value_of("clocks").is_some() => return None,
             Command::Submit(operation) => {
                 Some(Command::Submit(self.changed_operation(operation, scenario)))
             }
-            Command::Promote(node, method) => promotion(node.index(), *method),
-            Command::Fault(NodeFault::Restart, node) => {
-                promotion(node.index(), PromotionMethod::Hand)
-            }
+            Command::Promote(node, method) => self
+                .promoted_instead_of(*node, scenario)
+                .map(|other| Command::Promote(other, *method)),
+            Command::Fault(NodeFault::Restart, node) => self
+                .promoted_instead_of(*node, scenario)
+                .map(|other| Command::Promote(other, PromotionMethod::Hand)),
             _ => None,
         };
         Some(replacement.unwrap_or_else(|| command.clone()))
     }
 
-    /// Extends the change to those of `commands` that would undo it, so that it holds for the whole run.
+    fn is_undone_by(&self, command: &Command) -> bool {
+        match command {
+            Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_))
+                if self.value_of("levels").is_some() =>
+            {
+                true
+            }
+            Command::Set(setting) => {
+                let path = format!("set.{}", step_key(setting));
+                self.value_of(&path).is_some()
+            }
+            Command::Skew { .. } => self.value_of("clocks").is_some(),
+            _ => false,
+        }
+    }
+
+    /// Returns the replica that this change promotes in place of `node`, if any.
+    fn promoted_instead_of(&self, node: NodeId, scenario: &Scenario) -> Option<NodeId> {
+        let name = &scenario.replicas.get(node.index())?.name;
+        let other = self.value_of(&format!("promote_instead_of.{name}"))?;
+        scenario.node_named(other)
+    }
+
+    /// Extends the change to those of `commands` that would undo it, so that it holds for the whole
+    /// run.
     #[must_use]
     pub fn overriding<'a>(mut self, commands: impl Iterator<Item = &'a Command>) -> Self {
         for command in commands {
@@ -57,9 +63,13 @@ impl PresetChange {
                 continue;
             };
             let key = step_key(setting);
-            let value = self.set.iter().find_map(|set| step_value(set, key));
-            let set = value.map(|value| format!("set.{key}={value}"));
-            self.set.extend(set.filter(|set| !self.set.contains(set)));
+            let Some(value) = self.set.iter().find_map(|set| step_value(set, key)) else {
+                continue;
+            };
+            let assignment = format!("set.{key}={value}");
+            if !self.set.contains(&assignment) {
+                self.set.push(assignment);
+            }
         }
         self
     }
@@ -96,7 +106,7 @@ impl PresetChange {
     }
 }
 
-/// The key of a setting in a `set` step.
+/// Returns the key of a setting in a `set` step.
 pub fn step_key(setting: &SettingChange) -> &'static str {
     match setting {
         SettingChange::LatencyPercent(_) => "latency_percent",
@@ -114,7 +124,7 @@ pub fn step_key(setting: &SettingChange) -> &'static str {
     }
 }
 
-/// The value for `key` in a `set` step that does the same as the change `set`.
+/// Returns the value for `key` in a `set` step that does the same as the change `set`.
 fn step_value<'a>(set: &'a str, key: &str) -> Option<&'a str> {
     let (path, value) = set.split_once('=')?;
     let (_protocol, setting) = path.strip_prefix("cluster.replication.")?.split_once('.')?;

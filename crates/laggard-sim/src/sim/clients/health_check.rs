@@ -2,15 +2,16 @@
 
 use crate::base::SimTime;
 
-/// HAProxy: `rise 2 fall 3`.
+/// The number of passed checks in a row that put a server into a pool (HAProxy: `rise 2`).
 const RISE: u8 = 2;
+/// The number of failed checks in a row that take it out (HAProxy: `fall 3`).
 const FALL: u8 = 3;
 
 #[derive(Debug, Clone, Copy)]
 pub(in crate::sim) struct HealthCheck {
     /// `None` while the balancer does not offer the server.
     pub(super) offered_since: Option<SimTime>,
-    /// The last checks in a row that contradict this.
+    /// The number of the latest checks in a row whose result contradicts `offered_since`.
     contradictions: u8,
 }
 
@@ -22,11 +23,13 @@ impl HealthCheck {
         }
     }
 
-    /// Counts one check: its time if the server has passed it. Returns true if the opinion has changed.
+    /// Counts one check. `passed_at` is its time if the server passed it. Returns true if the
+    /// server has now entered or left the pool.
     pub(in crate::sim) fn count(&mut self, passed_at: Option<SimTime>) -> bool {
         let agrees = passed_at.is_some() == self.offered_since.is_some();
         self.contradictions = if agrees { 0 } else { self.contradictions + 1 };
-        let changes = self.contradictions >= if passed_at.is_some() { RISE } else { FALL };
+        let needed = if passed_at.is_some() { RISE } else { FALL };
+        let changes = self.contradictions >= needed;
         if changes {
             *self = Self::new(passed_at);
         }

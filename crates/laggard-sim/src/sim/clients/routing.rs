@@ -1,237 +1,94 @@
-//! Routing: the replica that an operation goes to, and session guarantees.
+//! Chooses the replica that coordinates an operation, by the route of its client.
 //!
-//! A crashed replica refuses connections, so clients know at once; a partitioned or frozen one is only
-//! silent.
-//!
-//! Guarantees decide which replica may serve which client, and where an operation goes if its replica may not
-//! (Terry et al. 1994, §4; `docs/rules.md#session-guarantees`).
-//!
-//! ```text
-//! read    of one copy: the coordinator's own; of several: their merged state              ─┐ reflects the
-//! write   the coordinator's own copies, before it accepts the write                       ─┘ client's token?
-//!         yes: served      no: fail │ redirect: the next replica │ wait: until it does
-//! ```
+//! A crashed replica refuses connections, so clients avoid it at once. A partitioned or frozen
+//! replica is only silent, so clients keep asking it.
 
-use super::state::OpenOperation;
 use crate::{
-    action::{
-        GuaranteeFallback, KeyOperation, NodeStatus, RoutingPolicy, SessionGuarantee,
-        SessionMechanism,
-    },
-    base::{ClientId, NodeId, OperationId, RandomPurpose, SimDuration},
-    data::KeyState,
-    protocol::{EventKind, OperationOutcome},
-    sim::{Simulation, simulation::ScheduledEvent},
+    action::{NodeStatus, RoutingPolicy, SessionMechanism},
+    base::{ClientId, NodeId, RandomPurpose},
+    protocol::EventKind,
+    sim::Simulation,
 };
 
-/// A coordinator without a copy of the key reads again at this interval.
-const RETRY_INTERVAL: SimDuration = SimDuration::millis(50);
-
-impl Simulation {
-    /// The replica for the next operation of `client`. Binds a sticky session anew if its replica is down.
-    pub(super) fn route(&mut self, client: ClientId) -> NodeId {
-        let index = client.index();
-        let state = &mut self.clients[index];
-        let at = state.node;
-        let bound = state.bound_to;
-        let turn = state.routing_turn;
-        match state.policy.effective_route() {
-            RoutingPolicy::Fixed => at,
-            RoutingPolicy::Nearest => self.nearest_up(at, &[]).unwrap_or(at),
-            RoutingPolicy::Sticky => self.bind(client, (at, bound)),
-            RoutingPolicy::RoundRobin => {
-                let count = self.nodes.len();
-                let place = (at.index() + usize::try_from(turn).unwrap_or(0)) % count;
-                let node = self.next_up(place);
-                // Skipped replicas lose their turn.
-                let passed = (node.index() + count - place) % count;
-                self.clients[index].routing_turn = (turn + 1 + passed as u64) % count as u64;
-                node
-            }
-            RoutingPolicy::Random => {
-                state.routing_turn += 1;
-                let mut stream = self
-                    .seed
-                    .stream(RandomPurpose::Routing, [u64::from(client.0), turn]);
-                let up: Vec<NodeId> = self
-                    .node_ids()
-                    .filter(|node| self.accepts_connections(*node))
-                    .collect();
-                if up.is_empty() {
-                    at
-                } else {
-                    up[stream.index(up.len())]
-                }
-            }
-        }
+/// Returns the replica for the next operation of `client`.
+pub(super) fn choose_replica(simulation: &mut Simulation, client: ClientId) -> NodeId {
+    let state = &simulation.clients[client.index()];
+    let home = state.node;
+    match state.policy.effective_route() {
+        RoutingPolicy::Fixed => home,
+        RoutingPolicy::Nearest => nearest_up(simulation, home, &[]).unwrap_or(home),
+        RoutingPolicy::Sticky => sticky_replica(simulation, client),
+        RoutingPolicy::RoundRobin => next_in_turn(simulation, client),
+        RoutingPolicy::Random => random_replica(simulation, client).unwrap_or(home),
     }
+}
 
-    fn bind(&mut self, client: ClientId, (at, bound): (NodeId, NodeId)) -> NodeId {
-        if self.accepts_connections(bound) {
-            return bound;
-        }
-        let Some(to) = self.nearest_up(at, &[]) else {
-            return bound;
-        };
-        let state = &mut self.clients[client.index()];
-        state.bound_to = to;
-        if state.policy.mechanism == SessionMechanism::Sticky {
-            // The server that remembered the session is gone.
-            state.session.clear_tokens();
-        }
-        self.record(EventKind::SessionMoved {
-            client,
-            from: bound,
-            to,
-        });
-        to
-    }
+/// Returns the running replica with the lowest typical latency from `from`, which is `from` itself
+/// if that runs. The lower id wins a tie.
+pub(super) fn nearest_up(
+    simulation: &Simulation,
+    from: NodeId,
+    excluded: &[NodeId],
+) -> Option<NodeId> {
+    // `None` sorts before every latency.
+    let latency = |node: NodeId| (node != from).then(|| simulation.network.typical(from, node));
+    simulation
+        .node_ids()
+        .filter(|node| accepts_connections(simulation, *node) && !excluded.contains(node))
+        .min_by_key(|node| (latency(*node), *node))
+}
 
-    fn accepts_connections(&self, node: NodeId) -> bool {
-        self.status(node) != NodeStatus::Crashed
-    }
+fn accepts_connections(simulation: &Simulation, node: NodeId) -> bool {
+    simulation.status(node) != NodeStatus::Crashed
+}
 
-    /// The nearest running replica by typical latency, first of all `from` itself. Of equally near ones the
-    /// first.
-    fn nearest_up(&self, from: NodeId, excluded: &[NodeId]) -> Option<NodeId> {
-        let distance = |node: &NodeId| (*node != from).then(|| self.network.typical(from, *node));
-        self.node_ids()
-            .filter(|node| self.accepts_connections(*node) && !excluded.contains(node))
-            .min_by_key(|node| (distance(node), *node))
+/// Returns the replica of a sticky session. If that is down, the session moves to the nearest one.
+fn sticky_replica(simulation: &mut Simulation, client: ClientId) -> NodeId {
+    let state = &simulation.clients[client.index()];
+    let from = state.bound_to;
+    if accepts_connections(simulation, from) {
+        return from;
     }
+    let Some(to) = nearest_up(simulation, state.node, &[]) else {
+        return from;
+    };
 
-    /// The first running replica from `index` on, around the ring; the one at `index` if none runs.
-    fn next_up(&self, index: usize) -> NodeId {
-        let count = self.nodes.len();
-        let ring = || (0..count).map(|step| NodeId::at((index + step) % count));
-        ring()
-            .find(|node| self.accepts_connections(*node))
-            .unwrap_or(NodeId::at(index % count))
+    let state = &mut simulation.clients[client.index()];
+    state.bound_to = to;
+    if state.policy.mechanism == SessionMechanism::Sticky {
+        // The server that remembered the session is gone.
+        state.session.clear_tokens();
     }
+    simulation.record(EventKind::SessionMoved { client, from, to });
+    to
+}
 
-    /// The guarantee that an answer with `held` would break.
-    pub(super) fn broken_guarantee(
-        &self,
-        open: &OpenOperation,
-        held: &KeyState,
-    ) -> Option<SessionGuarantee> {
-        #[cfg(feature = "testing")]
-        if self.ignores_tokens() {
-            return None;
-        }
-        let owed = open.token.as_ref()?;
-        let conflicts = self.settings.conflict_resolution(open.key);
-        let policy = &self.clients[open.client.index()].policy;
-        let held = &self.with_purged_tombstone(open.key, held);
-        let breaks = |guarantee: &&SessionGuarantee| {
-            owed.first_missing(**guarantee, held, conflicts).is_some()
-        };
-        policy.guarantees.iter().find(breaks).copied()
-    }
+/// Returns the next running replica in turn, or the one whose turn it is if none runs.
+fn next_in_turn(simulation: &mut Simulation, client: ClientId) -> NodeId {
+    let count = simulation.nodes.len();
+    let state = &simulation.clients[client.index()];
+    let turn = state.routing_turn;
+    let first = state.node.index() + usize::try_from(turn).unwrap_or(0);
+    let node_after = |skipped: usize| NodeId::at((first + skipped) % count);
+    let skipped = (0..count)
+        .find(|skipped| accepts_connections(simulation, node_after(*skipped)))
+        .unwrap_or(0);
 
-    /// The guarantee that keeps a replica from accepting a write: it lacks a version that the write must come
-    /// after, and is a replica of that key.
-    pub(super) fn unmet_guarantee(&self, op: OperationId) -> Option<SessionGuarantee> {
-        let open = self.open.get(op)?;
-        let after = open.dependencies.as_deref()?;
-        let missing = after
-            .iter()
-            .find(|version| self.dependency_check(open.node).is_unmet(version))?;
-        let client = &self.clients[open.client.index()];
-        let own = client.session.has_written(missing)
-            && client.policy.promises(SessionGuarantee::MonotonicWrites);
-        Some(if own {
-            SessionGuarantee::MonotonicWrites
-        } else {
-            SessionGuarantee::WritesFollowReads
-        })
-    }
+    // Skipped replicas lose their turn.
+    simulation.clients[client.index()].routing_turn = (turn + 1 + skipped as u64) % count as u64;
+    node_after(skipped)
+}
 
-    pub(super) fn on_ineligible_replica(&mut self, op: OperationId, guarantee: SessionGuarantee) {
-        let Some(open) = self.open.get_mut(op) else {
-            return;
-        };
-        let node = open.node;
-        let key = open.key;
-        let action = open.action.clone();
-        let client = &self.clients[open.client.index()];
-        match client.policy.when_unable {
-            GuaranteeFallback::Fail => self.finish(op, OperationOutcome::NotFresh(guarantee)),
-            GuaranteeFallback::Redirect => {
-                open.tried.push(node);
-                let at = client.node;
-                let mut tried = open.tried.clone();
-                tried.extend(self.never_redirected_to(&action));
-                let Some(to) = self.nearest_up(at, &tried) else {
-                    return self.finish(op, OperationOutcome::NotFresh(guarantee));
-                };
-                if let Some(open) = self.open.get_mut(op) {
-                    open.node = to;
-                }
-                self.record(EventKind::Redirected {
-                    op,
-                    from: node,
-                    to,
-                    guarantee,
-                });
-                self.send_to_coordinator(op);
-            }
-            GuaranteeFallback::Wait => {
-                let first = open.waits_for.replace(guarantee).is_none() && open.attempts <= 1;
-                self.waiting_operations += 1;
-                if first {
-                    self.record(EventKind::Deferred {
-                        op,
-                        node,
-                        guarantee,
-                    });
-                }
-                if !self.placement().is_owner(node, key) && matches!(*action, KeyOperation::Read) {
-                    self.queue
-                        .push(self.now + RETRY_INTERVAL, ScheduledEvent::ReadRetry(op));
-                }
-            }
-        }
-    }
+/// Returns a random running replica, or `None` if all are down.
+fn random_replica(simulation: &mut Simulation, client: ClientId) -> Option<NodeId> {
+    let state = &mut simulation.clients[client.index()];
+    let identity = [u64::from(client.0), state.routing_turn];
+    state.routing_turn += 1;
 
-    /// Continues operations that waited for a change of the data at `node`.
-    pub(in crate::sim) fn resume_operations(&mut self, node: NodeId) {
-        self.waiting_operations = self
-            .open
-            .iter()
-            .filter(|(_, open)| open.waits_for.is_some())
-            .count();
-        let waits = |open: &OpenOperation| open.node == node && open.waits_for.is_some();
-        for op in self.open.ids(waits) {
-            // An earlier operation of this loop may have served this one.
-            let Some(open) = self.open.get(op).filter(|open| waits(open)) else {
-                continue;
-            };
-            let eligible = match &*open.action {
-                KeyOperation::Write { .. } | KeyOperation::Update(_) => {
-                    self.unmet_guarantee(op).is_none()
-                }
-                KeyOperation::Read => {
-                    self.placement().is_owner(node, open.key)
-                        && self
-                            .broken_guarantee(open, self.held(node, open.key))
-                            .is_none()
-                }
-            };
-            if eligible {
-                self.send_to_coordinator(op);
-            }
-        }
-    }
-
-    /// Repeats a read at a coordinator without a copy.
-    pub(in crate::sim) fn retry_read(&mut self, op: OperationId) {
-        if self
-            .open
-            .get(op)
-            .is_some_and(|open| open.waits_for.is_some())
-        {
-            self.send_to_coordinator(op);
-        }
-    }
+    let mut stream = simulation.seed.stream(RandomPurpose::Routing, identity);
+    let up: Vec<NodeId> = simulation
+        .node_ids()
+        .filter(|node| accepts_connections(simulation, *node))
+        .collect();
+    up.get(stream.index(up.len())).copied()
 }

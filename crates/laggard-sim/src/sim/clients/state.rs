@@ -23,12 +23,19 @@ pub(in crate::sim) struct ClientState {
     pub(in crate::sim) timeout: Option<SimDuration>,
     pub(in crate::sim) policy: ClientPolicy,
     pub(in crate::sim) session: Session,
-    /// Operations that commands made it submit.
+    /// The number of operations that commands have submitted for this client.
     pub(super) operation_count: u64,
     /// The next position of a round-robin load balancer.
     pub(super) routing_turn: u64,
-    /// When a SQL server last acknowledged its write, and that server's log position then.
-    pub(super) last_commit: Option<(SimTime, u64)>,
+    pub(super) last_commit: Option<LastCommit>,
+}
+
+/// The last write of a client that a SQL server has acknowledged.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct LastCommit {
+    pub(super) at: SimTime,
+    /// The log position that a standby must have applied to show the write.
+    pub(super) position: u64,
 }
 
 /// An operation that its client still waits for.
@@ -48,7 +55,7 @@ pub(in crate::sim) struct OpenOperation {
     pub(in crate::sim) dependencies: CausalDependencies,
     /// Ineligible replicas that a redirected operation has tried.
     pub(super) tried: Vec<NodeId>,
-    /// The number of replicas that have taken it up.
+    /// The number of times that a replica has started to work on it.
     pub(super) attempts: u8,
     pub(in crate::sim) wait: Option<ReplicaWait>,
     /// Set while the operation waits at its replica for this guarantee.
@@ -58,7 +65,7 @@ pub(in crate::sim) struct OpenOperation {
 }
 
 impl OpenOperation {
-    /// False for WAIT with a timeout of 0, which waits for ever.
+    /// Returns false for `WAIT` with a timeout of 0, which waits forever.
     pub(in crate::sim) fn has_deadline(&self) -> bool {
         self.wait
             .is_none_or(|wait| wait.timeout > SimDuration::ZERO)
@@ -82,15 +89,15 @@ impl ClientState {
         }
     }
 
-    /// Identifies the client's next commanded operation for the random draws of its messages. The key depends
-    /// on the client and its own count only, so other clients' operations change no draw. The workload's
-    /// operations have the keys below 2^40.
+    /// Identifies the client's next commanded operation for the random draws of its messages. The
+    /// key depends on the client and its own count only, so other clients' operations change no
+    /// draw. The workload's operations have the keys below 2^40.
     pub(in crate::sim) fn next_seed_key(&mut self, id: ClientId) -> u64 {
         self.operation_count += 1;
         ((u64::from(id.0) + 1) << 40) | self.operation_count
     }
 
-    /// The level of an operation that names none itself.
+    /// Returns the level of an operation that names none itself.
     #[inline]
     pub(super) fn level(
         &self,
@@ -101,16 +108,16 @@ impl ClientState {
             OperationKind::Read => (self.read_level, settings.read_level),
             OperationKind::Write => (self.write_level, settings.write_level),
         };
-        let quorum =
+        let needs_quorum =
             self.policy.mechanism == SessionMechanism::Quorum && !self.policy.guarantees.is_empty();
-        own.unwrap_or(if quorum {
+        own.unwrap_or(if needs_quorum {
             ConsistencyLevel::Quorum
         } else {
             usual
         })
     }
 
-    /// The versions that the answer of a read must reflect.
+    /// Returns the versions that the answer of a read must reflect.
     pub(super) fn read_token(&self, action: &KeyOperation, key: KeyId) -> Option<SessionToken> {
         let is_checked = matches!(action, KeyOperation::Read)
             && self.policy.mechanism == SessionMechanism::Token
@@ -122,7 +129,7 @@ impl ClientState {
         }
     }
 
-    /// The versions that a write must come after.
+    /// Returns the versions that a write must come after.
     pub(super) fn write_dependencies(&self, action: &KeyOperation) -> CausalDependencies {
         match action {
             KeyOperation::Read => None,

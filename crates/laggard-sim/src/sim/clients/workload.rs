@@ -1,4 +1,5 @@
-//! The random workload. Each operation has a stream of its own: the gap before it, read or write, client, replica, key.
+//! The random workload. Each operation has its own random stream, which decides the gap before it,
+//! its kind, its client, its replica and its key.
 
 use super::state::ClientState;
 use crate::{
@@ -14,7 +15,7 @@ pub(in crate::sim) struct WorkloadGenerator {
     /// The stream of the next operation, after its gap.
     stream: RandomStream,
     pub(in crate::sim) running: bool,
-    /// Operations so far.
+    /// The number of operations so far.
     pub(super) submitted: u64,
     /// Counts the starts, so that timers of an earlier start are ignored.
     pub(in crate::sim) era: u32,
@@ -37,7 +38,7 @@ impl WorkloadGenerator {
         self.era += 1;
     }
 
-    /// The time of the next operation; `None` if the workload ends before it.
+    /// Returns the time of the next operation, or `None` if the workload ends before it.
     #[inline]
     pub(super) fn next_time(&mut self, spec: &WorkloadSpec, now: SimTime) -> Option<SimTime> {
         self.stream = self
@@ -49,7 +50,8 @@ impl WorkloadGenerator {
         self.running.then_some(at)
     }
 
-    /// `None` if all clients of the preset have left. A client that joined later submits only its own operations.
+    /// Draws the next operation, or returns `None` if all clients of the scenario have left.
+    /// Clients that joined later take no part in the workload.
     #[inline]
     pub(super) fn next_operation(
         &mut self,
@@ -60,6 +62,7 @@ impl WorkloadGenerator {
         let count = scenario.clients.len();
         let stream = &mut self.stream;
         self.submitted += 1;
+
         let kind = if stream.hits(spec.reads) {
             OperationKind::Read
         } else {
@@ -67,6 +70,7 @@ impl WorkloadGenerator {
         };
         let drawn = stream.index(count);
         let node = NodeId::at(stream.index(scenario.replicas.len()));
+
         // The next client replaces one that has left.
         let client = if clients[drawn].has_left {
             (drawn..count)
@@ -75,7 +79,7 @@ impl WorkloadGenerator {
         } else {
             drawn
         };
-        // A client with a load balancer goes where that sends it.
+        // Only a client with a fixed route gets the random replica. Other routes choose their own.
         let node =
             (clients[client].policy.effective_route() == RoutingPolicy::Fixed).then_some(node);
         Some(DrawnOperation {
@@ -97,7 +101,8 @@ pub(super) struct DrawnOperation {
 }
 
 impl DrawnOperation {
-    /// Operation number `count` writes that number, increments a counter, or adds or removes one of a few numbers in a set.
+    /// Returns the request of the workload's operation number `count`. A write stores that number,
+    /// increments a counter, or adds or removes one of eight numbers in a set.
     pub(in crate::sim) fn request(self, value: ValueKind, count: u64) -> ClientOperation {
         let Self {
             client,
@@ -131,7 +136,7 @@ fn number(count: u64) -> Value {
     Value::Number(i64::try_from(count).unwrap_or(i64::MAX))
 }
 
-/// Uniform, or by Zipf's law for a skewed workload.
+/// Draws a key uniformly, or by Zipf's law for a skewed workload.
 #[inline]
 fn pick_key(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
     if spec.skew == 0.0 {

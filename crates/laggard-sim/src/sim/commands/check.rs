@@ -7,9 +7,9 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     action::{
         AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
-        ConsistencyLevel, HealTarget, KeyOperation, LevelError, MessageFault, NodeFault,
-        NodeStatus, OperationKind, PromotionMethod, ReplicationFactor, SettingChange,
-        WorkloadSwitch, WritePrecondition, WritePropagation,
+        HealTarget, KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus, OperationKind,
+        PromotionMethod, ReplicationFactor, SettingChange, WorkloadSwitch, WritePrecondition,
+        WritePropagation,
     },
     base::{ClientId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
     net::{
@@ -20,20 +20,24 @@ use crate::{
     sim::{CommandError, Simulation},
 };
 
-/// Disks that one replica may use up: each adds an entry to the version vectors.
+/// The most disks that one replica may go through. Each adds an entry to the version vectors.
 const MAX_DISKS: usize = 32;
 
-/// True for names that people can see and use: no line breaks, and no characters that change the direction of
-/// the text around them.
+/// Returns true for names that people can see and use: no line breaks, and no characters that
+/// change the direction of the text around them.
 fn is_valid_name(name: &str) -> bool {
-    let turns = |c| matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     name.width() > 0
         && !name.trim().is_empty()
         && name.chars().count() <= MAX_NAME_LENGTH
-        && !name.chars().any(|c| c.is_control() || turns(c))
+        && !name.chars().any(|c| c.is_control() || changes_layout(c))
 }
 
-/// The error, unless the condition holds.
+/// Returns true for Unicode's separators of lines and its controls of the writing direction.
+fn changes_layout(c: char) -> bool {
+    matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Fails with `error` unless `condition` holds.
 fn ensure(condition: bool, error: CommandError) -> Result<(), CommandError> {
     if condition { Ok(()) } else { Err(error) }
 }
@@ -55,14 +59,26 @@ pub(super) fn matching_partitions(
         .collect()
 }
 
-impl Simulation {
+/// Checks commands against the current state of a simulation.
+pub(super) struct CommandChecker<'a> {
+    simulation: &'a Simulation,
+}
+
+impl<'a> CommandChecker<'a> {
+    pub(super) fn new(simulation: &'a Simulation) -> Self {
+        Self { simulation }
+    }
+
     pub(super) fn check_command(&self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Submit(request) => self.check_request(request),
             Command::AddKey(name) => {
-                ensure(!self.keys.contains(name), CommandError::KeyExists)?;
                 ensure(
-                    self.keys.len() < MAX_KEYS,
+                    !self.simulation.keys.contains(name),
+                    CommandError::KeyExists,
+                )?;
+                ensure(
+                    self.simulation.keys.len() < MAX_KEYS,
                     CommandError::TooManyKeys(MAX_KEYS),
                 )
             }
@@ -73,17 +89,17 @@ impl Simulation {
                     HealTarget::All | HealTarget::One(_) => CommandError::NothingToHeal,
                 };
                 ensure(
-                    !matching_partitions(self.partitions(), target).is_empty(),
+                    !matching_partitions(self.simulation.partitions(), target).is_empty(),
                     error,
                 )
             }
             Command::Fault(fault, node) => self.check_fault(*fault, *node),
             Command::Repair(node) => {
                 ensure(
-                    self.settings.protocol.has_no_leader(),
+                    self.simulation.settings.protocol.has_no_leader(),
                     CommandError::LeaderlessOnly,
                 )?;
-                node.map_or(Ok(()), |node| self.expect_up(node))
+                self.expect_up_if_named(*node)
             }
             Command::Message { id, fault } => self.check_message_fault(*id, *fault),
             Command::Promote(node, how) => self.check_promotion(*node, *how),
@@ -94,15 +110,22 @@ impl Simulation {
             Command::Join(newcomer) => self.check_newcomer(newcomer, None),
             Command::Leave(client) => {
                 self.expect_present(*client)?;
-                ensure(self.active_client_count() > 1, CommandError::LastClient)
+                ensure(
+                    self.simulation.active_client_count() > 1,
+                    CommandError::LastClient,
+                )
             }
             Command::SetClient { client, change } => {
                 self.expect_present(*client)?;
-                change.node.map_or(Ok(()), |node| self.check_node(node))
+                self.check_nodes(change.node)
             }
             Command::Workload(switch) => {
-                ensure(self.scenario.workload.is_some(), CommandError::NoWorkload)?;
-                let changes = (*switch == WorkloadSwitch::Start) != self.workload.running;
+                ensure(
+                    self.simulation.scenario.workload.is_some(),
+                    CommandError::NoWorkload,
+                )?;
+                let changes =
+                    (*switch == WorkloadSwitch::Start) != self.simulation.workload.running;
                 ensure(changes, CommandError::WorkloadUnchanged)
             }
         }
@@ -110,35 +133,52 @@ impl Simulation {
 
     fn check_node(&self, node: NodeId) -> Result<(), CommandError> {
         ensure(
-            node.index() < self.nodes.len(),
+            node.index() < self.simulation.nodes.len(),
             CommandError::NoSuchReplica(node),
         )
+    }
+
+    fn check_nodes(&self, nodes: impl IntoIterator<Item = NodeId>) -> Result<(), CommandError> {
+        nodes.into_iter().try_for_each(|node| self.check_node(node))
+    }
+
+    fn expect_up_if_named(&self, node: Option<NodeId>) -> Result<(), CommandError> {
+        match node {
+            Some(node) => self.expect_up(node),
+            None => Ok(()),
+        }
     }
 
     fn check_request(&self, request: &ClientOperation) -> Result<(), CommandError> {
         self.expect_present(request.client)?;
         ensure(
-            request.key.index() < self.keys.len(),
+            request.key.index() < self.simulation.keys.len(),
             CommandError::NoSuchKey,
         )?;
         self.check_operation(request)
     }
 
-    /// The client and the key need not exist yet.
+    /// Checks an operation whose client and key need not exist yet.
     pub(super) fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
         if let Some(level) = request.level {
             let has_levels = self
+                .simulation
                 .settings
                 .protocol
                 .has_setting(&SettingChange::ReadLevel(level));
             ensure(has_levels, CommandError::LeaderlessOnly)?;
-            match self.settings.check_level(level, request.action.kind()) {
-                // The client finds out by itself.
+            match self
+                .simulation
+                .settings
+                .check_level(level, request.action.kind())
+            {
+                // A level that is too high is allowed. The operation then fails when it runs.
                 Ok(()) | Err(LevelError::TooHigh { .. }) => {}
                 Err(error) => return Err(error.into()),
             }
         }
-        let kind = self.settings.kind(request.key);
+
+        let kind = self.simulation.settings.kind(request.key);
         match &request.action {
             KeyOperation::Read => {}
             KeyOperation::Write { .. } => ensure(!kind.is_crdt(), CommandError::NotWritable(kind))?,
@@ -146,15 +186,16 @@ impl Simulation {
                 ensure(kind.supports(update), CommandError::UnsupportedUpdate(kind))?;
             }
         }
+
         self.check_precondition(request)?;
-        if self.settings.regions().is_some() && request.wait.is_some() {
+        if self.simulation.settings.regions().is_some() && request.wait.is_some() {
             return Err(LevelError::WritesByMajority.into());
         }
         ensure(
-            request.wait.is_none() || self.settings.sql().is_none(),
+            request.wait.is_none() || self.simulation.settings.sql().is_none(),
             CommandError::NoSuchSetting,
         )?;
-        request.node.map_or(Ok(()), |node| self.check_node(node))
+        self.check_nodes(request.node)
     }
 
     fn check_precondition(&self, request: &ClientOperation) -> Result<(), CommandError> {
@@ -166,11 +207,11 @@ impl Simulation {
             return Ok(());
         };
         ensure(
-            self.settings.protocol.has_conditional_writes(),
+            self.simulation.settings.protocol.has_conditional_writes(),
             CommandError::NoConditionalWrites,
         )?;
-        let client = self.clients.get(request.client.index());
-        let known = client.is_some_and(|client| client.session.last_version(request.key).is_some());
+        let client = self.simulation.clients.get(request.client.index());
+        let known = client.is_some_and(|client| client.session.has_used(request.key));
         ensure(
             known || *precondition != WritePrecondition::LastRead,
             CommandError::NoKnownVersion,
@@ -179,14 +220,11 @@ impl Simulation {
 
     fn check_partition(&self, shape: &PartitionShape) -> Result<(), CommandError> {
         ensure(
-            self.partitions.active().len() < MAX_PARTITIONS,
+            self.simulation.partitions.active().len() < MAX_PARTITIONS,
             CommandError::TooManyPartitions,
         )?;
         match shape {
-            PartitionShape::Groups(groups) => groups
-                .iter()
-                .flatten()
-                .try_for_each(|node| self.check_node(*node)),
+            PartitionShape::Groups(groups) => self.check_nodes(groups.iter().flatten().copied()),
             PartitionShape::Isolate(node) => self.check_node(*node),
             PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => {
                 self.check_pair(*a, *b)
@@ -210,7 +248,7 @@ impl Simulation {
     }
 
     fn check_setting(&self, setting: &SettingChange) -> Result<(), CommandError> {
-        let protocol = &self.settings.protocol;
+        let protocol = &self.simulation.settings.protocol;
         let needs_a_primary = setting.needs_a_primary();
         let error = match (needs_a_primary, protocol.group_of(NodeId(0))) {
             (false, _) => CommandError::LeaderlessOnly,
@@ -220,27 +258,25 @@ impl Simulation {
         ensure(protocol.has_setting(setting), error)?;
         match setting {
             SettingChange::Copies(copies) => self.check_copies(copies),
-            SettingChange::WriteLevel(level) => {
-                Ok(self.settings.check_level(*level, OperationKind::Write)?)
-            }
-            SettingChange::ReadLevel(level) => {
-                Ok(self.settings.check_level(*level, OperationKind::Read)?)
-            }
+            SettingChange::WriteLevel(level) => Ok(self
+                .simulation
+                .settings
+                .check_level(*level, OperationKind::Write)?),
+            SettingChange::ReadLevel(level) => Ok(self
+                .simulation
+                .settings
+                .check_level(*level, OperationKind::Read)?),
             SettingChange::AntiEntropy(None) => {
-                let is_needed = self.settings.propagation == WritePropagation::Gossip;
+                let is_needed = self.simulation.settings.propagation == WritePropagation::Gossip;
                 ensure(!is_needed, CommandError::NeedsAntiEntropy)
             }
             SettingChange::AntiEntropy(Some(AntiEntropy { every, .. })) => {
                 ensure(*every > SimDuration::ZERO, CommandError::ZeroPeriod)
             }
-            SettingChange::Apply { standby, .. } => {
-                standby.map_or(Ok(()), |node| self.check_node(node))
+            SettingChange::Apply { standby, .. } => self.check_nodes(*standby),
+            SettingChange::StandbyNames(names) => {
+                self.check_nodes(names.standbys.iter().flatten().copied())
             }
-            SettingChange::StandbyNames(names) => names
-                .standbys
-                .iter()
-                .flatten()
-                .try_for_each(|node| self.check_node(*node)),
             SettingChange::MinReplicas(_)
             | SettingChange::MaxLag(_)
             | SettingChange::LatencyPercent(_)
@@ -250,12 +286,16 @@ impl Simulation {
         }
     }
 
-    /// One ring stays one ring, and rings by zone stay rings by zone: consistency levels depend on it.
+    /// Checks a new N. It cannot switch between one ring and a ring for each zone, because the
+    /// consistency levels in use depend on that.
     fn check_copies(&self, copies: &ReplicationFactor) -> Result<(), CommandError> {
         let (fits, zones) = match copies {
-            ReplicationFactor::InAll(n) => ((1..=self.nodes.len()).contains(&usize::from(*n)), 0),
+            ReplicationFactor::InAll(n) => (
+                (1..=self.simulation.nodes.len()).contains(&usize::from(*n)),
+                0,
+            ),
             ReplicationFactor::PerZone(zones) => {
-                let members = |zone| self.topology.members(ZoneId::at(zone)).len();
+                let members = |zone| self.simulation.topology.members(ZoneId::at(zone)).len();
                 let fits = zones
                     .iter()
                     .enumerate()
@@ -263,14 +303,17 @@ impl Simulation {
                 (fits && copies.total() > 0, zones.len())
             }
         };
-        let error = match self.settings.per_zone.len() {
+        let error = match self.simulation.settings.per_zone.len() {
             0 => CommandError::InvalidReplicationFactor,
             _ => CommandError::InvalidZoneReplicationFactor,
         };
-        ensure(fits && zones == self.settings.per_zone.len(), error)
+        ensure(
+            fits && zones == self.simulation.settings.per_zone.len(),
+            error,
+        )
     }
 
-    /// The client `leaving` frees its name and its place first.
+    /// Checks a client that wants to join. The client `leaving` frees its name and its slot first.
     pub(super) fn check_newcomer(
         &self,
         newcomer: &ClientSpec,
@@ -278,66 +321,80 @@ impl Simulation {
     ) -> Result<(), CommandError> {
         let name = &newcomer.name;
         let is_taken = self
+            .simulation
             .client_named(name)
             .is_some_and(|client| Some(client) != leaving)
             || self
+                .simulation
                 .scenario
                 .replicas
                 .iter()
-                .any(|it| it.name == *name || it.zone.as_ref() == Some(name));
+                .any(|replica| replica.name == *name || replica.zone.as_ref() == Some(name));
         ensure(is_valid_name(name), CommandError::InvalidName)?;
         ensure(!is_taken, CommandError::NameTaken(Arc::clone(name)))?;
         ensure(
-            leaving.is_some() || self.active_client_count() < MAX_CLIENTS,
+            leaving.is_some() || self.simulation.active_client_count() < MAX_CLIENTS,
             CommandError::TooManyClients,
         )?;
         ensure(
-            self.clients.len() < MAX_TOTAL_CLIENTS,
+            self.simulation.clients.len() < MAX_TOTAL_CLIENTS,
             CommandError::TooManyJoined,
         )?;
         self.check_node(newcomer.node)?;
-        // A client's level may be for its reads alone.
-        let fits_writes = |level: &ConsistencyLevel| {
-            self.settings.check_level(*level, OperationKind::Write)
+
+        // Where every write waits for a majority, a client's level applies only to its reads.
+        if let Some(level) = newcomer.write_level
+            && self
+                .simulation
+                .settings
+                .check_level(level, OperationKind::Write)
                 != Err(LevelError::WritesByMajority)
-        };
-        let write = newcomer
-            .write_level
-            .filter(fits_writes)
-            .map(SettingChange::WriteLevel);
-        let levels = [write, newcomer.read_level.map(SettingChange::ReadLevel)];
-        let mut levels = levels
-            .iter()
-            .flatten()
-            .filter(|level| self.settings.protocol.has_setting(level));
-        levels.try_for_each(|level| self.check_setting(level))
+        {
+            self.check_client_level(&SettingChange::WriteLevel(level))?;
+        }
+        if let Some(level) = newcomer.read_level {
+            self.check_client_level(&SettingChange::ReadLevel(level))?;
+        }
+        Ok(())
+    }
+
+    /// Checks the level of a client. A protocol without levels ignores it.
+    fn check_client_level(&self, level: &SettingChange) -> Result<(), CommandError> {
+        if self.simulation.settings.protocol.has_setting(level) {
+            self.check_setting(level)?;
+        }
+        Ok(())
     }
 
     fn expect_present(&self, client: ClientId) -> Result<(), CommandError> {
         let spec = self
+            .simulation
             .client_specs
             .get(client.index())
             .ok_or(CommandError::NoSuchClient)?;
         ensure(
-            self.has_client(client),
+            self.simulation.has_client(client),
             CommandError::HasLeft(Arc::clone(&spec.name)),
         )
     }
 
     fn check_promotion(&self, node: NodeId, how: PromotionMethod) -> Result<(), CommandError> {
         self.expect_up(node)?;
-        if let Some((why, _)) = self.settings.protocol.promotion_error(how) {
+        if let Some((why, _)) = self.simulation.settings.protocol.promotion_error(how) {
             return Err(CommandError::PromotionForbidden(why));
         }
-        if let Some(server) = self.sql_server(node) {
+        if let Some(server) = self.simulation.sql_server(node) {
             ensure(!server.takes_writes(), CommandError::AlreadyPrimary)?;
             return server
                 .promotion_error()
                 .map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)));
         }
-        let member = self.member(node).ok_or(CommandError::NoPrimary)?;
+        let member = self
+            .simulation
+            .member(node)
+            .ok_or(CommandError::NoPrimary)?;
         ensure(
-            self.settings.regions().is_none(),
+            self.simulation.settings.regions().is_none(),
             CommandError::LeaderElected,
         )?;
         ensure(
@@ -348,30 +405,31 @@ impl Simulation {
 
     fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
         let policy = self
+            .simulation
             .settings
             .sql()
             .ok_or(CommandError::OrderRefused("it is no SQL server"))?;
-        order
-            .primary
-            .into_iter()
-            .chain([node])
-            .try_for_each(|node| self.check_node(node))?;
-        // These need no running host: they change the network, or a file.
+        self.check_nodes(order.primary)?;
+        self.check_node(node)?;
+
+        // These tasks change the network or a file, so the server need not run.
         let is_passive = matches!(order.task, AdminTask::CutEtcd | AdminTask::HealEtcd)
-            || order.task == AdminTask::Follow && self.status(node) == NodeStatus::Crashed;
+            || order.task == AdminTask::Follow
+                && self.simulation.status(node) == NodeStatus::Crashed;
         if !is_passive {
             self.expect_up(node)?;
         }
+
         let error = policy
             .task_error(order.task)
             .map(|(why, _)| why)
-            .or_else(|| self.order_error(node, order));
+            .or_else(|| self.simulation.order_error(node, order));
         error.map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)))
     }
 
     fn expect_up(&self, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
-        let status = self.status(node);
+        let status = self.simulation.status(node);
         ensure(
             status == NodeStatus::Up,
             CommandError::ReplicaUnavailable(status),
@@ -381,7 +439,7 @@ impl Simulation {
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
         let info = fault.info();
-        let status = self.status(node);
+        let status = self.simulation.status(node);
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
                 NodeStatus::Up if status == info.status_after => {
@@ -391,8 +449,13 @@ impl Simulation {
                 needed => CommandError::NotInStatus(needed),
             });
         }
-        let forgets =
-            fault == NodeFault::Crash && self.settings.protocol.changes_actor_after_crash();
+
+        let forgets = fault == NodeFault::Crash
+            && self
+                .simulation
+                .settings
+                .protocol
+                .changes_actor_after_crash();
         if fault.destroys_disk() || forgets {
             self.check_disks(node)
         } else {
@@ -400,20 +463,22 @@ impl Simulation {
         }
     }
 
-    /// An error if the replica may not lose another disk.
+    /// Checks that the replica may lose another disk.
     fn check_disks(&self, node: NodeId) -> Result<(), CommandError> {
-        let room = usize::from(u16::MAX) / self.nodes.len();
-        let disks = usize::from(self.replica_at(node).store().disks_lost()) + 1;
+        let room = usize::from(u16::MAX) / self.simulation.nodes.len();
+        let disks = usize::from(self.simulation.replica_at(node).store().disks_lost()) + 1;
         ensure(disks < MAX_DISKS.min(room), CommandError::TooManyDisks)
     }
 
     fn check_message_fault(&self, id: MessageId, fault: MessageFault) -> Result<(), CommandError> {
-        let is_held = self.find_held(id).is_some();
+        let is_held = self.simulation.find_held(id).is_some();
         ensure(
             !is_held || fault != MessageFault::Hold,
             CommandError::AlreadyHeld,
         )?;
+
         let in_flight = self
+            .simulation
             .arrivals()
             .map(|(_, message)| message)
             .find(|message| message.id == id);
@@ -422,10 +487,13 @@ impl Simulation {
             fault != MessageFault::Delay(SimDuration::ZERO),
             CommandError::ZeroDelay,
         )?;
-        if let Some(message) =
-            in_flight.or_else(|| self.held_messages().find(|message| message.id == id))
-        {
-            // Requests, answers, votes and probes each stand for themselves: others may overtake them.
+        if let Some(message) = in_flight.or_else(|| {
+            self.simulation
+                .held_messages()
+                .find(|message| message.id == id)
+        }) {
+            // Requests, answers, votes and probes each stand for themselves: others may overtake
+            // them.
             let header = message.body.header();
             ensure(
                 !header.is_on_replication_channel(),
@@ -436,12 +504,17 @@ impl Simulation {
                 CommandError::NoDuplicates,
             )?;
         }
+
         // Other messages have overtaken a held one already, so the link's order does not matter.
         let Some(message) = in_flight else {
             return Ok(());
         };
-        let keeps_order =
-            self.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
+        let keeps_order = self
+            .simulation
+            .network
+            .profile(message.from, message.to)
+            .order
+            == DeliveryOrder::Fifo;
         let may_reorder = !matches!(fault, MessageFault::Drop | MessageFault::Duplicate);
         ensure(!(keeps_order && may_reorder), CommandError::FifoLink)
     }

@@ -1,4 +1,5 @@
-//! The answers of the last look-aheads, kept until the run leaves their range or a command comes.
+//! A cache of the last look-aheads. An answer is kept until the run passes its range or gets a
+//! command.
 
 use std::{
     fmt,
@@ -55,7 +56,7 @@ impl Clone for ForecastCache {
 }
 
 impl fmt::Debug for ForecastCache {
-    /// Prints the same whatever was asked.
+    /// Prints no contents, so that a query does not change the debug output of a simulation.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("ForecastCache")
     }

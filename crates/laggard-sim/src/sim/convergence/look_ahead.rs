@@ -1,15 +1,17 @@
-//! Will anything still happen without a command? A copy of the run goes on and finds out, under every protocol.
+//! Finds out whether anything will still happen without a command, by running a copy ahead.
 //!
 //! ```text
-//! now ── as it is ──► checkpoint ── as it is: one round ──► with luck: three rounds ──► nothing will happen
+//! now ── unchanged ──► checkpoint ── one round ──► three ideal rounds ──► nothing will happen
 //! ```
 //!
-//! A round lasts until all pending messages and one-time timers are due, and for the protocol's reaction time after
-//! that. Replicas repeat gossip, hints and unacknowledged writes for ever, so each of them gets through some day. No bound
-//! covers that day. Instead the copy has luck: links lose and delay nothing, and each replica gossips with all others.
+//! A round lasts until all pending messages and one-time timers are due, plus the protocol's
+//! reaction time. Replicas repeat gossip, hints and unacknowledged writes forever, so each of these
+//! gets through eventually, but no bound says when. So the last rounds are ideal: links neither
+//! lose nor delay messages, and each replica gossips with all others.
 //!
-//! All questions before one checkpoint see the same copy there. So the answer depends on the run alone, and not on the
-//! questions before it. If the copy runs out of steps, the answer is that something may still happen.
+//! All queries before one checkpoint reach the same state there, so the answer depends only on the
+//! run and not on earlier queries. If the copy runs out of steps, the answer is that something may
+//! still happen.
 
 use std::mem;
 
@@ -25,12 +27,16 @@ use crate::{
 const CHECKPOINT_STEPS: u64 = 4_096;
 /// The time between two checkpoints, unless the reaction time is longer.
 const CHECKPOINT_TIME: SimDuration = SimDuration::secs(1);
-/// The steps of a copy after its checkpoint: this many, and some more for each pending event.
-const STEP_BUDGET: (u64, u64) = (40_000, 16);
-/// The same for data under a leader. Its rounds are short, but every monitor probes every member throughout.
+/// The steps that a copy may take after its checkpoint.
+const STEP_BUDGET: u64 = 40_000;
+/// The budget when looking for data changes under a leader. The rounds are short then, but every
+/// monitor probes every member all the time.
 const STEP_BUDGET_WITH_LEADER: u64 = 4_000_000;
-/// A hint needs two rounds: its holder closes the file, then sends it. So does a full resync: the delay, then the copy.
-const LUCKY_ROUNDS: usize = 3;
+/// The steps that each pending event adds to the budget.
+const STEPS_PER_EVENT: u64 = 16;
+/// The number of ideal rounds. A hint needs two, because its holder closes the file before sending
+/// it. A full resync also needs two, one for its delay and one for the copy.
+const IDEAL_ROUNDS: usize = 3;
 /// A century in nanoseconds: longer than the grace of any tombstone.
 const CENTURY: i64 = 100 * 365 * 86_400 * 1_000_000_000;
 
@@ -52,152 +58,197 @@ impl AwaitedChange {
             ),
         }
     }
+
+    /// Returns true if the state of `simulation` alone shows that this change never comes.
+    fn is_ruled_out(self, simulation: &Simulation) -> bool {
+        self == Self::Data && simulation.has_no_data_to_move()
+    }
 }
 
-impl Simulation {
-    pub(super) fn may_come(&self, awaited: AwaitedChange) -> bool {
-        self.forecasts
-            .may_come(awaited, self.position(), || self.look_ahead(awaited))
+/// Finds out whether the `awaited` change may come to `simulation` without a command.
+pub(super) fn forecast(simulation: &Simulation, awaited: AwaitedChange) -> ChangeForecast {
+    if awaited.is_ruled_out(simulation) {
+        return ChangeForecast::default();
     }
-
-    fn look_ahead(&self, awaited: AwaitedChange) -> ChangeForecast {
-        if self.rules_out(awaited) {
-            return ChangeForecast::default();
-        }
-        let next = |now: u64, interval: u64| (now / interval + 1).saturating_mul(interval);
-        let at = SimTime(next(
-            self.now.0,
-            self.settings
-                .protocol
-                .reaction_time()
-                .max(CHECKPOINT_TIME)
-                .0,
-        ));
-        let checkpoint = RunPosition {
-            step: next(self.step, CHECKPOINT_STEPS),
-            at,
+    let checkpoint = next_checkpoint(simulation);
+    let mut ahead = LookAhead {
+        copy: simulation.clone(),
+        awaited,
+    };
+    if ahead.finds_change_before(checkpoint) {
+        return ChangeForecast {
+            may_come: true,
+            valid_before: RunPosition {
+                step: ahead.copy.step,
+                at: checkpoint.at,
+            },
         };
-        let mut copy = self.clone();
-        if copy.finds_change(awaited, checkpoint) {
-            return ChangeForecast {
-                may_come: true,
-                valid_before: RunPosition {
-                    step: copy.step,
-                    at,
-                },
-            };
-        }
-        copy.advance_clock(copy.next_at().map_or(at, |next| next.min(at)));
-        let may_come = !copy.rules_out(awaited) && copy.finds_later_change(awaited);
-        ChangeForecast {
-            may_come,
-            valid_before: checkpoint,
-        }
     }
 
-    /// True if the state alone shows that the change never comes.
-    fn rules_out(&self, awaited: AwaitedChange) -> bool {
-        awaited == AwaitedChange::Data && self.has_no_data_to_move()
+    let next_event = ahead.copy.next_at().unwrap_or(checkpoint.at);
+    ahead.copy.advance_clock(next_event.min(checkpoint.at));
+    ChangeForecast {
+        may_come: !awaited.is_ruled_out(&ahead.copy) && ahead.finds_later_change(),
+        valid_before: checkpoint,
     }
+}
 
-    /// Runs this copy until `end`, or until it finds the change or can rule it out.
-    fn finds_change(&mut self, awaited: AwaitedChange, end: RunPosition) -> bool {
-        let start = self.step;
+fn next_checkpoint(simulation: &Simulation) -> RunPosition {
+    let next_multiple = |now: u64, interval: u64| (now / interval + 1).saturating_mul(interval);
+    let interval = simulation
+        .settings
+        .protocol
+        .reaction_time()
+        .max(CHECKPOINT_TIME);
+    RunPosition {
+        step: next_multiple(simulation.step, CHECKPOINT_STEPS),
+        at: SimTime(next_multiple(simulation.now.0, interval.0)),
+    }
+}
+
+/// A copy of a simulation that runs ahead in search of a change.
+struct LookAhead {
+    copy: Simulation,
+    awaited: AwaitedChange,
+}
+
+impl LookAhead {
+    /// Runs until `end`, or until the change is found or ruled out.
+    fn finds_change_before(&mut self, end: RunPosition) -> bool {
+        let copy = &mut self.copy;
+        let start = copy.step;
         // The caller may have made a replica act before this call.
-        let mut facts = mem::take(&mut self.facts);
-        while !facts.drain(..).any(|fact| awaited.matches(&fact)) {
-            let is_due = self.step < end.step && self.next_at().is_some_and(|at| at <= end.at);
-            // The check may cost as much as many steps.
-            if !is_due || (self.step - start).is_power_of_two() && self.rules_out(awaited) {
+        let mut facts = mem::take(&mut copy.facts);
+        while !facts.drain(..).any(|fact| self.awaited.matches(&fact)) {
+            let is_due = copy.step < end.step && copy.next_at().is_some_and(|at| at <= end.at);
+            if !is_due {
                 return false;
             }
-            self.step(&mut facts);
+            // This check may cost as much as many steps, so it is made less and less often.
+            if (copy.step - start).is_power_of_two() && self.awaited.is_ruled_out(copy) {
+                return false;
+            }
+            copy.step(&mut facts);
         }
         true
     }
 
-    /// Runs this copy on from its checkpoint.
-    fn finds_later_change(mut self, awaited: AwaitedChange) -> bool {
-        let is_data = awaited == AwaitedChange::Data;
-        let has_leader = !self.settings.protocol.has_no_leader();
+    /// Runs until `at`. Returns true if the change comes, or if the copy reaches `last_step`.
+    fn may_change_until(&mut self, at: SimTime, last_step: u64) -> bool {
+        self.finds_change_before(RunPosition {
+            step: last_step,
+            at,
+        }) || self.copy.step >= last_step
+    }
+
+    /// Runs on from the checkpoint.
+    fn finds_later_change(mut self) -> bool {
+        let is_data = self.awaited == AwaitedChange::Data;
+        let has_leader = !self.copy.settings.protocol.has_no_leader();
         let budget = if is_data && has_leader {
             STEP_BUDGET_WITH_LEADER
         } else {
-            STEP_BUDGET.0
+            STEP_BUDGET
         };
-        let last_step = self.step + budget + STEP_BUDGET.1 * self.queue.len();
-        self.round_finds_change(awaited, last_step)
-            || is_data && self.election_may_change_data()
-            || is_data
-                && self.will_purge()
-                && self.after_purge().luck_finds_change(awaited, last_step)
-            || self.luck_finds_change(awaited, last_step)
+        let last_step = self.copy.step + budget + STEPS_PER_EVENT * self.copy.queue.len();
+
+        if self.round_finds_change(last_step) {
+            return true;
+        }
+        if is_data && self.copy.election_may_change_data() {
+            return true;
+        }
+        if is_data
+            && self.copy.will_purge()
+            && self.after_purge().ideal_rounds_find_change(last_step)
+        {
+            return true;
+        }
+        self.ideal_rounds_find_change(last_step)
     }
 
-    /// Runs this copy for one round. True also if it reaches `last_step`.
-    fn round_finds_change(&mut self, awaited: AwaitedChange, last_step: u64) -> bool {
-        let is_pending_work = |event: &ScheduledEvent| match event {
-            ScheduledEvent::Arrival(message) => self.will_arrive(message),
+    /// Runs for one round.
+    fn round_finds_change(&mut self, last_step: u64) -> bool {
+        let copy = &self.copy;
+        let last_due = copy
+            .queue
+            .iter()
+            .filter(|(_, event)| self.is_pending_work(event))
+            .map(|(at, _)| at)
+            .max();
+        let end = last_due.unwrap_or(copy.now) + copy.settings.protocol.reaction_time();
+        self.may_change_until(end, last_step)
+    }
+
+    /// Returns false for events that recur forever or will have no effect.
+    fn is_pending_work(&self, event: &ScheduledEvent) -> bool {
+        match event {
+            ScheduledEvent::Arrival(message) => self.copy.will_arrive(message),
             ScheduledEvent::Timer { timer, .. } => timer.continues_work(),
-            ScheduledEvent::Timeout(op) | ScheduledEvent::ReadRetry(op) => self.open.contains(*op),
+            ScheduledEvent::Timeout(op) | ScheduledEvent::ReadRetry(op) => {
+                self.copy.open.contains(*op)
+            }
             ScheduledEvent::Gossip(_)
             | ScheduledEvent::WorkloadOperation { .. }
             | ScheduledEvent::HealthCheck => false,
-        };
-        let last = self
-            .queue
-            .iter()
-            .filter(|(_, event)| is_pending_work(event))
-            .map(|(at, _)| at)
-            .max();
-        let at = last.unwrap_or(self.now) + self.settings.protocol.reaction_time();
-        self.finds_change(
-            awaited,
-            RunPosition {
-                step: last_step,
-                at,
-            },
-        ) || self.step >= last_step
+        }
     }
 
-    /// Runs this copy with luck in all that replicas try again and again.
-    fn luck_finds_change(mut self, awaited: AwaitedChange, last_step: u64) -> bool {
-        self.network.remove_chance();
-        self.spread_heartbeats();
-        let gossip = self.settings.anti_entropy.take();
-        let gossip =
-            gossip.filter(|_| awaited == AwaitedChange::Data && self.connected_replicas_differ());
-        let exchange = gossip.map(|it| {
-            AdminCommand::Exchange(AntiEntropy {
-                fan_out: u16::MAX,
-                ..it
-            })
+    /// Runs the rounds in which everything that replicas retry succeeds.
+    fn ideal_rounds_find_change(mut self, last_step: u64) -> bool {
+        self.copy.network.remove_chance();
+        self.copy.spread_heartbeats();
+        let gossip = self.copy.settings.anti_entropy.take();
+        let needs_gossip = gossip.is_some()
+            && self.awaited == AwaitedChange::Data
+            && self.copy.connected_replicas_differ();
+
+        for _ in 0..IDEAL_ROUNDS {
+            if needs_gossip
+                && let Some(gossip) = gossip
+                && self.gossip_finds_change(gossip, last_step)
+            {
+                return true;
+            }
+            if self.round_finds_change(last_step) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Lets each running replica in turn gossip with all others.
+    fn gossip_finds_change(&mut self, gossip: AntiEntropy, last_step: u64) -> bool {
+        let exchange = AdminCommand::Exchange(AntiEntropy {
+            fan_out: u16::MAX,
+            ..gossip
         });
-        (0..LUCKY_ROUNDS).any(|_| {
-            self.node_ids().any(|node| {
-                let Some(exchange) = exchange.filter(|_| self.is_up(node)) else {
-                    return false;
-                };
-                self.run_replica(node, 0, ReplicaEvent::Admin(exchange));
-                self.finds_change(
-                    awaited,
-                    RunPosition {
-                        step: last_step,
-                        at: self.now,
-                    },
-                ) || self.step >= last_step
-            }) || self.round_finds_change(awaited, last_step)
-        })
+        for node in self.copy.node_ids() {
+            if !self.copy.is_up(node) {
+                continue;
+            }
+            self.copy
+                .run_replica(node, 0, ReplicaEvent::Admin(exchange));
+            if self.may_change_until(self.copy.now, last_step) {
+                return true;
+            }
+        }
+        false
     }
 
-    /// A copy in which the replicas have purged their tombstones. Their grace may last for days.
+    /// Returns a copy in which the replicas have purged their tombstones. It moves their clocks
+    /// ahead, because the grace period may last for days.
     fn after_purge(&self) -> Self {
-        let mut copy = self.clone();
-        for node in self.node_ids() {
+        let mut copy = self.copy.clone();
+        for node in copy.node_ids() {
             let target = &mut copy.nodes[node.index()];
             target.skew = target.skew.saturating_add(CENTURY);
-            copy.on_timer(node, self.nodes[node.index()].life, Timer::Compact);
+            let life = target.life;
+            copy.on_timer(node, life, Timer::Compact);
         }
-        copy
+        Self {
+            copy,
+            awaited: self.awaited,
+        }
     }
 }

@@ -1,6 +1,6 @@
-//! Replication streams use TCP connections, which outlive a partition. TCP sends the first packet again at
-//! doubling intervals until it arrives, and later packets wait behind it. So after the heal a stream stays
-//! silent once more, for about as long as the partition lasted.
+//! Replication streams use TCP connections, which outlive a partition. TCP sends the first packet
+//! again at doubling intervals until it arrives, and later packets wait behind it. So after the
+//! heal a stream stays silent once more, for about as long as the partition lasted.
 
 use std::iter;
 
@@ -24,12 +24,12 @@ struct StalledConnection {
     next: SimTime,
 }
 
-/// The time before the first retransmission; it doubles each time (Linux: `TCP_RTO_MIN` is 200 ms, plus the
-/// round trip). `docs/rules.md#tcp` has measured times.
+/// The time before the first retransmission; it doubles each time (Linux: `TCP_RTO_MIN` is 200 ms,
+/// plus the round trip). `docs/rules.md#tcp` has measured times.
 const INITIAL_RTO: SimDuration = SimDuration::millis(210);
 
 impl StalledConnection {
-    /// The first retransmission after `now`.
+    /// Returns the first retransmission after `now`.
     fn next_retry(since: SimTime, now: SimTime) -> SimTime {
         let tries = iter::successors(Some(INITIAL_RTO), |before| {
             Some(SimDuration(2 * before.0 + INITIAL_RTO.0))
@@ -46,17 +46,17 @@ impl StalledConnections {
         self.0.is_empty()
     }
 
-    /// The stalled connection on which this message travels.
+    /// Returns the stalled connection on which this message travels.
     fn index_of(&self, message: &NetworkMessage) -> Option<usize> {
+        if !message.body.is_streamed() {
+            return None;
+        }
         let link = (message.from, message.to);
-        self.0
-            .iter()
-            .position(|stalled| stalled.link == link)
-            .filter(|_| message.body.is_streamed())
+        self.0.iter().position(|stalled| stalled.link == link)
     }
 
-    /// A partition has dropped a streamed message. Returns the time of the next retransmission; `None` if the connection
-    /// has stalled for longer than `patience`.
+    /// Notes that a partition has dropped a streamed message. Returns the time of the next
+    /// retransmission, or `None` if the connection has stalled for longer than `patience`.
     pub(super) fn stall(
         &mut self,
         message: &NetworkMessage,
@@ -79,18 +79,19 @@ impl StalledConnections {
         Some(next)
     }
 
-    /// True if a partition holds this message up, and it is due at the next retransmission.
+    /// Returns true if a partition holds this message up, and it is due at the next retransmission.
     pub(in crate::sim) fn will_retry(&self, message: &NetworkMessage, due: SimTime) -> bool {
         self.index_of(message)
             .is_some_and(|index| self.0[index].next == due)
     }
 
-    /// The time at which TCP sends a message again that would arrive now: because earlier ones of its
-    /// connection come first, or because the partition that holds it up still exists.
+    /// Returns the later time to which a message that is due now must be put off, if any. It waits
+    /// while earlier messages of its connection wait, and while the partition lasts.
     pub(super) fn retry_time(
         &mut self,
         message: &NetworkMessage,
-        (now, patience): (SimTime, SimDuration),
+        now: SimTime,
+        patience: SimDuration,
         partitions: &ActivePartitions,
     ) -> Option<SimTime> {
         let index = self.index_of(message)?;

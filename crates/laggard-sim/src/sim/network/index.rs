@@ -1,5 +1,5 @@
-//! An index from writes to the messages on their way that carry them. The first question builds it, and it is
-//! dropped when no more questions come, so runs without such questions do not pay for it.
+//! An index from writes to the messages in flight that carry them. The first question builds it,
+//! and it is dropped when no more questions come, so runs without such questions do not pay for it.
 
 use std::{
     fmt,
@@ -14,14 +14,15 @@ use crate::{
     sim::NetworkMessage,
 };
 
-/// A clone starts empty: perhaps it is never asked.
+/// The index, if it is built. A clone starts without one, because it may never be queried.
 #[derive(Default)]
 pub(in crate::sim) struct LazyMessageIndex(OnceLock<MessageIndex>);
 
 struct MessageIndex {
-    /// Only grows: the reader skips entries for messages that have arrived.
+    /// The entries only grow. Readers skip those whose messages have arrived.
     entries: Vec<IndexEntry>,
-    /// By the last bits of a write id: its newest entry, counted from 1. As long as the capacity for entries.
+    /// For each value of the low bits of a write id, the number of the newest entry, counted from
+    /// 1. The length is also the capacity for entries.
     buckets: Vec<u32>,
     was_queried: AtomicBool,
 }
@@ -85,16 +86,16 @@ impl MessageIndex {
     }
 
     fn of(&self, write: WriteId) -> impl Iterator<Item = IndexEntry> {
-        let at = |place: u32| self.entries.get((place as usize).wrapping_sub(1)).copied();
-        let chain = std::iter::successors(at(self.buckets[self.bucket(write)]), move |place| {
-            at(place.previous)
-        });
-        chain.filter(move |place| place.write == write)
+        // The number 0 ends a chain: it wraps around to an index that does not exist.
+        let entry = |number: u32| self.entries.get((number as usize).wrapping_sub(1)).copied();
+        let newest = entry(self.buckets[self.bucket(write)]);
+        std::iter::successors(newest, move |newer| entry(newer.previous))
+            .filter(move |found| found.write == write)
     }
 }
 
 impl IndexEntry {
-    /// `None` for a message without a write.
+    /// Returns the entry of a message, or `None` if it carries no write.
     fn of(slot: u32, message: &NetworkMessage) -> Option<Self> {
         let newest = message.label.carries?;
         let write = if message.body.carries_single_version() {
@@ -116,17 +117,18 @@ impl LazyMessageIndex {
         self.0.get().is_some()
     }
 
-    /// Adds a message that was just sent; `all` are the messages on their way.
+    /// Adds a message that was just sent; `all` are the messages in flight.
     pub(super) fn add<'a>(
         &mut self,
-        (slot, message): (u32, &NetworkMessage),
+        slot: u32,
+        message: &NetworkMessage,
         all: impl Iterator<Item = (u32, &'a NetworkMessage)>,
     ) {
-        let (Some(index), Some(place)) = (self.0.get_mut(), IndexEntry::of(slot, message)) else {
+        let (Some(index), Some(entry)) = (self.0.get_mut(), IndexEntry::of(slot, message)) else {
             return;
         };
         if index.entries.len() < index.buckets.len() {
-            index.add(place);
+            index.add(entry);
         } else if *index.was_queried.get_mut() {
             *index = MessageIndex::new(all);
         } else {
@@ -134,7 +136,8 @@ impl LazyMessageIndex {
         }
     }
 
-    /// Messages that may carry `write`, and some others; `all` are the messages on their way.
+    /// Returns the entries of messages that may carry `write`. `all` lists the messages in flight,
+    /// in case the index must be built.
     pub(in crate::sim) fn of<'a, M>(
         &self,
         write: WriteId,
@@ -160,7 +163,8 @@ mod tests {
         sim::{EventKind, NetworkMessage, Simulation},
     };
 
-    /// Questions come and go, so the index is built, grows, is dropped, and is built again.
+    /// Phases with and without queries alternate, so the index is built, grows, is dropped and is
+    /// built again.
     #[test]
     fn every_message_that_brings_a_write_is_found_by_it() {
         let mut scenario = Scenario::with_replicas(4);
@@ -189,18 +193,21 @@ mod tests {
                 _ => None,
             }));
             newest.drain(..newest.len().saturating_sub(20));
-            for write in newest.iter().filter(|_| step / 1_000 % 2 == 0) {
+            if step / 1_000 % 2 == 1 {
+                continue;
+            }
+            for write in &newest {
                 let brings = |message: &&NetworkMessage| message.carries_write(write);
                 let mut indexed: Vec<_> = simulation
                     .carriers(write)
                     .filter(brings)
-                    .map(|it| it.id)
+                    .map(|message| message.id)
                     .collect();
                 let mut all: Vec<_> = simulation
                     .arrivals()
                     .map(|(_, message)| message)
                     .filter(brings)
-                    .map(|it| it.id)
+                    .map(|message| message.id)
                     .collect();
                 indexed.sort_unstable();
                 all.sort_unstable();

@@ -14,7 +14,8 @@ pub(crate) struct NetworkMessage {
     pub(crate) to: NodeId,
     pub(in crate::sim) sent: SimTime,
     pub(crate) lost: bool,
-    /// Identifies it for its random draws: its operation or round.
+    /// The operation or round that caused the message. It identifies the message for its random
+    /// draws.
     pub(in crate::sim) cause: u64,
     /// The sender's last timestamp.
     pub(in crate::sim) stamp: Timestamp,
@@ -32,7 +33,7 @@ pub(in crate::sim) struct MessageSummary {
 }
 
 impl NetworkMessage {
-    /// True if the receiver is to store this write.
+    /// Returns true if the receiver is to store this write.
     pub(crate) fn carries_write(&self, write: &Version) -> bool {
         self.label.carries.is_some_and(|newest| newest >= write.id)
             && self.body.carries_write(write)

@@ -1,9 +1,10 @@
-//! A replica's knowledge: the last state that it received from each of the others. Knowledge is for people, and no
-//! replica reads it. It is lost with the replica's process.
+//! What a replica knows of the others: the last state that it received from each. This is only for
+//! display, and no protocol reads it. A crash erases it.
 //!
-//! A message tells its sender's state (the answer to a read, gossip), or a state to store (a write, a repair,
-//! a hint). An acknowledgement tells that this state arrived. A digest tells something only if it matches the
-//! receiver's own state. The message that arrived last counts, even if it was sent earlier than others.
+//! A message reveals its sender's state (the answer to a read, gossip) or a state to store (a
+//! write, a repair, a hint). An acknowledgement shows that such a state has arrived. A digest
+//! reveals a state only if it matches the receiver's own. The message that arrived last counts,
+//! even if it was sent earlier than others.
 
 use std::collections::VecDeque;
 
@@ -16,20 +17,20 @@ use crate::{
 /// Knowledge is tracked for this many keys.
 pub(super) const MAX_TRACKED_KEYS: usize = 64;
 
-/// Requests that a replica remembers, to understand the answers.
+/// The most requests that a replica remembers in order to interpret their answers.
 const MAX_TRACKED_REQUESTS: usize = 64;
 
-/// The last state that a replica heard from another.
+/// What one replica has last received from another.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PeerKnowledge {
-    /// The last message of any kind.
+    /// The arrival time of the last message of any kind.
     pub last_heard: SimTime,
-    /// By key.
+    /// The last reported state of each key, with its arrival time.
     last_states: Vec<Option<(SimTime, KeyState)>>,
 }
 
 impl PeerKnowledge {
-    /// The last state of `key` that it reported, and when.
+    /// Returns the last state of `key` that it reported, and when.
     pub fn last_state(&self, key: KeyId) -> Option<&(SimTime, KeyState)> {
         self.last_states.get(key.index())?.as_ref()
     }
@@ -43,13 +44,20 @@ impl PeerKnowledge {
     }
 }
 
-/// Everything that one replica has heard.
+/// Everything that one replica has received from the others.
 #[derive(Debug, Clone, Default)]
 pub(in crate::sim) struct ReplicaKnowledge {
-    /// By node.
+    /// The knowledge of each peer, indexed by [`NodeId`].
     peers: Vec<Option<PeerKnowledge>>,
-    /// The newest comes last.
-    requests: VecDeque<(CorrelationId, (KeyId, KeyState))>,
+    /// The requests that this replica has sent, oldest first.
+    requests: VecDeque<SentRequest>,
+}
+
+#[derive(Debug, Clone)]
+struct SentRequest {
+    id: CorrelationId,
+    key: KeyId,
+    held: KeyState,
 }
 
 impl ReplicaKnowledge {
@@ -60,11 +68,17 @@ impl ReplicaKnowledge {
     /// Remembers a request, because its answer may not repeat the key and the state.
     pub(in crate::sim) fn record_request(
         &mut self,
-        (id, key, held): (CorrelationId, KeyId, &KeyState),
+        id: CorrelationId,
+        key: KeyId,
+        held: &KeyState,
     ) {
         let requests = &mut self.requests;
-        requests.retain(|(known, _)| *known != id);
-        requests.push_back((id, (key, held.clone())));
+        requests.retain(|request| request.id != id);
+        requests.push_back(SentRequest {
+            id,
+            key,
+            held: held.clone(),
+        });
         if requests.len() > MAX_TRACKED_REQUESTS {
             requests.pop_front();
         }
@@ -85,13 +99,8 @@ impl ReplicaKnowledge {
         };
         let peer = self.peers[from.index()].get_or_insert_with(new);
         peer.last_heard = at;
-        let request = |id| {
-            self.requests
-                .iter()
-                .rev()
-                .find(|(known, _)| *known == id)
-                .map(|(_, request)| request)
-        };
+
+        let request = |id| self.requests.iter().rev().find(|request| request.id == id);
         let reported = match contents {
             MessageContents::Nothing => None,
             MessageContents::OneKey(key, held) => Some((key, held)),
@@ -101,10 +110,12 @@ impl ReplicaKnowledge {
                 }
                 None
             }
-            MessageContents::Acknowledged(id) => request(id).map(|(key, held)| (*key, held)),
-            MessageContents::Reply(id, held) => request(id).map(|(key, _)| (*key, held)),
+            MessageContents::Acknowledged(id) => {
+                request(id).map(|request| (request.key, &request.held))
+            }
+            MessageContents::Reply(id, held) => request(id).map(|request| (request.key, held)),
             MessageContents::Digest(id, content) => request(id)
-                .map(|(key, _)| (*key, receiver.held(*key)))
+                .map(|request| (request.key, receiver.held(request.key)))
                 .filter(|(_, held)| held.digest() == content),
         };
         if let Some((key, held)) = reported {

@@ -8,9 +8,9 @@ use crate::{
 /// The beliefs of one replica, or of all, about the others.
 #[derive(Debug, Clone)]
 pub(in crate::sim) struct PeerLiveness {
-    /// By node.
+    /// Whether each replica is believed to be up.
     pub(in crate::sim) up: Vec<bool>,
-    /// By node: the start of the belief that it is down; meaningless if it is believed up.
+    /// Since when each replica is believed to be down. Meaningless while it is believed up.
     pub(super) down_since: Vec<SimDuration>,
 }
 
@@ -22,7 +22,7 @@ impl PeerLiveness {
         }
     }
 
-    /// An earlier belief that the node is down keeps its time.
+    /// Sets the belief about `node`. A repeated belief that it is down keeps the first time.
     pub(in crate::sim) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {
         let was_up = std::mem::replace(&mut self.up[node.index()], belief == Liveness::Up);
         if was_up && belief == Liveness::Down {

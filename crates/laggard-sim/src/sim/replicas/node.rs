@@ -48,7 +48,8 @@ impl SimulatedNode {
         }
     }
 
-    /// Returns the reading of this machine's wall clock at the true time `now`, with drift and skew.
+    /// Returns the reading of this machine's wall clock at the true time `now`, with drift and
+    /// skew.
     pub(in crate::sim) fn clock(&self, now: SimTime) -> LocalTime {
         let now = i64::try_from(now.0).unwrap_or(i64::MAX / 4);
         let drifted = if self.drift == 0 {
@@ -62,7 +63,8 @@ impl SimulatedNode {
         )
     }
 
-    /// Ends the process with its timers and its knowledge. Returns the messages that it had not read.
+    /// Ends the process with its timers and its knowledge. Returns the messages that it had not
+    /// read.
     pub(in crate::sim) fn kill_process(&mut self) -> Vec<NetworkMessage> {
         self.status = NodeStatus::Crashed;
         self.life += 1;
