@@ -1,7 +1,7 @@
 # The HTTP interface in OpenAPI 3.1. The parts under `x-shared` appear wherever an alias names them.
 #
 # After a change, run `cargo xtask schema` and `cargo xtask docs`. The first writes `openapi.json`,
-# which the server embeds, and the second writes the tables of `docs/http.md`.
+# which the server embeds, and the second writes the tables of `docs/http-reference.md`.
 openapi: 3.1.0
 info:
   title: laggard

@@ -74,7 +74,7 @@ fn parts() -> Result<Vec<Part>> {
 fn timeline_picture() -> Result<GeneratedFile> {
     let command = "laggard export favorite-color --format svg --at 4s --size 80x24 --view timeline";
     Ok(GeneratedFile {
-        path: "assets/pictures/timeline.svg".to_owned(),
+        path: "docs/pictures/timeline.svg".to_owned(),
         text: Shell::new()?.run(command)?,
     })
 }

@@ -1,4 +1,4 @@
-//! The tables of `docs/http.md`, from the description of the HTTP interface.
+//! The tables of `docs/http-reference.md`, from the description of the HTTP interface.
 
 use anyhow::{Context as _, Result};
 use serde_yaml::{Mapping, Value};
@@ -6,7 +6,7 @@ use serde_yaml::{Mapping, Value};
 use super::markdown::{Part, Table, code};
 use crate::repository::read;
 
-const PAGE: &str = "docs/http.md";
+const PAGE: &str = "docs/http-reference.md";
 
 pub(super) fn parts() -> Result<Vec<Part>> {
     let mut api: Value = serde_yaml::from_str(&read("crates/laggard-http/openapi.yaml")?)?;

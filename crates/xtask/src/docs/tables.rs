@@ -17,7 +17,7 @@ pub(super) fn parts() -> Result<Vec<Part>> {
         Part::new("docs/configuration.md", "settings", settings_table()),
         Part::new("docs/play.md", "levels", levels()?),
         Part::new("docs/writing-levels.md", "level", first_level),
-        Part::new("docs/many-runs.md", "columns", sweep_columns()),
+        Part::new("docs/sweeps.md", "columns", sweep_columns()),
     ])
 }
 
@@ -30,7 +30,7 @@ fn levels() -> Result<String> {
         table.add_row(&[
             &format!("{} `{name}`", index + 1),
             &scenario.title.to_string(),
-            &rules.goal,
+            &rules.goal.to_string(),
         ]);
     }
     Ok(table.finish())

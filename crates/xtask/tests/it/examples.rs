@@ -32,6 +32,13 @@ fn the_complete_presets_in_the_docs_meet_their_expectations() {
 }
 
 #[test]
+fn the_preset_in_the_readme_has_the_stale_read_that_its_comment_announces() {
+    let scenario = first_preset("README.md");
+    let report = laggard_lab::run(&scenario, scenario.seed, |_, _| {});
+    assert_eq!(report.timeline.ledger().tally.stale_reads, 1);
+}
+
+#[test]
 fn the_pieces_of_the_lesson_guide_form_one_lesson_that_passes() {
     let page = read("docs/writing-lessons.md");
     let report = assert_passes(&yaml_blocks(&page).concat());
