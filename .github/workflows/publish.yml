@@ -1,4 +1,5 @@
-# A push to main publishes the web page; a tag publishes the packages. Once, in the repository's settings: Pages, source "GitHub Actions".
+# A push to main publishes the web page and the book. A tag publishes the packages.
+# Before the first run, open Settings > Pages in the repository and choose the source "GitHub Actions".
 name: publish
 
 on:
@@ -20,7 +21,11 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - uses: actions/checkout@v4
-      - run: crates/xtask/packages/make web
+      - run: cargo xtask package web
+      - name: Build the book beside the web page
+        run: |
+          cargo install mdbook --version 0.5.2 --locked
+          mdbook build --dest-dir "$PWD/target/packages/web/book"
       - uses: actions/upload-pages-artifact@v3
         with: {path: target/packages/web}
       - id: deploy
@@ -34,8 +39,8 @@ jobs:
       GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@v4
-      - name: Links of these packages lead to the published page, if there is one
+      - name: Make the links that the program prints point to the published page, if there is one
         run: |
           if page=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url); then echo "LAGGARD_PAGE=$page" >>"$GITHUB_ENV"; fi
-      - run: for package in deb wheel web; do crates/xtask/packages/make "$package"; done
+      - run: for package in deb wheel web; do cargo xtask package "$package"; done
       - run: gh release create "$GITHUB_REF_NAME" --generate-notes target/packages/*.deb target/packages/*.whl target/packages/web/laggard.html
