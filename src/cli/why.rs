@@ -25,14 +25,27 @@ use thiserror::Error;
 
 use super::{
     args::RunArgs,
+    error::CliResult,
     given::parse_time,
     long_run::with_progress_message,
-    output::{CliResult, print, write_output},
+    output::{print, write_output},
 };
 use crate::terminal::shell::set_options;
 
 /// An error names at most this many keys.
 const MAX_LISTED_KEYS: usize = 12;
+
+/// The reason why `--why` cannot be answered.
+#[derive(Debug, Error)]
+enum WhyError {
+    #[error(
+        "--at {at}: the run is over at {end}, and nothing happens after that\n\
+         help: name an earlier time, or leave --at out"
+    )]
+    AfterEnd { at: SimTime, end: SimTime },
+    #[error("--why {}: {source}", quoted(.what))]
+    InvalidQuestion { what: String, source: QuestionError },
+}
 
 /// Why the argument of `--why` names nothing that can be explained.
 #[derive(Debug, Error)]
@@ -89,16 +102,16 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
     if let Some(at) = at {
         let end = timeline.position().at;
         if at > end {
-            let why = format!("the run is over at {end}, and nothing happens after that");
-            return Err(format!(
-                "error: --at {at}: {why}\nhelp: name an earlier time, or leave --at out"
-            ));
+            return Err(WhyError::AfterEnd { at, end }.into());
         }
         timeline.seek_time(at);
     }
 
-    let question = parse_question(&mut timeline, what)
-        .map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
+    let question =
+        parse_question(&mut timeline, what).map_err(|source| WhyError::InvalidQuestion {
+            what: what.to_owned(),
+            source,
+        })?;
     let mut findings = DiagnosisResult::default();
     let mut explanation = Explanation::default();
     if let Some(subject) = &question.subject {

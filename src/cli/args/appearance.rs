@@ -9,30 +9,30 @@ use crate::{
 
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]
-pub(super) struct AppearanceArgs {
+pub(crate) struct AppearanceArgs {
     /// Colours of the screen [default: auto]
     #[arg(long, value_enum)]
-    pub(super) theme: Option<ThemeArg>,
+    pub(crate) theme: Option<ThemeArg>,
 
     /// How many colours the screen may use [default: auto; `NO_COLOR` is honoured]
     #[arg(long, value_enum)]
-    pub(super) color: Option<ColorArg>,
+    pub(crate) color: Option<ColorArg>,
 
     /// Which glyphs the screen may use [default: auto]
     #[arg(long, value_enum)]
-    pub(super) glyphs: Option<GlyphChoice>,
+    pub(crate) glyphs: Option<GlyphChoice>,
 
     /// Leave the mouse to the terminal
     #[arg(long, conflicts_with = "mouse")]
-    pub(super) no_mouse: bool,
+    pub(crate) no_mouse: bool,
 
     /// Use the mouse, or not [default: on]
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
-    pub(super) mouse: Option<Toggle>,
+    pub(crate) mouse: Option<Toggle>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum ThemeArg {
+pub(crate) enum ThemeArg {
     /// Match the background of the terminal
     Auto,
     Dark,
@@ -42,7 +42,7 @@ pub(super) enum ThemeArg {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum ColorArg {
+pub(crate) enum ColorArg {
     /// As many as the terminal supports
     Auto,
     /// No colour at all
@@ -58,8 +58,8 @@ pub(super) enum ColorArg {
 }
 
 impl ThemeArg {
-    /// The theme; `None` if the terminal decides.
-    pub(super) fn kind(self) -> Option<ThemeKind> {
+    /// Returns the theme, or `None` if the terminal decides.
+    pub(crate) fn kind(self) -> Option<ThemeKind> {
         match self {
             Self::Auto => None,
             Self::Dark => Some(ThemeKind::Dark),
@@ -71,8 +71,8 @@ impl ThemeArg {
 }
 
 impl ColorArg {
-    /// The depth; `None` if the terminal decides.
-    pub(super) fn depth(self) -> Option<ColourDepth> {
+    /// Returns the colour depth, or `None` if the terminal decides.
+    pub(crate) fn depth(self) -> Option<ColourDepth> {
         match self {
             Self::Auto => None,
             Self::Never => Some(ColourDepth::None),
