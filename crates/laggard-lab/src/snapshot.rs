@@ -32,8 +32,8 @@ use laggard_run::{
     script::LessonPrompt,
 };
 use laggard_sim::{
-    ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
-    Seed, SharedSort, SimDuration, SimTime, WriteId, ZoneId,
+    ClusterView, DropReason, EventKind, Fact, KeyId, KnowledgeError, LazyValue, NodeId,
+    OperationId, RunPosition, Seed, SharedSort, SimDuration, SimTime, WriteId, ZoneId,
     action::{KeyOperation, RoutingPolicy},
     data::{KeyState, VersionVector},
     protocol::MessageKind,
@@ -459,7 +459,7 @@ impl Snapshot {
     /// # Errors
     ///
     /// Fails if the simulation does not track the knowledge of replicas in this run.
-    pub fn knowledge(&self, observer: Observer) -> Result<ObserverKnowledge, &'static str> {
+    pub fn knowledge(&self, observer: Observer) -> Result<ObserverKnowledge, KnowledgeError> {
         observer.check_knowledge(&self.run)?;
         Ok(observer.knowledge(&self.run, self.focus, &mut self.answers().knowledge))
     }

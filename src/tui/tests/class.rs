@@ -255,7 +255,7 @@ fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
 
 #[test]
 fn the_picture_of_the_gallery_is_what_the_program_draws() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/pictures/join.svg");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/join.svg");
     let title = "How a class joins: a QR code, the address in large letters, and who is there";
     let drawn = svg(&joined().buffer(80, 24), ThemeKind::Dark, title);
     if env::var_os("UPDATE_DOCS").is_some() {

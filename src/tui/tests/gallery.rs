@@ -150,7 +150,7 @@ const PLATES: &[Plate] = &[
 
 impl Plate {
     fn file(&self) -> String {
-        format!("assets/pictures/gallery/{}.svg", self.name)
+        format!("docs/pictures/gallery/{}.svg", self.name)
     }
 
     fn draw(&self) -> String {
@@ -216,7 +216,7 @@ fn gallery() -> String {
     text.push_str(
         "\n## The class joins\n\n`laggard --serve=lan favorite-color`, then `:` `join` `Enter`: phones that open the code read, write and \
          vote ([how](class.md)).\n\n![The screen with a QR code, the address and who has \
-         joined](../assets/pictures/join.svg)\n\n![The page on a phone](../assets/pictures/phone.png)\n",
+         joined](pictures/join.svg)\n\n![The page on a phone](pictures/phone.png)\n",
     );
     text
 }
@@ -310,6 +310,6 @@ fn the_gallery_shows_what_the_program_draws() {
     for plate in PLATES {
         check_drawn(&plate.file(), &plate.draw());
     }
-    check_drawn("assets/pictures/first-minute.svg", &first_minute());
-    check_drawn("assets/pictures/split-brain.svg", &split_brain());
+    check_drawn("docs/pictures/first-minute.svg", &first_minute());
+    check_drawn("docs/pictures/split-brain.svg", &split_brain());
 }

@@ -251,7 +251,7 @@ fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
         "nothing reaches beyond the page"
     );
     if env::var_os("UPDATE_DOCS").is_some() {
-        phone.picture(&Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/pictures/phone.png"));
+        phone.picture(&Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/phone.png"));
     }
 }
 
@@ -309,7 +309,7 @@ fn the_code_in_the_gallery_can_be_scanned() {
     let Some(mut browser) = Browser::phone(&folder("picture").join("profile")) else {
         return skip("no Chromium on the PATH: can the picture of the code be scanned?");
     };
-    let picture = json!(include_str!("../../../assets/pictures/join.svg"));
+    let picture = json!(include_str!("../../../docs/pictures/join.svg"));
     let drawn = browser.run(&format!("var svg = {picture}; {PIXELS}"));
     let width = usize::try_from(drawn[0].as_u64().expect("a width")).expect("a small picture");
     let pixels = drawn[1].as_str().expect("pixels").as_bytes();

@@ -2,8 +2,8 @@
 
 use laggard_run::{KnowledgeReplay, Timeline, check::run_history::RunOperation};
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationOutcome, SharedSort, SimTime, Simulation, data::KeyState,
-    protocol::sql::SqlError,
+    ClientId, KeyId, KnowledgeError, NodeId, OperationOutcome, SharedSort, SimTime, Simulation,
+    data::KeyState, protocol::sql::SqlError,
 };
 
 /// The replica or client from whose point of view the cluster is shown.
@@ -61,7 +61,7 @@ impl Observer {
     /// # Errors
     ///
     /// Fails for a replica if the simulation does not track the knowledge of replicas in this run.
-    pub fn check_knowledge(self, timeline: &Timeline) -> Result<(), &'static str> {
+    pub fn check_knowledge(self, timeline: &Timeline) -> Result<(), KnowledgeError> {
         if let Self::Replica(_) = self {
             timeline.simulation().check_knowledge_tracking()
         } else {

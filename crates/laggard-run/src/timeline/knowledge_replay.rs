@@ -7,13 +7,15 @@ use laggard_sim::Simulation;
 
 use super::command_log::Timeline;
 
-/// A replay begins at least this many steps before the playhead. Older messages are forgotten.
-const REMEMBERED_STEPS: u64 = if cfg!(test) { 3_000 } else { 100_000 };
+const DEFAULT_REMEMBERED_STEPS: u64 = 100_000;
 
 /// A second simulation that follows the playhead of a timeline and tracks what replicas know. It
 /// restarts when the playhead goes back.
-#[derive(Debug, Default)]
-pub struct KnowledgeReplay(Option<ReplayProgress>);
+#[derive(Debug)]
+pub struct KnowledgeReplay {
+    remembered_steps: u64,
+    progress: Option<ReplayProgress>,
+}
 
 #[derive(Debug)]
 struct ReplayProgress {
@@ -24,46 +26,60 @@ struct ReplayProgress {
     cursor: usize,
 }
 
+impl Default for KnowledgeReplay {
+    fn default() -> Self {
+        Self::remembering(DEFAULT_REMEMBERED_STEPS)
+    }
+}
+
 impl KnowledgeReplay {
+    /// Returns a replay that begins at least `steps` steps before the playhead. It does not see
+    /// older messages. The default is 100,000 steps.
+    pub fn remembering(steps: u64) -> Self {
+        Self {
+            remembered_steps: steps,
+            progress: None,
+        }
+    }
+
     /// Returns the simulation at the playhead, with [`Simulation::peer_knowledge`], and whether it
     /// has seen all messages since the run began.
-    pub fn follow(&mut self, line: &Timeline) -> (&Simulation, bool) {
-        let playhead = line.position().step;
-        let frame = line.keyframes.get(
-            line.keyframes
-                .index_at_step(playhead.saturating_sub(REMEMBERED_STEPS)),
-        );
-        let origin = (line.generation, frame.step());
-        self.0.take_if(|it| {
-            it.origin != origin
-                || it.simulation.position().step > playhead
-                || !Arc::ptr_eq(it.simulation.scenario(), line.simulation().scenario())
+    pub fn follow(&mut self, timeline: &Timeline) -> (&Simulation, bool) {
+        let playhead = timeline.position().step;
+        let earliest_step = playhead.saturating_sub(self.remembered_steps);
+        let keyframes = &timeline.keyframes;
+        let keyframe = keyframes.get(keyframes.index_at_step(earliest_step));
+        let origin = (timeline.generation, keyframe.step());
+
+        self.progress.take_if(|progress| {
+            let replayed = &progress.simulation;
+            progress.origin != origin
+                || replayed.position().step > playhead
+                || !Arc::ptr_eq(replayed.scenario(), timeline.simulation().scenario())
         });
-        let ReplayProgress {
-            simulation, cursor, ..
-        } = self.0.get_or_insert_with(|| {
-            let mut simulation = frame.restore().simulation;
+        let progress = self.progress.get_or_insert_with(|| {
+            let mut simulation = keyframe.restore().simulation;
             simulation.track_knowledge();
             ReplayProgress {
                 simulation,
                 origin,
-                cursor: frame.cursor,
+                cursor: keyframe.cursor,
             }
         });
+
         let mut facts = Vec::new();
-        for step in simulation.position().step..playhead {
-            if let Some(logged) = line
-                .log
-                .get(*cursor)
-                .filter(|logged| logged.at.step == step)
-            {
-                logged.repeat(simulation, &mut facts);
-                *cursor += 1;
-            } else {
-                simulation.step(&mut facts);
+        for step in progress.simulation.position().step..playhead {
+            match timeline.log.get(progress.cursor) {
+                Some(logged) if logged.at.step == step => {
+                    logged.repeat(&mut progress.simulation, &mut facts);
+                    progress.cursor += 1;
+                }
+                _ => {
+                    progress.simulation.step(&mut facts);
+                }
             }
             facts.clear();
         }
-        (simulation, frame.step() == 0)
+        (&progress.simulation, keyframe.step() == 0)
     }
 }

@@ -352,7 +352,7 @@ impl Simulation {
         let client = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
             (OperationOutcome::Found(held), _) => {
-                client.session.record_read(open.key, held, conflicts)
+                client.session.record_read(open.key, held, conflicts);
             }
             (OperationOutcome::Written(_) | OperationOutcome::Waited { .. }, Some(version)) => {
                 client.session.record_write(version, conflicts);

@@ -276,7 +276,7 @@ impl Simulation {
         };
         self.now = at;
         self.step += 1;
-        self.recording(facts, |simulation| simulation.perform_event(event));
+        self.recording(facts, |simulation| simulation.perform_event(&event));
         true
     }
 
@@ -287,8 +287,8 @@ impl Simulation {
         mem::swap(&mut self.facts, facts);
     }
 
-    fn perform_event(&mut self, event: ScheduledEvent) {
-        match event {
+    fn perform_event(&mut self, event: &ScheduledEvent) {
+        match *event {
             ScheduledEvent::Arrival(ref message) => self.on_arrival(message),
             ScheduledEvent::Gossip(node) => self.gossip(node),
             ScheduledEvent::Timer { node, life, timer } => self.on_timer(node, life, timer),

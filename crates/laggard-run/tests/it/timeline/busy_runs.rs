@@ -160,7 +160,7 @@ fn the_knowledge_replay_equals_a_run_that_tracks_knowledge() {
     let mut timeline = Timeline::new(busy_cluster(), Seed(3));
     let mut tracking = timeline.simulation().clone();
     tracking.track_knowledge();
-    let mut replay = KnowledgeReplay::default();
+    let mut replay = KnowledgeReplay::remembering(3_000);
     let mut seen = Vec::new();
     for step in 0..2_500 {
         step_with_faults(&mut timeline);
@@ -190,7 +190,7 @@ fn the_knowledge_replay_equals_a_run_that_tracks_knowledge() {
         .apply(Command::Heal(HealTarget::All), CommandSource::Program)
         .expect("a partition");
     while timeline.position().step < 2_600 && timeline.step_within(SimTime(u64::MAX)) {}
-    let fresh = knowledge(KnowledgeReplay::default().follow(&timeline).0);
+    let fresh = knowledge(KnowledgeReplay::remembering(3_000).follow(&timeline).0);
     assert!(knowledge(replay.follow(&timeline).0) == fresh);
     while timeline.position().step < 2 * MAX_KEYFRAME_INTERVAL
         && timeline.step_within(SimTime(u64::MAX))
