@@ -1,4 +1,4 @@
-// Tests the built page in a browser. `.ci/web` builds it and runs `node --test
+// Tests the built page in a browser. `.ci/run` builds it and runs `node --test
 // crates/laggard-web/test.js`.
 //
 // LAGGARD names the native program to compare with, CHROMIUM the browser, and PICTURES a folder for

@@ -43,11 +43,11 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
     let mut changes = Vec::new();
     for change in cure_candidates(&scenario) {
         // A preset refuses a change that contradicts its script.
-        let Ok(changed) = apply_changes(Arc::clone(&scenario), &change.set) else {
+        let Ok(cured) = apply_changes(Arc::clone(&scenario), &change.set) else {
             continue;
         };
-        if behaviour(&changed) != behaviour(&scenario) {
-            variants.push(variant(changed));
+        if behaviour(&cured) != behaviour(&scenario) {
+            variants.push(variant(cured));
             changes.push(change);
         }
     }

@@ -37,8 +37,10 @@ pub(crate) fn parse_context(
     snapshot: &Snapshot,
 ) -> HttpResult<CausalContext> {
     let advice = "Send the header exactly as you received it, or leave it out.";
-    let entries = serde_json::from_slice::<BTreeMap<String, u32>>(text.as_bytes())
-        .map_err(|error| HttpError::bad_request(format!("That is not a valid context: {error}."), advice))?;
+    let entries =
+        serde_json::from_slice::<BTreeMap<String, u32>>(text.as_bytes()).map_err(|error| {
+            HttpError::bad_request(format!("That is not a valid context: {error}."), advice)
+        })?;
 
     let mut known = VersionVector::EMPTY;
     let index = snapshot.view.keys.iter().position(|name| **name == *key);

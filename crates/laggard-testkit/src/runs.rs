@@ -1,6 +1,6 @@
 //! The number of cases that random tests try.
 //!
-//! `cargo test` tries a few. `RUNS=all cargo test`, which `.ci/long` runs, tries the full number.
+//! `cargo test` tries a few. `RUNS=all cargo test`, which `.ci/run` runs, tries the full number.
 //! `RUNS=20000 cargo test` makes every such test try that many.
 
 use std::env;

@@ -260,6 +260,9 @@ fn the_inspector_compares_the_failure_detector_with_the_truth() {
     stage.keys("⎋P");
     walk(
         &mut stage,
-        &[("", "Press Enter to see that ams wrongly believes nyc is down")],
+        &[(
+            "",
+            "Press Enter to see that ams wrongly believes nyc is down",
+        )],
     );
 }

@@ -23,7 +23,8 @@ fn the_others_are_what_they_last_said_and_nothing_else_shows() {
     // Green reaches every replica and is acknowledged. Then red is written behind a partition.
     let text = fog("w|||||1p2w|||1:fog⏎");
     assert!(
-        text.contains("only what ams can know") && text.contains("received messages from 2 of 2 others"),
+        text.contains("only what ams can know")
+            && text.contains("received messages from 2 of 2 others"),
         "{text}"
     );
     let seen = fog("w|||||1p2w|||1");

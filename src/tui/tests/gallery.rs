@@ -150,7 +150,7 @@ const PLATES: &[Plate] = &[
 
 impl Plate {
     fn file(&self) -> String {
-        format!("docs/pictures/gallery/{}.svg", self.name)
+        format!("pictures/gallery/{}.svg", self.name)
     }
 
     fn draw(&self) -> String {
@@ -205,7 +205,7 @@ fn gallery() -> String {
         // Writing to a String cannot fail.
         let _ = write!(
             text,
-            "\n## {title}\n\n`laggard {}`, then {}. {}\n\n![{title}](../{})\n",
+            "\n## {title}\n\n`laggard {}`, then {}. {}\n\n![{title}]({})\n",
             plate.preset,
             keys_as_markdown(plate.keys),
             plate.see,
@@ -308,7 +308,7 @@ fn check_drawn(file: &str, drawn: &str) {
 fn the_gallery_shows_what_the_program_draws() {
     check_drawn("docs/gallery.md", &gallery());
     for plate in PLATES {
-        check_drawn(&plate.file(), &plate.draw());
+        check_drawn(&format!("docs/{}", plate.file()), &plate.draw());
     }
     check_drawn("docs/pictures/first-minute.svg", &first_minute());
     check_drawn("docs/pictures/split-brain.svg", &split_brain());

@@ -117,11 +117,14 @@ impl JournalWriter {
             .as_ref()
             .is_some_and(|journal| !journal.unwritten.is_empty());
         if has_unwritten {
-            let written = self.write("killing the program would lose the last commands", |file, unwritten| {
-                file.append(unwritten)?;
-                unwritten.clear();
-                Ok(())
-            });
+            let written = self.write(
+                "killing the program would lose the last commands",
+                |file, unwritten| {
+                    file.append(unwritten)?;
+                    unwritten.clear();
+                    Ok(())
+                },
+            );
             if written.is_err() {
                 return;
             }

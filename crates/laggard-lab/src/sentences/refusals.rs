@@ -5,7 +5,7 @@ use thiserror::Error;
 
 /// The reason why a key of the keyboard did nothing. Strings are names as the screen shows them.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[allow(missing_docs, reason = "the message of each variant describes it")]
+#[expect(missing_docs, reason = "the message of each variant describes it")]
 pub enum Refusal {
     #[error("this needs two replicas, and the cluster has one")]
     SingleReplica,

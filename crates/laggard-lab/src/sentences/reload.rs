@@ -7,7 +7,7 @@ use thiserror::Error;
 ///
 /// `line` is a line of the preset, `what` is "the claim" or "the answer", and `why` is the reason.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[allow(missing_docs, reason = "the message of each variant describes it")]
+#[expect(missing_docs, reason = "the message of each variant describes it")]
 pub enum ReloadProblem {
     #[error("line {line}: {what} fails: {why}")]
     ClaimFails {

@@ -11,7 +11,7 @@ pub const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
 
 /// A message of the status line. A `String` in it describes a command, a client or a condition.
 #[derive(Debug, Clone, PartialEq, Error)]
-#[allow(missing_docs, reason = "the message of each variant describes it")]
+#[expect(missing_docs, reason = "the message of each variant describes it")]
 pub enum StatusMessage {
     /// The user gave a command after rewinding the run.
     #[error("a new branch starts here; the old future is kept (:branches)")]

@@ -34,7 +34,9 @@ use laggard_sim::{
 };
 
 use self::{
-    events::{config_commands, fault_events, replication_events, write_events},
+    events::{
+        config_commands, fault_events, hint_and_discard_events, replication_events, write_events,
+    },
     explanations::{
         deliveries, findings, missing_writes, recurrence_findings, repairs, write_findings,
     },
@@ -625,6 +627,10 @@ fn every_sentence() {
         ("When an anomaly was decided", recurrence_findings()),
         ("What became of a write", write_outcome_lines()),
         ("Events: writes", event_lines(&write_events())),
+        (
+            "Events: hints and discarded writes",
+            event_lines(&hint_and_discard_events()),
+        ),
         ("Events: answers", answer_lines()),
         ("Events: conflicts", conflict_lines()),
         ("Events: faults", event_lines(&fault_events())),

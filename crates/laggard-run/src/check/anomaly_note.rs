@@ -239,7 +239,10 @@ impl LossDetail {
     fn text(&self, names: &DisplayNames) -> String {
         let winner = match &self.winner {
             Some((winner, first)) => {
-                sentence!("; it was replaced by {}, first at {first}", names.write(winner))
+                sentence!(
+                    "; it was replaced by {}, first at {first}",
+                    names.write(winner)
+                )
             }
             None => String::new(),
         };

@@ -25,7 +25,9 @@ fn a_run_that_is_too_long_says_what_was_cut_off() {
         .collect();
     assert_eq!(findings.len(), 2, "{findings:?}");
     assert!(
-        findings[0].starts_with("step 2 and all after it: Unknown(\"the run is too long, and was cut off at "),
+        findings[0].starts_with(
+            "step 2 and all after it: Unknown(\"the run is too long, and was cut off at "
+        ),
         "{findings:?}"
     );
     assert!(

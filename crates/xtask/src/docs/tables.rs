@@ -28,9 +28,9 @@ fn levels() -> Result<String> {
         let scenario = &level.scenario;
         let rules = scenario.level.as_ref().context("a level has no goal")?;
         table.add_row(&[
-            &format!("{} `{name}`", index + 1),
-            &scenario.title.to_string(),
-            &rules.goal.to_string(),
+            format!("{} `{name}`", index + 1).as_str(),
+            scenario.title.as_str(),
+            rules.goal.as_ref(),
         ]);
     }
     Ok(table.finish())

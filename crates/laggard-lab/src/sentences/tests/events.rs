@@ -20,18 +20,8 @@ pub(super) fn write_events() -> Vec<EventKind> {
     let from = LON;
     let to = NYC;
     let guarantee = SessionGuarantee::ReadYourWrites;
-    let holder = AMS;
-    let target = NYC;
     let key = X;
     let write = WriteId(1);
-    let discarded = |why, instead| E::Discarded {
-        node,
-        key,
-        write,
-        why,
-        content: 0,
-        instead,
-    };
     vec![
         accepted(version(1, Value::text("jam"))),
         accepted(version(1, Value::Tombstone)),
@@ -83,6 +73,25 @@ pub(super) fn write_events() -> Vec<EventKind> {
             node: LON,
             instead_of: NYC,
         }),
+    ]
+}
+
+pub(super) fn hint_and_discard_events() -> Vec<EventKind> {
+    use EventKind as E;
+    let node = LON;
+    let holder = AMS;
+    let target = NYC;
+    let key = X;
+    let write = WriteId(1);
+    let discarded = |why, instead| E::Discarded {
+        node,
+        key,
+        write,
+        why,
+        content: 0,
+        instead,
+    };
+    vec![
         E::HintStored {
             holder,
             target,
