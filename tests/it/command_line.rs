@@ -108,7 +108,7 @@ fn every_preset_runs_twice_to_the_same_bytes_for_people_and_for_programs() {
     for (name, title) in builtin_presets() {
         let printed = succeeds(&["run", name]);
         assert!(
-            printed.starts_with(&title) && printed.contains("  holds    "),
+            printed.starts_with(&title) && printed.contains("\nOK: "),
             "{printed}"
         );
         assert_eq!(printed, succeeds(&["run", name]));

@@ -98,7 +98,7 @@ fn column(output: &Output, index: usize) -> Vec<String> {
 
 #[test]
 fn the_documented_challenge_has_a_solution_and_the_documented_answer_passes() {
-    let page = include_str!("../../docs/writing-lessons.md");
+    let page = include_str!("../../docs/homework.md");
     assert!(page.contains(CHALLENGE) && page.contains(ANSWER));
     let challenge = challenge(CHALLENGE);
     let seed = challenge.student_seed("ann");

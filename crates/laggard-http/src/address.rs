@@ -242,7 +242,7 @@ mod tests {
                 .to_string()
         };
         let taken = error(address, None);
-        assert!(taken.contains("help: another port"), "{taken}");
+        assert!(taken.contains("help: try another port"), "{taken}");
         assert!(error(address, Some("GREEN7")).contains("--serve=lan"));
 
         // This address is reserved for documentation (RFC 5737), so no machine has it.

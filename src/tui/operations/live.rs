@@ -199,7 +199,7 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         TableColumn::new("operation", 16, 28, 0),
         TableColumn::new("level", level.min(5), level, 5),
         TableColumn::new("heard", 5, 5, 4),
-        TableColumn::new("verdict", 17, 30, 0),
+        TableColumn::new("verdict", 24, 34, 0),
     ]
 }
 

@@ -299,7 +299,7 @@ impl ShivizLog {
         }
         // The text needs two words before a value that may be a set: ShiViz's default expression, which applies to a pasted
         // file, takes `word {…}` for a host with its clock.
-        self.add_event(client, &format!("receives: {text}"), after);
+        self.add_event(client, &format!("receives the answer: {text}"), after);
         self.pending.remove(&op);
     }
 

@@ -35,13 +35,13 @@ pub enum ChallengeError {
     /// The preset is a level of the game.
     #[error(
         "is a level of `laggard play`, not a challenge\n\
-         help: a challenge has `play.actions` in place of `play.allow`: docs/writing-lessons.md"
+         help: a challenge has `play.actions` in place of `play.allow`: docs/homework.md"
     )]
     IsLevel,
     /// The preset has no goal or no list of allowed actions.
     #[error(
         "is no challenge\n\
-         help: name the challenge first; it has `play.actions`: docs/writing-lessons.md"
+         help: name the challenge first; it has `play.actions`: docs/homework.md"
     )]
     NoActions,
     /// The preset leaves no room for a script within the size limit.

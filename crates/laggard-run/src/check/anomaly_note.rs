@@ -149,7 +149,7 @@ impl AnomalyNote {
                     &missed
                 };
                 let read = self.read_text(*asked, found, names);
-                self.after(before, sentence!("{read}, without {lacked}"))
+                self.after(before, sentence!("{read}, which misses {lacked}"))
             }
             AnomalyDetail::BrokenOrder {
                 guarantee,

@@ -1,6 +1,6 @@
 //! A stable sort that is compiled once.
 //!
-//! The standard library compiles its sort anew forevery closure, which adds several kilobytes of
+//! The standard library compiles its sort anew for every closure, which adds several kilobytes of
 //! machine code for each call. The sort here orders indices through a trait object, so all callers
 //! share one copy. It is slower and it allocates, so the simulation's steps and the checkers'
 //! searches use the standard library's.
@@ -33,7 +33,7 @@ fn sorted_indices(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> V
     indices
 }
 
-/// Moves the item at `sources[index]` to `index`, forevery index. It follows each cycle of the
+/// Moves the item at `sources[index]` to `index`, for every index. It follows each cycle of the
 /// permutation, and marks an index as done by making it its own source.
 fn rearrange(mut sources: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..sources.len() {

@@ -1,4 +1,4 @@
-//! The limits of a preset: wide enough forevery lesson, and narrow enough that a typing mistake
+//! The limits of a preset: wide enough for every lesson, and narrow enough that a typing mistake
 //! cannot fill the memory. The documentation is generated from them.
 
 use crate::base::SimDuration;

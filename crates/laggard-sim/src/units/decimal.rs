@@ -5,7 +5,7 @@ use super::{QuantityKind, UnitError};
 /// A unit's name and how many of the smallest unit it holds.
 pub(super) type UnitScale = (&'static str, u64);
 
-/// Longer fractions are too fine forevery unit.
+/// Longer fractions are too fine for every unit.
 const MAX_FRACTION_DIGITS: usize = 24;
 
 /// The parts of a text of the form `[+-]digits[.digits] unit`.

@@ -186,7 +186,7 @@ mod tests {
         }
         assert_eq!(
             check("213504d"),
-            "`213504d` is too large: 213503d is the most; "
+            "`213504d` is too large: the maximum is 213503d; "
         );
     }
 

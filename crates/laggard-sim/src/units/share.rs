@@ -92,7 +92,7 @@ mod tests {
             "`5` has no unit; write `5%` if you mean that\n\
              `1` has no unit; write `100%` or `1%`, whichever is meant\n\
              `0.05` has no unit; write `5%` or `0.05%`, whichever is meant\n\
-             `101%` is too large: 100% is the most; \n\
+             `101%` is too large: the maximum is 100%; \n\
              `-5%` is negative, and a share cannot be; write `5%`\n\
              `0.00001%` is too fine: 0.0001% is the smallest difference; \n\
              `5percent` has the unknown unit `percent`; the units are %\n\
