@@ -22,6 +22,11 @@ use crate::terminal::{
 
 /// A narrower list has no column for the replica.
 const MIN_WIDTH_WITH_REPLICA: u16 = 56;
+const MAX_REPLICA_WIDTH: u16 = 12;
+const MAX_CAUSE_WIDTH: u16 = 10;
+const MAX_VALUE_WIDTH: usize = 24;
+/// The width of the marker in front of the selected row.
+const MARKER_WIDTH: u16 = 2;
 const MAX_LINES: usize = 2;
 const MAX_SELECTED_LINES: usize = 4;
 const SPACING: u16 = 2;
@@ -99,7 +104,7 @@ impl StatefulWidget for EventList<'_> {
             .zip(sentences)
             .map(|(event, sentence)| {
                 let height = cells(sentence.height());
-                let row = Row::new(self.cells(event, sentence));
+                let row = Row::new(self.row_cells(event, sentence));
                 row.height(height).bottom_margin(margin)
             });
 
@@ -163,16 +168,16 @@ impl Columns {
             .replicas
             .iter()
             .map(|replica| replica.name.width());
-        let mut replica = cells(names.max().unwrap_or(0)).min(12);
+        let mut replica = cells(names.max().unwrap_or(0)).min(MAX_REPLICA_WIDTH);
         if width < MIN_WIDTH_WITH_REPLICA {
             replica = 0;
         }
-        let causes = events.iter().filter_map(|event| key_of(event));
-        let cause = cells(causes.map(|key| key.width()).max().unwrap_or(0)).min(10);
+        let causes = events.iter().filter_map(|event| key_press_of(event));
+        let cause = cells(causes.map(|key| key.width()).max().unwrap_or(0)).min(MAX_CAUSE_WIDTH);
         Self {
             time,
             replica,
-            sentence: width.saturating_sub(2 + time + replica + cause + 3 * SPACING),
+            sentence: width.saturating_sub(MARKER_WIDTH + time + replica + cause + 3 * SPACING),
             cause,
         }
     }
@@ -187,7 +192,7 @@ fn time_text(snapshot: &Snapshot, event: &EventLine) -> String {
 }
 
 /// Returns the key press that caused an event, or `None` if the script caused it.
-fn key_of(event: &EventLine) -> Option<&Arc<str>> {
+fn key_press_of(event: &EventLine) -> Option<&Arc<str>> {
     let cause = event.cause.as_ref();
     cause.filter(|cause| !cause.starts_with("line ") && cause.as_ref() != "script")
 }
@@ -204,16 +209,21 @@ fn recent_values(snapshot: &Snapshot) -> Vec<String> {
 }
 
 impl EventList<'_> {
-    fn cells(&self, event: &EventLine, sentence: Text<'static>) -> [Cell<'static>; 4] {
+    fn row_cells(&self, event: &EventLine, sentence: Text<'static>) -> [Cell<'static>; 4] {
         let styles = self.styles;
         let time = styles.span(time_text(self.snapshot, event), ColourRole::Dim);
         let replica = event
             .node
             .map_or("", |node| self.snapshot.replica_name(node));
-        let cause = key_of(event).map_or("", |key| key);
+        let cause = key_press_of(event).map_or("", |key| key);
         [
             Line::from(time).right_aligned().into(),
-            styles.span(clip(replica, 12, "…"), ColourRole::Text).into(),
+            styles
+                .span(
+                    clip(replica, MAX_REPLICA_WIDTH.into(), "…"),
+                    ColourRole::Text,
+                )
+                .into(),
             sentence.into(),
             Line::from(styles.span(cause, ColourRole::Accent))
                 .right_aligned()
@@ -305,7 +315,7 @@ impl EventList<'_> {
         {
             spans.push(self.styles.span(key, ColourRole::Text));
         }
-        let label = format!("{}{name}", clip(value, 24, "…"));
+        let label = format!("{}{name}", clip(value, MAX_VALUE_WIDTH, "…"));
         spans.push(self.styles.chip(value, label));
         Some((spans, rest))
     }

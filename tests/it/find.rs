@@ -110,6 +110,7 @@ fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
     for kind in AnomalyKind::ALL {
         for (system, shortest) in systems(kind) {

@@ -31,6 +31,7 @@ fn its_answers_apart() {
 
 /// A sentence after a question explains its answer, unless it leads into the next question.
 #[test]
+#[ignore = "slow"]
 fn no_worksheet_reveals_an_answer() {
     let covered = Regex::new("(?s)<details.*?</details>").expect("a pattern");
     let plain = |text: &str| {

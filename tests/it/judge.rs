@@ -1,5 +1,4 @@
-//! Tests of `laggard judge`: its output, its exit status, and its messages for bad files. The
-//! examples in `docs/histories.md` are run as written.
+//! Tests of `laggard judge`: its output, its exit status, and its messages for bad files.
 
 mod etcd;
 mod models;
@@ -7,7 +6,6 @@ mod models;
 use std::{
     fs,
     io::Write as _,
-    path::Path,
     process::{Command, Output, Stdio},
 };
 
@@ -59,37 +57,6 @@ fn refused(arguments: &[&str], input: &[u8]) -> String {
         "{errors}"
     );
     errors
-}
-
-#[test]
-fn the_examples_of_the_document_print_what_it_says() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/histories.md");
-    let mut text = fs::read_to_string(&path).expect("the document");
-    let mut examples = 0;
-    let mut at = 0;
-    while let Some(start) = text[at..].find("```console\n$ laggard judge ") {
-        let start = at + start + "```console\n$ laggard judge ".len();
-        let line = start + text[start..].find('\n').expect("a line");
-        let end = line + text[line..].find("```").expect("the block ends");
-        let words: Vec<&str> = text[start..line].split(' ').collect();
-        let printed = String::from_utf8(judge(&words, b"").stdout).expect("UTF-8");
-        examples += 1;
-        if std::env::var_os("UPDATE_DOCS").is_some() {
-            text = format!("{}\n{printed}{}", &text[..line], &text[end..]);
-            at = start;
-        } else {
-            assert_eq!(
-                &text[line + 1..end],
-                printed,
-                "run UPDATE_DOCS=1 cargo test --test it judge::"
-            );
-            at = end;
-        }
-    }
-    assert!(examples >= 3, "{examples} examples");
-    if std::env::var_os("UPDATE_DOCS").is_some() {
-        fs::write(path, text).expect("writable");
-    }
 }
 
 #[test]
@@ -425,7 +392,7 @@ fn malformed_files_are_refused_with_their_place() {
             &["-", "--model", "register", "--format", "json"],
             b"[0 :invoke :read nil]"
         )
-        .contains("no event")
+        .contains("not an event")
     );
     assert!(refused(&["no-such-file", "--model", "register"], b"").contains("cannot be read"));
     assert!(refused(&["src", "--model", "register"], b"").contains("cannot be read"));

@@ -66,7 +66,7 @@ fn each_line_is_answered_before_the_next_is_read() {
     let mut lines = BufReader::new(child.stdout.take().expect("a pipe"))
         .lines()
         .map(|line| line.expect("UTF-8"));
-    assert!(lines.any(|line| line.starts_with("help lists the commands")));
+    assert!(lines.any(|line| line.starts_with("Type help for the commands")));
     for (line, answer) in [
         ("3", "is selected"),
         ("wait 250ms", "It is 0.25s."),

@@ -51,16 +51,12 @@ fn split_brain() -> Timeline {
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let groups = vec![vec![NodeId(0), NodeId(1)], vec![NodeId(2)]];
-    let mut give = |command| {
+    let partition = Command::partition(PartitionShape::Groups(groups));
+    for command in [partition, write(0, "jam")] {
         timeline
             .apply(command, CommandSource::Program)
             .expect("accepted");
-    };
-    give(Command::Partition {
-        name: None,
-        shape: PartitionShape::Groups(groups),
-    });
-    give(write(0, "jam"));
+    }
     timeline.advance_to(SimTime(10_000_000));
     timeline
         .apply(write(2, "fig"), CommandSource::Program)

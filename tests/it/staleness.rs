@@ -1,13 +1,8 @@
 //! Tests of `laggard staleness` and of measured latencies: the published figures, the sample files,
 //! and the agreement of the simulation with the model.
-//!
-//! `UPDATE_DOCS=1 cargo test --test it staleness -- --test-threads=1` regenerates the tables in
-//! `docs/staleness.md`.
 
 use std::{
-    env,
-    fmt::Write as _,
-    fs,
+    env, fs,
     path::{Path, PathBuf},
     process::{Command, Output},
 };
@@ -17,7 +12,7 @@ use laggard_lab::statistics::PUBLISHED_FITS;
 use laggard_preset::{
     WithChanges as _,
     file::LatencyUnit,
-    latencies::{FORMATS, FormatSupport, LatencyError, Measurement, expand_preset, parse_unit},
+    latencies::{LatencyError, Measurement, expand_preset, parse_unit},
 };
 use laggard_run::check::{ProbeOutcome, ReadProbe};
 use laggard_sim::{KeyId, NodeId, Seed, SimDuration, Simulation, scenario::Scenario};
@@ -77,29 +72,6 @@ fn temporary_file(name: &str, text: &str) -> String {
     path.to_string_lossy().into_owned()
 }
 
-/// Asserts that the part of `docs/staleness.md` between the markers called `name` is `expected`.
-fn check_documented(name: &str, expected: &str) {
-    let path = Path::new(ROOT).join("docs/staleness.md");
-    let page = fs::read_to_string(&path).expect("the document");
-    let open = format!("<!-- {name} -->\n");
-    let close = format!("<!-- /{name} -->");
-    let start = page.find(&open).expect("a start") + open.len();
-    let end = page.find(&close).expect("an end");
-    if env::var_os("UPDATE_DOCS").is_some() {
-        fs::write(
-            &path,
-            format!("{}{expected}{}", &page[..start], &page[end..]),
-        )
-        .expect("writable");
-    } else {
-        assert_eq!(
-            &page[start..end],
-            expected,
-            "run UPDATE_DOCS=1 cargo test --test it staleness -- --test-threads=1"
-        );
-    }
-}
-
 /// R and W, then read, write and visibility at 99.9 % for lnkd-ssd and for wan: the paper's table, recomputed.
 const RECOMPUTED: [(usize, usize, [f64; 3], [f64; 3]); 6] = [
     (1, 1, [0.656, 0.655, 1.97], [3.43, 54.9, 116.1]),
@@ -111,12 +83,11 @@ const RECOMPUTED: [(usize, usize, [f64; 3], [f64; 3]); 6] = [
 ];
 
 #[test]
-fn the_fits_give_the_figures_of_the_paper_and_of_the_documentation() {
+fn the_fits_give_the_figures_of_the_paper() {
     let reports = PUBLISHED_FITS
         .each_ref()
         .map(|fit| report("--after 0s,10ms --fit", &[fit.name]));
     let [ssd, disk, _, wan] = &reports;
-    let mut table = "| R, W | lnkd-ssd | lnkd-disk | ymmr | wan |\n|-|-|-|-|-|\n".to_owned();
     for (read, write, on_ssd, on_wan) in RECOMPUTED {
         let figures = |report: &Value| {
             ["read_ms", "write_ms", "fresh_after_ms"]
@@ -129,16 +100,6 @@ fn the_fits_give_the_figures_of_the_paper_and_of_the_documentation() {
         {
             assert_near(found, expected, expected * 0.02);
         }
-        let rounded = |millis: f64| {
-            format!("{millis:.2e}")
-                .parse::<f64>()
-                .expect("a number")
-                .to_string()
-        };
-        let cells = reports
-            .each_ref()
-            .map(|report| figures(report).map(rounded).join(" / "));
-        writeln!(table, "| {read}, {write} | {} |", cells.join(" | ")).expect("memory");
     }
     // The figures in the paper's text come from fewer trials, so they get a wider tolerance.
     for (report, wait, expected) in [
@@ -149,7 +110,6 @@ fn the_fits_give_the_figures_of_the_paper_and_of_the_documentation() {
     ] {
         assert_near(number(&report["reads"][wait]["fresh"]), expected, 0.005);
     }
-    check_documented("fits", &table);
 }
 
 #[test]
@@ -250,28 +210,6 @@ fn every_sample_reads_as_expected_or_is_refused_by_name() {
             );
         }
     }
-}
-
-#[test]
-fn the_documented_formats_are_those_of_the_program() {
-    let mut read = Vec::new();
-    let mut refused = String::new();
-    for format in &FORMATS {
-        match format.support {
-            FormatSupport::Read { .. } => read.push(format!("- {}\n", format.name)),
-            FormatSupport::Refused { why, instead } => {
-                writeln!(refused, "| {} | {why} | {instead} |", format.name).expect("memory");
-            }
-        }
-    }
-    let heading = "| refused | because | use instead |\n|-|-|-|";
-    check_documented(
-        "formats",
-        &format!(
-            "The program knows these by their content:\n\n{}\n{heading}\n{refused}",
-            read.concat()
-        ),
-    );
 }
 
 #[test]

@@ -43,6 +43,7 @@ pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
     }
 
     files.push(timeline_picture()?);
+    files.push(read_replica_picture()?);
     Ok(files)
 }
 
@@ -70,11 +71,22 @@ fn parts() -> Result<Vec<Part>> {
     Ok(parts)
 }
 
-/// Draws the one picture that needs no key presses. The tests of the screen draw the others.
+/// Draws the timeline view. Pictures that need key presses are drawn by the tests of the screen.
 fn timeline_picture() -> Result<GeneratedFile> {
     let command = "laggard export favorite-color --format svg --at 4s --size 80x24 --view timeline";
     Ok(GeneratedFile {
         path: "docs/pictures/timeline.svg".to_owned(),
         text: Shell::new()?.run(command)?,
+    })
+}
+
+/// Draws the stale read of the preset in the tutorial "Reproduce your stale read".
+fn read_replica_picture() -> Result<GeneratedFile> {
+    let page = read("docs/tutorials/stale-read.md")?;
+    let shell = Shell::new()?;
+    shell.add_file("profile.yaml", examples::file(&page, "profile.yaml")?)?;
+    Ok(GeneratedFile {
+        path: "docs/pictures/read-replica.svg".to_owned(),
+        text: shell.run("laggard export profile.yaml --format svg --at 130ms --size 80x24")?,
     })
 }

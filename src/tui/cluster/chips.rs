@@ -125,8 +125,8 @@ fn carries_data(kind: MessageKind) -> bool {
 pub(super) fn has_lost_message(snapshot: &Snapshot, node: NodeId) -> bool {
     !snapshot.has_question()
         && snapshot.dropped_messages.iter().any(|dropped| {
-            let is_at_wall = matches!(dropped.reason, DropReason::Partition(_));
-            dropped.to == node && carries_data(dropped.kind) && !is_at_wall
+            let is_partition_drop = matches!(dropped.reason, DropReason::Partition(_));
+            dropped.to == node && carries_data(dropped.kind) && !is_partition_drop
         })
 }
 

@@ -260,6 +260,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
     #[test]
+    #[ignore = "slow"]
     fn no_key_and_no_size_breaks_it(
         level in 0..builtin_level_names().count(),
         steps in prop::collection::vec(

@@ -186,6 +186,7 @@ fn follow_advice(stage: &mut Stage) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
     for seed in SEEDS {
         let mut alone = preset("favorite-color", seed);

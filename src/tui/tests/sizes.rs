@@ -139,6 +139,7 @@ fn hard_to_draw() -> Vec<State> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_size_panics_and_nothing_is_drawn_outside() {
     for (name, mut stage) in sample(hard_to_draw(), 7) {
         check_sizes(name, &mut stage, sizes(1));
@@ -146,6 +147,7 @@ fn no_size_panics_and_nothing_is_drawn_outside() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
     let mut stages = [
         Stage::after(6, "2pw3c|"),

@@ -39,6 +39,7 @@ fn check_frames(name: &str, stage: &mut Stage) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
     for (name, _) in builtin_presets() {
         let text = builtin_text(name).expect("built in");

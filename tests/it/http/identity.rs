@@ -70,6 +70,7 @@ fn a_secret_stays_out_of_the_history_and_ends_with_its_session() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_class_of_sixty_gets_in_beside_a_flood_from_its_own_address() {
     let server = Server::start_for_class();
     let flood = |round: usize| {

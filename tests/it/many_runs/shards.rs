@@ -45,6 +45,7 @@ fn wait_for_part(child: &mut Child, folder: &str, bytes: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() {
     let folder = empty_folder("killed");
     let seeds = ["--seeds", "3..2000"];

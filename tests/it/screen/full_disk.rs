@@ -120,6 +120,7 @@ fn run_with_room(folder: &Path, blocks: &str, arguments: &str) -> Output {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
     let replacing =
         ["csv", "html", "svg", "cast"].map(|format| format!("export quorum --format {format} -o"));

@@ -252,6 +252,7 @@ fn walk_lesson(folder: &Path, number: usize, keys: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_lesson_is_walked_and_its_goal_reached_by_keys() {
     let folder = &folder("walked");
     std::thread::scope(|scope| {

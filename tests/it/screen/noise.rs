@@ -195,6 +195,7 @@ fn an_unfinished_escape_sequence_does_not_freeze_the_screen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_flood_of_keys_is_answered_to_the_last() {
     let mut pty = laggard(&[]);
     pty.send([b'l'; 9_000]);

@@ -56,6 +56,7 @@ fn a_write_is_followed_to_whatever_end_it_has() {
     let later = "{pause: 1s}, {write: {key: x, value: 2}}";
     let many = format!("{later}, ").repeat(60) + later;
     let unconfirmed = "cluster: {replication: {primary: {acks: 2, durability: {snapshot: 1h}}}}";
+    // Each case has a preset, the number of the write to follow, and the expected findings.
     let cases = [
         (
             include_str!("../../cases/cancelled-wait.yaml").to_owned(),

@@ -40,7 +40,7 @@ pub enum ChallengeError {
     IsLevel,
     /// The preset has no goal or no list of allowed actions.
     #[error(
-        "is no challenge\n\
+        "is not a challenge\n\
          help: name the challenge first; it has `play.actions`: docs/homework.md"
     )]
     NoActions,

@@ -126,7 +126,11 @@ impl Laboratory {
         }
 
         let counterparts = align_scripts(&self.scenario.script, &new.script);
-        let begin = |step: usize| BeginStep(counterparts[step].map_or(0, |new| new + 1));
+        let begin = |step: usize| match counterparts[step] {
+            Some(index) => BeginStep(index + 1),
+            // The new script no longer has this step.
+            None => BeginStep(0),
+        };
         let mut waypoints = Vec::new();
         for performed in steps {
             waypoints.push(Waypoint::new(performed.began, begin(performed.step)));
@@ -139,6 +143,7 @@ impl Laboratory {
         }
 
         let playhead = self.timeline.position();
+        // Each performed step has two waypoints.
         let mut playhead_index = 2 * self.steps_before_playhead.min(steps.len());
         let is_awaited = self.awaited_by_script().is_some();
         // A resumed session does not know when its steps began.
@@ -193,11 +198,15 @@ impl Laboratory {
         let Waypoint { at, action } = &plan.waypoints[plan.passed];
         let moment = plan.shifted(*at);
         let waypoint = RunTarget::Moment(moment);
+        // Advance to the script's target if it comes first or if the waypoint ends the step.
+        // Otherwise advance to the waypoint.
         let target = match (action, &awaited) {
             (WaypointAction::FinishStep | WaypointAction::PlayheadInStep, None) => return false,
             (WaypointAction::FinishStep, Some(awaited)) => awaited,
             _ if waypoint.state(&self.timeline).is_some() => return false,
-            (_, Some(awaited @ RunTarget::Moment(step))) if step.by_time() <= moment.by_time() => {
+            (_, Some(awaited @ RunTarget::Moment(awaited_at)))
+                if awaited_at.by_time() <= moment.by_time() =>
+            {
                 awaited
             }
             _ => &waypoint,

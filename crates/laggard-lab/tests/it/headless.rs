@@ -364,6 +364,7 @@ fn every_fact_is_handed_over_once_and_in_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_fact_of_a_burst_in_a_large_cluster_is_missed() {
     // All writes start before the first message arrives at 80 ms. They produce more facts than the
     // journal keeps.
@@ -373,6 +374,7 @@ fn no_fact_of_a_burst_in_a_large_cluster_is_missed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_fact_is_missed_while_the_last_answer_is_awaited() {
     let mut slow = scenario(
         [

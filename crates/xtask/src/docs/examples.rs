@@ -34,6 +34,14 @@ pub(super) fn refresh(page: &str) -> Result<String> {
     Ok(refreshed)
 }
 
+/// Returns the content of the code block that `page` marks as the file `name`.
+pub(super) fn file<'a>(page: &'a str, name: &str) -> Result<&'a str> {
+    let (_, rest) = page
+        .split_once(&format!("<!-- file: {name} -->"))
+        .with_context(|| format!("the page has no file {name}"))?;
+    Ok(CodeBlock::first_in(rest)?.content)
+}
+
 /// Returns NAME if `line` is `<!-- file: NAME -->`.
 fn file_name(line: &str) -> Option<&str> {
     line.strip_prefix("<!-- file: ")?.strip_suffix(" -->")

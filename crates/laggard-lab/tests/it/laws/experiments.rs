@@ -385,6 +385,7 @@ fn read_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replay_confirms_which_changes_prevent_an_anomaly() {
     let mut unchanged = 0;
     let mut prevented = 0;

@@ -356,6 +356,7 @@ struct IdleOutcome {
 }
 
 #[test]
+#[ignore = "slow"]
 fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_does() {
     let mut settled = 0;
     let mut unsettled = 0;

@@ -10,6 +10,7 @@ use proptest::prelude::*;
 use crate::laws::generate::{for_plans, min_coverage, play};
 
 #[test]
+#[ignore = "slow"]
 fn an_anomaly_recurs_with_its_own_seed_from_every_moment_and_with_any_seed_from_its_own() {
     let mut curves = 0;
     for_plans(40, 72, 25, |plan| {

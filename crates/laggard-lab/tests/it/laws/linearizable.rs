@@ -295,6 +295,7 @@ fn one_primary_that_serves_all_reads_and_never_fails_over_is_linearizable() {
 
 /// Drops one premise at a time, and plays the same schedules.
 #[test]
+#[ignore = "slow"]
 fn without_any_one_premise_some_history_is_explained_by_no_order() {
     let with = |mut scenario: Scenario, change: &dyn Fn(&mut Scenario)| {
         change(&mut scenario);

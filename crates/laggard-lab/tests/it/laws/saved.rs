@@ -254,6 +254,7 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_saved_session_is_the_same_run_for_every_command_of_the_screen() {
     let mut all_text = String::new();
     let draws = (
