@@ -121,11 +121,11 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(super) big: Option<Toggle>,
 
-    /// Begin with a presenter's remote: `PageDown` goes forward, `PageUp` back, . and b pause
+    /// Use a presenter's remote: `PageDown` goes forward, `PageUp` back, . and b pause
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(super) remote: Option<Toggle>,
 
-    /// What Ctrl-S records: asciicast 2 or 3 [default: v2]
+    /// The format that :record writes [default: v2]
     #[arg(long, value_enum, value_name = "VERSION")]
     pub(super) cast: Option<AsciicastVersion>,
 
@@ -326,7 +326,7 @@ pub(super) struct RunArgs {
     /// Run with this seed instead of the preset's
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
-    /// Run with each of these seeds, such as 1..1000, and say in how many it goes wrong
+    /// Run with each of these seeds, such as 1..1000, and count the runs that go wrong
     #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
     pub(super) seeds: Option<SeedRange>,
     /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; may be repeated
@@ -344,10 +344,10 @@ const EXPORT_HELP: &str = "\
 The same preset and seed give the same bytes. The whole run is held in memory.
 
 shiviz  every event with a vector clock: choose the file in ShiViz, or paste all of it
-edn     Jepsen's and Knossos's events; `laggard judge` reads them too. Keys that hold plain values are a register, sets
-        a set; values are pairs [key value], or with --key plain values of that key alone. Counters, and reads that
+edn     Jepsen's and Knossos's events; `laggard judge` reads them too. A key with plain values becomes a register.
+        Values are pairs [key value], unless --key selects one key. Counters, and reads that
         returned siblings, are refused, because no model can express them
-json    all that is known of each operation and fault, by the schema `laggard-history/2`
+json    all details of each operation and fault, in the schema `laggard-history/2`
 csv     a line for each operation (RFC 4180)
 svg     a picture of the screen at one instant: --at, --size, --view, --theme, --big; or the run in motion,
         for a page or a slide: --animate, --from, --at

@@ -7,8 +7,9 @@ use clap::ValueEnum;
 use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
-A submission is a YAML file with steps, or a session saved with s. Only its steps are played, in the challenge's cluster.
-Each student has a seed, which follows from the challenge's seed and the name: ann for ann.yaml.
+A submission is a YAML file with steps, or a session saved with :save. Only its
+steps are played, in the challenge's cluster. Each student's seed is computed
+from the challenge's seed and the student's name, such as ann for ann.yaml.
 
   laggard grade challenge.yaml --seeds ann ben     the seeds to hand out
   laggard challenge.yaml --seed N                  a student tries it on the screen
@@ -27,7 +28,7 @@ pub(crate) struct GradeArgs {
     /// Only print the seed of each of these students. Exits with 1 if the solution fails with one of them
     #[arg(long, value_name = "NAME", num_args = 1.., conflicts_with_all = ["submissions", "seed", "names"])]
     pub(crate) seeds: Vec<String>,
-    /// One seed for all students
+    /// Use this seed for all students
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,
     /// Where the name of a student comes from

@@ -4,19 +4,28 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use laggard_history::{ObjectModel, formats::HistoryFormat, linear::ConsistencyCheck};
 
 pub(crate) const JUDGE_HELP: &str = "\
-Linearizable, key by key: every operation takes effect at one moment between its invocation and its return; an
-operation whose outcome is unknown (:info, or no return) may do so at any later moment, or never; one that failed did
-not happen. Keys are a :key field, or Jepsen's independent tuples [key value]. Every key starts as nil (register,
-cas-register), the empty text (kv) or the empty set.
+Linearizability is checked for each key separately. Every operation must take
+effect at one moment between its invocation and its return. An operation with an
+unknown outcome (:info, or no return) may take effect at any later moment, or
+never. A failed operation has no effect.
 
---consistency sequential is weaker. It needs one order of the operations on all keys that keeps each process's steps one after
-another; real time between processes does not count. It may take the whole budget where linearizability takes none.
+Give the key in a :key field, or as Jepsen's tuple [key value]. Every key starts
+as nil (register, cas-register), the empty text (kv), the empty set or 0.
 
-Keys are searched in rounds: each is searched with 50,000 steps (or 8 an operation), then with 8 times as many, and so on up to
---steps; the first round that finds a violation is the last. If the budget runs out, the verdict is unknown. A file may have 256 MiB and 2,000,000
-events.
+--consistency sequential is weaker. It needs one order of the operations on all
+keys that keeps the order of each process, and it ignores real time. This search
+can be much slower, so it may reach the limit of --steps or --memory even on a
+history whose linearizability is decided at once.
 
-Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 the answer is unknown.";
+Keys are searched in rounds. In the first round each key gets 50,000 steps (or 8
+for each operation). Each further round allows 8 times as many, up to --steps.
+The search stops after the first round that finds a violation. If it reaches a
+limit first, the verdict is unknown.
+
+A file may have at most 256 MiB and 2,000,000 events.
+
+Exit status: 0 the history is consistent, 1 it is not, 2 the file is malformed,
+3 the answer is unknown.";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct JudgeArgs {
@@ -40,7 +49,7 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(crate) initial: Option<String>,
 
-    /// Steps that the search of one key may take
+    /// The most steps that the search of one key may take
     #[arg(long, value_name = "N", default_value_t = 100_000_000)]
     pub(crate) steps: u64,
 
@@ -48,7 +57,7 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_name = "MIB", default_value_t = 1_024)]
     pub(crate) memory: u32,
 
-    /// As one JSON object
+    /// Print the result as one JSON object
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -77,12 +86,12 @@ const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
     (
         ConsistencyCheck::Linearizable,
         "linearizable",
-        "Real time, key by key",
+        "Respect real time, and check each key separately",
     ),
     (
         ConsistencyCheck::Sequential,
         "sequential",
-        "The order of each process, all keys together",
+        "Respect the order of each process, and check all keys together",
     ),
 ];
 

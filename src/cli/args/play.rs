@@ -21,7 +21,7 @@ pub(crate) struct PlayArgs {
     #[arg(long, requires = "class", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(crate) code: Option<String>,
 
-    /// Print every way to win these levels, and what each cure does
+    /// Print every way to win these levels, and the effect of each fix
     #[arg(long, conflicts_with_all = ["class", "linear"])]
     pub(crate) solve: bool,
 

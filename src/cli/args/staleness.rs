@@ -23,7 +23,7 @@ to N replicas and waits for W; a read waits for R. docs/staleness.md lists the f
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP, group = ArgGroup::new("latencies").required(true))]
 pub(crate) struct StalenessArgs {
-    /// Take links, N and levels from a preset, and show its simulation beside the model
+    /// Take latencies, N and levels from a preset, and compare simulated runs with the estimate
     #[arg(group = "latencies", conflicts_with_all = ["replicas", "read", "write"])]
     pub(crate) preset: Option<String>,
     /// Take round trips from the file of a tool such as ping, pgbench or Prometheus; - is standard input
@@ -39,10 +39,10 @@ pub(crate) struct StalenessArgs {
     /// The series to use if the file has several, by its name or a part of it
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "NAME")]
     pub(crate) series: Option<String>,
-    /// The share of a round trip that the way to the replica takes [default: 50%, with the range for 20% to 80%]
+    /// The outward trip's share of each round trip [default: 50%, with the range for 20% to 80%]
     #[arg(long, conflicts_with_all = ["preset", "fit", "back"], value_name = "SHARE", value_parser = share)]
     pub(crate) there: Option<Probability>,
-    /// One-way times from the replica; --file then has one-way times to it, and may be the same file
+    /// A file of one-way times for the return trip. --file then gives the outward trip, and may be the same file
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "FILE")]
     pub(crate) back: Option<PathBuf>,
 
@@ -68,7 +68,7 @@ pub(crate) struct StalenessArgs {
     /// Trials of the model [default: 10,000,000; for a preset 300,000 / N]
     #[arg(long, value_name = "COUNT", value_parser = value_parser!(u32).range(1_000..=2_000_000_000))]
     pub(crate) trials: Option<u32>,
-    /// Runs of a preset's simulation; 0: none [default: 10,000; fewer for more than 5 replicas]
+    /// How many runs of the preset to simulate, or 0 for none [default: 10,000; fewer for more than 5 replicas]
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "COUNT")]
     pub(crate) runs: Option<u32>,
     /// Draw with this seed [default: the preset's, else 0]
@@ -77,7 +77,7 @@ pub(crate) struct StalenessArgs {
     /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "COUNT", value_parser = threads_parser())]
     pub(crate) threads: Option<u16>,
-    /// One JSON object; times in milliseconds, chances from 0 to 1
+    /// Print one JSON object, with times in milliseconds and chances from 0 to 1
     #[arg(long)]
     pub(crate) json: bool,
 }

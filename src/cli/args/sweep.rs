@@ -14,7 +14,8 @@ use laggard_lab::{
 use crate::cli::threads::threads_parser;
 
 pub(crate) const CURES_HELP: &str = "\
-`laggard run PRESET --set … --seeds 1..1000` gives the figures of one line again. docs/many-runs.md defines them.
+`laggard run PRESET --set … --seeds 1..1000` reproduces one row of the table.
+docs/many-runs.md explains the columns.
 
 Exit status: 0 the table is printed, 2 input refused.";
 
@@ -23,10 +24,12 @@ laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
 laggard sweep my.yaml --over system=postgres,redis,cassandra
 laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results; laggard merge results
 
-The same command gives the same bytes on any number of threads. docs/many-runs.md has the columns, and job files for Slurm,
-Kubernetes, GNU parallel, Dask and Ray.
+The output does not depend on the number of threads. docs/sweeps.md explains the
+columns, and has job files for Slurm, Kubernetes, GNU parallel, Dask and Ray.
 
-Exit status: 0 complete, also if expectations fail; 1 a second try may help; 2 input refused; 130 and 143 ended by a signal.";
+Exit status: 0 the sweep is complete, even if expectations failed; 1 it failed,
+and a second attempt may succeed; 2 the input was refused; 130 or 143 a signal
+stopped it.";
 
 /// A preset and its seeds.
 #[derive(Debug, clap::Args)]
@@ -63,7 +66,7 @@ pub(crate) struct SweepArgs {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct MergeArgs {
-    /// The folder of `sweep --out`, or files of it
+    /// The folder that `sweep --out` wrote, or files from that folder
     #[arg(required = true, value_name = "FOLDER")]
     pub(crate) paths: Vec<PathBuf>,
     #[command(flatten)]

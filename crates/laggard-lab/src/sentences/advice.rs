@@ -258,10 +258,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         WriteBehindPartition(at) => ("write", format!("write at {at}, behind the partition")),
         WriteAcross => ("write", "write across the partition too".into()),
         WriteAs(client) => ("write", format!("write as {client} on the other side")),
-        ChangeClient(client) => (
-            "client",
-            format!("switch clients; {client} alone loses no write"),
-        ),
+        ChangeClient(client) => ("client", format!("switch to a client other than {client}")),
         IsolateForTwoClients => (
             "isolate",
             "cut a replica off, and write as two clients".into(),

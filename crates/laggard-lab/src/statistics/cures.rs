@@ -174,7 +174,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
             "guarantees=[read_your_writes, monotonic_reads]",
             "when_unable=wait",
         ];
-        let token = "reads wait for what the client has seen (a token)";
+        let token = "reads wait for the client's session token";
         changes.extend(for_clients(scenario, lacks_one, &settings, token));
     }
     changes

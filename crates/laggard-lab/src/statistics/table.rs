@@ -55,7 +55,7 @@ impl FigureTable {
                 .iter()
                 .filter(|figure| figure.base() == Some(base));
             list(
-                &format!("In % of all {base}"),
+                &format!("These columns are percentages of all {base}"),
                 &columns.map(|figure| figure.title()).collect::<Vec<_>>(),
             )
         })
@@ -103,12 +103,12 @@ impl FigureTable {
         }
 
         let mut notes = Vec::new();
-        notes.extend(list("0 in every run", &zero));
+        notes.extend(list("These figures were 0 in every run", &zero));
         notes.extend(list("The same in every row", &equal));
         if level == Abridgement::Medians {
-            notes.push("With more width: medians and intervals.".into());
+            notes.push("A wider terminal also shows medians and intervals.".into());
         } else if is_cut {
-            notes.push("With more width: all intervals.".into());
+            notes.push("A wider terminal shows all intervals.".into());
         }
         let rows = lines.split_off(2);
         let heading = [lines[0].clone(), lines[1].clone()];

@@ -60,7 +60,7 @@ impl Corrections {
             };
             if correction.value == CorrectedValue::Moved {
                 refusal.get_or_insert(format!(
-                    "`{}` comes nearest, but then: {problem}",
+                    "you may mean `{}`, but {problem}",
                     correction.setting()
                 ));
             }

@@ -81,7 +81,7 @@ fn new_problem(
     let Some((slot, target)) =
         entry_mut(&mut document, &correction.target.0).filter(|(slot, _)| is_free(slot))
     else {
-        return Some("the file has another value there".to_owned());
+        return Some("the preset already sets it".to_owned());
     };
     *slot = value;
 
