@@ -189,7 +189,7 @@ type Row = fn() -> Box<dyn Subject>;
 
 /// Something that delivers messages.
 trait Subject {
-    /// Goes on until this number of messages has arrived since the start.
+    /// Runs until `messages` messages have arrived since the start.
     fn run_to(&mut self, messages: u64);
 }
 

@@ -143,7 +143,7 @@ fn wrong(load: Load, result: &HistoryValue) -> HistoryValue {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Lie {
     None,
-    /// One read at nine tenths of the history saw something wrong.
+    /// The history has one wrong read, nine tenths of the way through it.
     Late,
 }
 

@@ -31,7 +31,7 @@ pub(crate) struct PlainLoop {
     /// The share of operations that read.
     reads: f64,
     found: u64,
-    /// By replica and key: stamp and value.
+    /// The timestamp and the value that each replica holds for each key.
     held: Vec<[(u64, u64); KEYS]>,
     acks: Vec<u64>,
     writes: u64,
@@ -61,7 +61,7 @@ impl PlainLoop {
         plain
     }
 
-    /// As many writes as before, and nine reads for each.
+    /// Adds nine reads for each write, without changing the rate of writes.
     pub(crate) fn with_reads(self) -> Self {
         Self { reads: 0.9, ..self }
     }

@@ -78,7 +78,8 @@ use web as edition;
 
 use crate::link::RunLink;
 
-/// The mistakes of a command line that has no command, but more arguments than one preset.
+/// The errors for a command line that names no subcommand but has more arguments than a single
+/// preset.
 #[derive(Debug, thiserror::Error)]
 enum UsageError {
     #[error(

@@ -102,7 +102,8 @@ impl RunLink {
         link
     }
 
-    /// Returns a link that names the first built-in preset whose text `is_same`, or else carries `text`.
+    /// Returns a link that names the first built-in preset for whose text `is_same` returns true.
+    /// If there is no such preset, the link carries `text` itself.
     fn of_text(text: &str, is_same: impl Fn(&str) -> bool) -> Self {
         let mut link = Self {
             version: Some(VERSION.into()),
@@ -136,7 +137,8 @@ impl RunLink {
         })
     }
 
-    /// Returns the preset or saved session that the link carries, or `None` if it has only words.
+    /// Returns the preset or saved session that the link carries, or `None` if the link has only a
+    /// command line.
     pub fn preset_text(&self) -> Result<Option<String>, LinkError> {
         let Some(moment) = &self.moment else {
             return Ok(self.preset.clone());

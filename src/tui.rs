@@ -10,8 +10,8 @@
 //! ui       the state of the screen     registry  the actions with their keys
 //! ```
 //!
-//! Each row imports only from the rows below it. `views` holds the state of each tab and handles
-//! its keys.
+//! In the table of modules above, each row imports only from the rows below it. `views` holds the
+//! state of each tab and handles its keys.
 
 mod act;
 pub(crate) mod app;

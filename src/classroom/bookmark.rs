@@ -1,12 +1,13 @@
-//! The file that records where the speaker left the course. It lets the course continue next week,
-//! and lets `laggard notes` follow the lesson from a second terminal.
+//! The file that records where the speaker left the course. It lets the speaker continue the course
+//! next week, and lets `laggard notes` follow the lesson from a second terminal.
 //!
 //! ```text
 //! $XDG_STATE_HOME/laggard/lesson.yaml      else ~/.local/state
 //! ```
 //!
-//! The screen writes the file at each step of the script, and keeps it when it ends. Code that
-//! reads the file must compare it with the lesson, because the script may have changed since.
+//! The screen writes the file at each step of the script, and the file remains after the program
+//! ends. Code that reads the file must compare it with the lesson, because the script may have
+//! changed since.
 
 use std::{
     fs, io,
@@ -83,7 +84,8 @@ impl Bookmark {
         !has_exited(self.process)
     }
 
-    /// Loads the lesson, and checks that it still says the same at this step.
+    /// Loads the lesson, and checks that its script still has the same sentence at the bookmarked
+    /// step.
     pub fn scenario(&self) -> Result<Scenario, BookmarkError> {
         let scenario = find_preset(&self.lesson).map_err(|_| BookmarkError::Unreadable)?;
         let fits =

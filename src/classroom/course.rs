@@ -1,5 +1,5 @@
-//! The names and rules of a course's lessons, and the check that no lesson uses a term of the
-//! glossary before another lesson has introduced it.
+//! The names and rules of a course's lessons. Also checks that no lesson uses a term of the
+//! glossary before the course has introduced it.
 
 use std::{path::Path, sync::Arc};
 

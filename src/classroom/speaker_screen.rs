@@ -155,7 +155,7 @@ struct NotesApp {
     /// The number of polls since the notes were made.
     polls: u32,
     view: NotesView,
-    /// A warning that replaces the line of keys until the next key press.
+    /// A warning that replaces the line of key hints until the next key press.
     warning: Option<String>,
 }
 

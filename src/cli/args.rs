@@ -107,7 +107,7 @@ pub(super) struct ScreenArgs {
     pub(super) linear: bool,
 }
 
-/// What a screen looks like and heeds, and who else takes part.
+/// The options for the look and the input of a screen, and for letting others take part.
 #[derive(Debug, clap::Args)]
 pub(super) struct PresentationArgs {
     #[command(flatten)]
@@ -148,12 +148,13 @@ pub(super) struct PresentationArgs {
     #[command(flatten)]
     pub(super) page: PageArgs,
 
-    /// The version of the link that opened the screen, if it is another one.
+    /// The version of the program that made the link that opened the screen, if it differs from
+    /// this version.
     #[arg(skip)]
     pub(super) link_version: Option<String>,
 }
 
-/// Where links lead.
+/// The option that sets which web page links open.
 #[derive(Debug, clap::Args)]
 pub(super) struct PageArgs {
     /// The address of the web page that links open [default: `LAGGARD_PAGE`, else the file laggard.html]
@@ -445,7 +446,7 @@ pub(super) struct PictureArgs {
     #[arg(long, value_enum)]
     pub(super) view: Option<View>,
 
-    /// svg, cast: in the big mode, which gives the picture all rows
+    /// svg, cast: use the big mode, in which the picture takes all rows
     #[arg(long)]
     pub(super) big: bool,
 

@@ -37,7 +37,7 @@ fn choice_help(value: &str, choices: &[String]) -> String {
     }
 }
 
-/// Loads the settings. The environment, which `read` gives access to, overrides the file.
+/// Loads the settings. `read` looks up environment variables, which override the file.
 pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<ScreenConfig> {
     let environment = read_environment(read)?;
     let file = match config_path(read) {

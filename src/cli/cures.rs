@@ -19,7 +19,7 @@ use super::{
 };
 use crate::terminal::shell::{set_options, shell_quote};
 
-/// Fewer runs give no useful intervals.
+/// With fewer runs than this, the output warns that chance may decide the order of the fixes.
 const MIN_RUNS: u64 = 16;
 
 /// The preset has neither a script nor a workload, so no fix could change anything.
@@ -42,7 +42,8 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
     let mut variants = vec![variant(Arc::clone(&scenario))];
     let mut changes = Vec::new();
     for change in cure_candidates(&scenario) {
-        // A preset refuses a change that contradicts its script.
+        // Skip a fix that cannot be applied, for example because it contradicts the preset's
+        // script.
         let Ok(cured) = apply_changes(Arc::clone(&scenario), &change.set) else {
             continue;
         };

@@ -18,7 +18,8 @@ use crate::{
     terminal::paint::{cells, wrap, wrap_indented},
 };
 
-/// Names wrap down to this width before the figures lose detail.
+/// The column of names shrinks to this width, by wrapping the names, before the figures are shown
+/// with less detail.
 const MIN_NAME_WIDTH: usize = 29;
 /// The width at which text wraps in a pipe or a file. Figures keep their full detail there.
 const PIPE_WIDTH: usize = 132;
@@ -131,10 +132,11 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     }
 }
 
-/// Formats one row. `width` is that of the column of names. If it is `None`, the figures go below
-/// the name.
+/// Formats one row. `width` is the width of the column of names. If it is `None`, the figures go
+/// below the name.
 ///
-/// Otherwise they go beside the first line of the wrapped name that fits the column.
+/// Otherwise the name is wrapped, and the figures go beside the first of its lines that fits the
+/// column.
 fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
     let Some(width) = width else {
         let name = if name.is_empty() {

@@ -36,7 +36,8 @@ pub(super) enum ArgumentError {
     },
     #[error("this link has no preset, and names no built-in one")]
     LinkWithoutPreset,
-    /// `option` is `--set` or `--over`, and `problem` begins with the change that it is about.
+    /// A change cannot be applied. `option` is `--set` or `--over`, and the text of `problem`
+    /// begins with the change.
     #[error("{option} {problem}")]
     InvalidChange {
         option: &'static str,
@@ -48,7 +49,7 @@ pub(super) enum ArgumentError {
         text: String,
         source: UnitError,
     },
-    /// `kind` is "lesson" or "level".
+    /// No lesson or level has this name. `kind` is "lesson" or "level".
     #[error("there is no {kind} {}\nhelp: {help}", quoted(.name))]
     UnknownName {
         kind: &'static str,
@@ -82,7 +83,7 @@ fn named_preset(argument: &str) -> CliResult<Scenario> {
     })
 }
 
-/// Loads a preset, and returns it with `seed`, or with its own seed if that is `None`.
+/// Loads a preset, and returns it with `seed`, or with the preset's own seed if `seed` is `None`.
 pub(super) fn load_with_seed(
     argument: &str,
     seed: Option<u64>,
@@ -208,7 +209,8 @@ pub(super) fn apply_option(
         }
     })?;
 
-    // The commands of a journal are not in its text, so the changed preset has lost them.
+    // A journal's commands are not part of the preset's text, so the changed preset has lost them.
+    // Copy them back.
     if result.is_saved_session() && result.script.len() == 1 {
         result.script.clone_from(&scenario.script);
     }

@@ -46,7 +46,8 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     write_output(&text, args.output.as_deref())
 }
 
-/// Returns a copy of the web page that opens `link` unless its address has another one.
+/// Returns a copy of the web page that opens `link` by default. A link in the page's URL takes
+/// precedence.
 fn playable(page: &Path, link: &RunLink) -> Result<String, PageError> {
     const MARK: &str = "<meta name=\"laggard-run\" content=\"";
     let text = fs::read_to_string(page).map_err(|source| PageError::Unreadable {

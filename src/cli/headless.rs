@@ -61,7 +61,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
         });
     }
 
-    // A stable sort: a prompt comes after the events of its moment, and before later ones.
+    // The sort is stable, so a prompt stays after the events of its moment and before later events.
     lines.shared_sort_by_key(|line| line.at);
     for line in fold_repetitions(&lines) {
         print(&format!("{line}\n"));
@@ -296,7 +296,8 @@ fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     ))
 }
 
-/// Sorts the lessons of the built-in course by their place in it, and others by their name and the number at its end.
+/// Returns the sort key of a preset. Lessons of the built-in course sort by their place in the
+/// course. Other presets sort by their name, and then by the number at the end of the name.
 fn shell_order(preset: &str) -> (Option<usize>, &str, u64) {
     let place = lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset));
     let name = preset.trim_end_matches(".yaml");

@@ -1,8 +1,8 @@
 //! The layout of `laggard -h` and `laggard --help`.
 //!
-//! Somebody who types `-h` should see, without scrolling on a screen of 80×24, what the program
-//! is, the name of every command under its purpose, and where to begin. `--help` has the same
-//! groups with a line for each command, and then every option of the screen.
+//! Without scrolling on a screen of 80×24, `-h` should show what the program is, the names of all
+//! commands grouped by purpose, and where to begin. `--help` has the same groups with a line for
+//! each command, and then every option of the screen.
 //!
 //! This module lists no commands. Each variant of [`CliCommand`](super::args::CliCommand) names its
 //! [`CommandGroup`], and its doc comment is its description.
@@ -14,8 +14,8 @@ use super::args::Args;
 /// The purpose of a subcommand.
 ///
 /// clap has no groups of subcommands, so a subcommand carries its group as its `display_order`.
-/// The numbers lie above those that clap assigns by itself, which keeps an untagged subcommand out
-/// of every group, where a test finds it.
+/// These numbers are higher than any that clap assigns by itself. A subcommand that names no group
+/// therefore belongs to none, and a test reports it.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum CommandGroup {
     Explore = 100,
@@ -49,7 +49,8 @@ impl CommandGroup {
     }
 }
 
-/// The groups take the place of `{before-help}`, for which clap has a short and a long text.
+/// The template of the help. The groups are inserted as `{before-help}`, because clap keeps both a
+/// short and a long text for that placeholder.
 const TEMPLATE: &str = "\
 {about}
 

@@ -19,7 +19,8 @@ use serde::Serialize;
 
 use super::{long_run::with_progress_message, output::print};
 
-/// The number rises whenever a field changes its meaning or is removed.
+/// The name and the version of this format. The version rises whenever a field changes its meaning
+/// or is removed.
 const SCHEMA: &str = "laggard-run/2";
 
 /// Plays the script, prints its lines and returns the exit status.
@@ -226,7 +227,8 @@ struct AcknowledgedJson {
     superseded: u64,
     /// Writes that lost to a concurrent write.
     overwritten: u64,
-    /// Writes that only a minority shows, or that are still in flight or kept as hints.
+    /// Writes that only a minority of their replicas show, or that are still in flight or kept as
+    /// hints.
     stranded: u64,
     /// Writes that a rollback removed.
     rolled_back: u64,

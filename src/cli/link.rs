@@ -48,7 +48,8 @@ pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> Cl
 pub(super) struct ExpandedLink {
     /// The arguments, without the program's name.
     pub(super) words: Vec<String>,
-    /// The version of the program that made the link, unless it is this one.
+    /// The version of the program that made the link, or `None` if it is the same as this program's
+    /// version.
     pub(super) other_version: Option<String>,
 }
 
@@ -57,7 +58,7 @@ pub(super) fn expand(link: &str) -> Result<ExpandedLink, LinkError> {
     let has_text = parsed.preset_text()?.is_some();
     let mut words = parsed.words;
     if has_text {
-        // The link itself is the preset.
+        // The link carries the text of a preset, so pass the link itself as the preset argument.
         words.retain(|word| builtin_text(word).is_none());
         words.push(link.to_owned());
     }
@@ -89,8 +90,9 @@ impl PresentationArgs {
 }
 
 impl PageArgs {
-    /// Returns the page's address from `--page`, or from `LAGGARD_PAGE` at run time or at build time.
-    /// Without one, returns the page's file name, which works for a document in the same folder.
+    /// Returns the page's address from `--page`, or from `LAGGARD_PAGE` at run time or at build
+    /// time. If none of these is set, returns the page's file name, which works as a link from a
+    /// document in the same folder.
     pub(super) fn address(&self) -> String {
         let variable = env::var("LAGGARD_PAGE").ok();
         let given = self

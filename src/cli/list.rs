@@ -12,7 +12,8 @@ const LIST_ALL: &str = "`laggard list` shows every preset";
 enum NoMatch {
     #[error("no preset matches {}\n{}{LIST_ALL}", quoted(.0), suggestion(.0))]
     UnknownWord(String),
-    /// Each word matches some preset. The words are already quoted.
+    /// Each word matches some preset, but no preset matches all of them. The words are already
+    /// quoted.
     #[error("no preset has all of {}\ntry fewer words; {LIST_ALL}", .0.join(", "))]
     NeverTogether(Vec<String>),
 }

@@ -1,5 +1,5 @@
-//! Warns on standard error when a run without a screen takes long. Standard output is the same
-//! however slow the run is.
+//! Warns on standard error if a run without a screen takes a long time. Standard output is the same
+//! regardless of how slow the run is.
 
 use std::{
     io::{self, IsTerminal as _, Write as _},

@@ -20,7 +20,7 @@ pub(super) fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
     find_preset_with_notes(argument, report_once)
 }
 
-/// Replaces the files that the values of `option` name by the latencies in those files.
+/// Replaces each file of latencies that the values of `option` name by the latencies in that file.
 pub(super) fn expand_changes(option: &'static str, changes: &[String]) -> CliResult<Vec<String>> {
     let mut texts = Vec::new();
     for change in changes {

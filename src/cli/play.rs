@@ -49,7 +49,8 @@ pub(super) fn play(args: &PlayArgs) -> CliResult {
         .collect::<CliResult<_>>()?;
     let mut first = Some(0);
 
-    // A single built-in level is where the whole game starts. Several levels form a game of their own.
+    // If one built-in level is given, the whole game starts at that level. If several levels are
+    // given, the game consists of only those levels.
     let builtin = match &levels[..] {
         [only] => builtin_level_names().position(|name| name == only.name),
         _ => None,
@@ -138,8 +139,8 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
     }))
 }
 
-/// Starts the server through which phones vote. A server needs a cluster, so it gets an empty one
-/// that is unrelated to the game.
+/// Starts the server through which phones vote. A server needs a cluster, so it gets an empty
+/// cluster that is unrelated to the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
     let server = Server::open(address, code, &[])?;
     let info = server.info();

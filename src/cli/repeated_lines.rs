@@ -1,11 +1,12 @@
-//! The lines of `laggard run`. A background event that repeats while nothing else happens is printed once, and then
-//! counted: a partition of three hours stops ten thousand pings.
+//! The lines of `laggard run`. A background event that repeats while nothing else happens is
+//! printed once and then counted, because a partition of three hours would otherwise print ten
+//! thousand dropped pings.
 
 use std::collections::BTreeMap;
 
 use laggard_sim::{EventKind, RunPosition, SimTime, protocol::primary::ReplicationEvent};
 
-/// Fewer repetitions are printed one by one.
+/// The fewest repetitions that are folded into a count. Fewer repetitions are printed one by one.
 const MIN_REPETITIONS: usize = 3;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

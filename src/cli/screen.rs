@@ -54,7 +54,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     open_screen(options, &args.presentation)
 }
 
-/// The first preset of a screen, and the course around it.
+/// The preset that a screen opens first, and the course that the preset belongs to.
 struct LaunchOptions<'a> {
     preset: &'a str,
     seed: Option<Seed>,
@@ -93,7 +93,8 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
 
     let all: Vec<String> = lesson_names().collect();
     let first = course.first().unwrap_or(&all[0]).clone();
-    // A single lesson is where the whole course starts. Several lessons form a course of their own.
+    // If one lesson is given, the whole course starts at that lesson. If several lessons are given,
+    // the course consists of only those lessons.
     let course = if course.len() > 1 { course } else { all };
     open_screen(
         LaunchOptions {

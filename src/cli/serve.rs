@@ -203,8 +203,8 @@ impl Server {
         Arc::clone(&self.info)
     }
 
-    /// Starts the cluster and the network on threads of their own, so that a terminal that accepts
-    /// no output stops neither.
+    /// Starts the cluster and the network on threads of their own, so that both keep running even
+    /// if the terminal accepts no output.
     pub(super) fn spawn(
         self,
         scenario: Arc<Scenario>,

@@ -168,8 +168,8 @@ fn new_report(
     }
 }
 
-/// Returns zero and up to six round times (1, 2, 5, 10 and so on), of which the last is the first
-/// to reach `longest`.
+/// Returns zero and up to six times that are round numbers (1, 2, 5, 10 and so on). The series ends
+/// with the first such time that is at least `longest`.
 fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
     if longest == SimDuration::ZERO {
         return vec![SimDuration::ZERO];
@@ -192,8 +192,9 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
     waits
 }
 
-/// Runs the model once for each reading of the file. A reading is one assumption about what the
-/// file leaves open: how a round trip divides, and where values lie within a bucket.
+/// Runs the model once for each reading of the file. A reading is one set of assumptions about what
+/// the file does not say, which is how a round trip divides between the two directions, and where
+/// values lie within a bucket.
 fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
     let mut paths = vec![file];
     if let Some(back) = &args.back

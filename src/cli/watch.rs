@@ -27,7 +27,8 @@ pub(super) enum WatchError {
     BuiltIn(String),
 }
 
-/// Returns a watcher for those of `preset` and `course` that are files. `seed` overrides their seeds.
+/// Returns a watcher for every preset in `preset` and `course` that is a file. `seed` overrides the
+/// seeds of these presets.
 pub(super) fn watcher(
     preset: &str,
     course: &[String],

@@ -1,6 +1,7 @@
 //! What the command line does without the feature `native`, as in the web page.
 //!
-//! All commands and options still parse, so that those that are left out can say what they need.
+//! All commands and options still parse, so that an unavailable one can fail with a message that
+//! says what it needs.
 
 use std::{
     convert::Infallible,
@@ -25,7 +26,7 @@ use super::{
 pub(super) use crate::presets::find_preset;
 use crate::tui::watch::PresetWatcher;
 
-/// What the user asked for and the web page lacks.
+/// A feature that the user asked for but that the web page lacks.
 #[derive(Debug, thiserror::Error)]
 enum Unavailable {
     #[error("a web page cannot play many runs; the program in a terminal can")]
@@ -127,7 +128,7 @@ impl Server {
     }
 }
 
-/// Accepts any address, because [`Server::open`] gives the reason why none works.
+/// Accepts any address, because [`Server::open`] later explains that a page cannot open a port.
 #[expect(clippy::unnecessary_wraps, reason = "clap needs a `Result`")]
 pub(super) fn parse_address(_: &str) -> Result<SocketAddr, Infallible> {
     Ok((Ipv4Addr::LOCALHOST, 0).into())

@@ -187,7 +187,8 @@ fn print_fixes(findings: &DiagnosisResult) {
 
 #[derive(Default)]
 struct WhyQuestion {
-    /// What is known without experiments: the history of a write that is not lost.
+    /// The sentences that need no experiments on copies of the run. They give the history of a
+    /// write that is not lost.
     sentences: Vec<String>,
     subject: Option<DiagnosisSubject>,
     read: Option<OperationId>,
@@ -219,7 +220,8 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
     {
         return write_question(timeline, WriteId(write));
     }
-    // A replica may be called `v2`, and so may a key.
+    // Try to parse a replica first, because a replica or a key may have a name such as `v2`, which
+    // looks like a version.
     let replica = parse_replica(timeline.simulation(), what);
     if replica.is_err()
         && let Some((key, number)) = split_version_name(what)
@@ -235,7 +237,8 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
     })
 }
 
-/// Checks that `key` has a version `number`. A run with one key needs no name for it.
+/// Checks that `key` has a version `number`. If the run has only one key, the key's name may be
+/// left out.
 fn parse_version(
     simulation: &Simulation,
     key: Option<&str>,

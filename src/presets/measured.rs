@@ -1,5 +1,5 @@
-//! Loads a preset together with the files of latencies that it names. Only presets that the user
-//! has named may do that, never the preset of a link or a journal.
+//! Loads a preset together with the files of latencies that it names. Only a preset that the user
+//! has named may read such files. A preset from a link or a journal may not.
 
 use std::path::Path;
 

@@ -7,7 +7,8 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::notice::{SignalEvent, TerminalHooks};
 
-/// Does nothing, because a write beyond the size limit fails here without a signal.
+/// Does nothing, because on these platforms a write beyond the file size limit fails without
+/// raising a signal.
 pub(crate) fn survive_file_size_limit() {}
 
 /// Does nothing, because Ctrl-C already ends the program on Windows.
@@ -23,8 +24,8 @@ pub(crate) fn suspend() -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }
 
-/// Returns a channel that stays empty. Ctrl-C arrives as a key, a new size arrives with the keys,
-/// and closing the window ends the program at once.
+/// Returns a channel that stays empty, because no signals are needed. Ctrl-C and changes of the
+/// window's size arrive as input, and closing the window ends the program at once.
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on Unix")]
 pub(crate) fn watch_signals(_: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {
     Ok(unbounded_channel().1)

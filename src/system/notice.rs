@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug)]
 #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has signals"))]
 pub(crate) struct TerminalHooks {
-    /// Releases the terminal for good.
+    /// Releases the terminal permanently.
     pub(crate) restore: fn(),
     /// Releases the terminal until the process continues.
     pub(crate) release: fn(),
@@ -16,7 +16,7 @@ pub(crate) struct TerminalHooks {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has signals"))]
 pub(crate) enum SignalEvent {
-    /// The program must end. If it has not after a second, the watcher ends it.
+    /// The program must end. If it is still running after a second, the watcher ends it.
     Terminate(TerminationSignal),
     /// The process was stopped and continues. It owns the terminal again, but must redraw the screen.
     Continued,

@@ -50,7 +50,8 @@ fn encode_key(key: KeyEvent) -> Option<String> {
         KeyCode::PageUp => numbered(5),
         KeyCode::PageDown => numbered(6),
         KeyCode::F(number) => {
-            // The numbers skip where a VT220 has gaps between its keys.
+            // The numbers are not consecutive, because they follow the gaps between the groups of
+            // function keys on a VT220.
             const NUMBERS: [u8; 12] = [11, 12, 13, 14, 15, 17, 18, 19, 20, 21, 23, 24];
             numbered(*NUMBERS.get(usize::from(number).checked_sub(1)?)?)
         }

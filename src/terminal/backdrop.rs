@@ -1,8 +1,8 @@
 //! Asks the terminal whether its background is light or dark, unless the user has chosen a theme.
 //!
-//! The query is sent after the first frame, by [`InputStream::ask_background`], and nothing waits
-//! for it. An answer changes the theme if it arrives before the first key press. Without an answer,
-//! the theme stays dark.
+//! The query is sent after the first frame, by [`InputStream::ask_background`], and the program
+//! does not wait for the answer. An answer changes the theme if it arrives before the first key
+//! press. Without an answer, the theme stays dark.
 
 use crate::terminal::{
     input::{InputEvent, InputStream},

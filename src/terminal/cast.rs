@@ -89,8 +89,8 @@ impl AsciicastWriter {
         )
     }
 
-    /// Returns the line for a marker, to which a player can jump. It is at least a millisecond
-    /// after the previous output, so that rounding cannot put it before that.
+    /// Returns the line for a marker, to which a player can jump. The marker is at least a
+    /// millisecond after the previous output, so that rounding cannot move it before that output.
     pub fn marker(&mut self, at: Duration, label: &str) -> String {
         self.line(at.max(self.last + Duration::from_millis(1)), "m", label)
     }

@@ -3,7 +3,7 @@
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 
-/// Terminals cut or drop longer texts.
+/// The longest text that is copied, because terminals cut or drop longer texts.
 const MAX_BYTES: usize = 65_536;
 
 /// The reason why a text is not copied.

@@ -20,7 +20,8 @@ use super::{
 };
 use crate::system::events::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 
-/// The time between two frames at 30 frames a second. More would load a slow ssh connection.
+/// The time between two frames at 30 frames a second. A higher rate would strain a slow ssh
+/// connection.
 pub(crate) const FRAME_INTERVAL: Duration = Duration::from_micros(33_334);
 
 /// The input that the loop passes on to its application.
@@ -181,11 +182,12 @@ struct FramePacer {
 }
 
 impl FramePacer {
-    /// Waits until the next frame is due. A dropped call changes nothing.
+    /// Waits until the next frame is due. Dropping the future before it completes changes nothing.
     async fn wait(&mut self, interval: Duration) {
         let due = self.last_frame.map_or_else(now, |last| last + interval);
         sleep_until(due).await;
-        // Timers fire a little late. Counting from the due time keeps that from lowering the rate.
+        // Timers fire a little late. Counting from the due time keeps these delays from lowering
+        // the frame rate.
         let is_on_time = now() < due + interval / 2;
         self.last_frame = Some(if is_on_time { due } else { now() });
     }

@@ -1,9 +1,9 @@
 //! Takes over the terminal, and restores it in every case: on quitting, an error, a panic in any
 //! thread, a fatal signal or a suspension.
 //!
-//! All output passes one lock, which also records whether the program owns the terminal. So no
-//! frame can be drawn after the shell has the terminal again. Nothing here may panic or block for
-//! long, because exiting must work even if the terminal accepts no more output.
+//! All output goes through one lock, which also records whether the program owns the terminal. So
+//! no frame can be drawn after the shell has the terminal again. Nothing here may panic or block
+//! for long, because exiting must work even if the terminal accepts no more output.
 
 mod ownership;
 

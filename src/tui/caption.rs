@@ -44,14 +44,15 @@ pub(crate) struct Caption<'a> {
     pub(crate) headline: Headline,
     /// True if the lead is a refusal or a warning.
     is_trouble: bool,
-    /// What to try next. It is left out where it would need a further row.
+    /// What to try next. It is left out if it would need an extra row.
     pub(crate) advice: Option<String>,
-    /// The answer to the last key, below the sentence of a lesson.
+    /// The response to the last key press, shown below the sentence of a lesson.
     note: Option<String>,
 }
 
 impl<'a> Caption<'a> {
-    /// Returns the caption of the screen. An exported frame gets [`Self::of_snapshot`].
+    /// Returns the caption of the interactive screen. An exported frame uses [`Self::of_snapshot`]
+    /// instead.
     pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
         let styles = ui.styles();
         if ui.export.is_some() {
@@ -88,7 +89,8 @@ impl<'a> Caption<'a> {
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
         }
-        // If one client made both writes, none is lost. The advice explains that instead.
+        // If one client made both writes, neither is lost. The advice explains this, so the rest of
+        // the headline is dropped.
         if advice.is_some()
             && matches!(&news, News::Conflict { first, second, .. } if first.client == second.client)
         {
@@ -228,8 +230,8 @@ fn min_height(width: u16) -> u16 {
     }
 }
 
-/// Returns the refusal or the answer to the last key as one line. It is shown while a panel hides
-/// the caption.
+/// Returns the response to the last key press, or the reason why it was refused, as one line. The
+/// line is shown while a panel hides the caption.
 pub(crate) fn notice(ui: &Ui, snapshot: &Snapshot) -> Option<Line<'static>> {
     let styles = ui.styles();
     let span = match trouble(ui) {
@@ -247,8 +249,8 @@ fn trouble(ui: &Ui) -> Option<String> {
     }
 }
 
-/// Returns the answer to the last key, unless the latest event of the run is newer or says the
-/// same.
+/// Returns the response to the last key press, unless the latest event of the run is newer or says
+/// the same.
 fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let Some(StatusLine::Done(text)) = &ui.status.line else {
         return None;

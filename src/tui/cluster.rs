@@ -54,13 +54,13 @@ const MAX_STACKED_REPLICAS: usize = 8;
 /// In a larger cluster only the owners of the key get cards, provided that there are at most this
 /// many.
 const MAX_OWNER_CARDS: usize = 6;
-/// From this height on, the arrangements other than a single row leave room for a fork.
+/// The minimum height at which the arrangements other than a single row leave room for a fork.
 const MIN_HEIGHT_WITH_FORK: u16 = 13;
 /// The height of the picture with cards of the normal size.
 const HEIGHT: u16 = 15;
 /// The height of the picture with cards of twice the size.
 const DOUBLED_HEIGHT: u16 = 23;
-/// From this size of the body on, the cards are doubled.
+/// The minimum size of the body at which the cards are drawn at twice their size.
 const DOUBLING_SIZE: Size = Size::new(174, 41);
 
 /// The picture of the cluster. As a stateful widget, it reports the area of each replica.

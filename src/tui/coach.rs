@@ -88,7 +88,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
         .iter()
         .find_map(|topic| topic(ui, snapshot))
         .unwrap_or_else(|| advise(about_agreement(ui, snapshot)));
-    // The selected replica need not be selected again.
+    // Do not ask the user to select a replica that is already selected.
     advice
         .select
         .take_if(|(index, _)| *index == ui.selection.replica.index());
@@ -128,7 +128,7 @@ fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     Some(advise(recover(fault, ui.selection.replica, snapshot)))
 }
 
-/// Suggests a read while the client's route chooses the replica, and not the selection.
+/// Suggests a read while the client's route, rather than the selection, chooses the replica.
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
     ui.selection

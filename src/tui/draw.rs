@@ -44,13 +44,14 @@ use super::{
 };
 use crate::terminal::{paint::cells, theme::replace_with_ascii};
 
-/// A terminal needs one of these sizes: wide and low, or narrow and tall as a phone.
+/// The terminal must have at least one of these sizes: wide and low, or narrow and tall like a
+/// phone.
 const MIN_SIZES: [Size; 2] = [Size::new(60, 18), Size::new(40, 28)];
 /// From this width on the margins are three columns.
 const WIDE: u16 = 100;
 /// Below this height the frame has no blank rows.
 const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
-/// From this height on the ribbons may stand under the cards.
+/// The minimum height at which the ribbons may be drawn under the cards.
 const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
 /// The rows that cards give up so that the ribbons fit.
 const SPARE_CARD_ROWS: u16 = 2;
@@ -329,7 +330,8 @@ impl Canvas<'_> {
         Caption::new(self.ui, self.snapshot).render(area, self.buffer);
     }
 
-    /// Draws the answer to the last key into the blank row below a panel, which hides the caption.
+    /// Draws the response to the last key press into the blank row below a panel, because the panel
+    /// hides the caption.
     fn draw_status(&mut self, area: Rect) {
         if let Some(notice) = caption::notice(self.ui, self.snapshot) {
             notice.render(area, self.buffer);
@@ -404,7 +406,8 @@ impl Canvas<'_> {
         let explanation = self.answer_explanation_height(width);
         let screen_height = self.buffer.area.height;
         let room = if explanation > 0 {
-            // The cluster needs more rows now, because it shows what decided the answer.
+            // The question gets less room once its answer is explained, because the cluster then
+            // shows what decided the answer.
             (screen_height / 3).saturating_sub(explanation)
         } else {
             (screen_height / 2).saturating_sub(2)

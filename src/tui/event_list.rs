@@ -64,7 +64,7 @@ pub(super) fn place_of(chosen: Option<&EventLine>, events: &[&EventLine]) -> usi
 pub(super) struct EventList<'a> {
     pub(super) snapshot: &'a Snapshot,
     pub(super) styles: Styles<'a>,
-    /// `None` follows the newest event.
+    /// The chosen event. With `None`, the list follows the newest event.
     pub(super) chosen: Option<&'a EventLine>,
     /// The part of the list that the previous frame showed.
     pub(super) previous: &'a ListWindow,

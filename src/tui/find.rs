@@ -144,7 +144,8 @@ fn action_for(command: &Command) -> Option<Action> {
             ..
         } => Some(Action::PartitionLink),
         Command::Partition { .. } => Some(Action::Groups),
-        // Only faults are indexed, because a script with a recovery also has its fault.
+        // Only faults are indexed, not recoveries, because a script that contains a recovery also
+        // contains the fault.
         Command::Fault(fault, _) if fault.info().status_after != NodeStatus::Up => {
             registry::named(fault.info().name)
         }

@@ -45,8 +45,8 @@ pub(super) fn wrap_spans(spans: Vec<Span<'static>>, width: u16, limit: usize) ->
 #[derive(Debug)]
 struct StyledWord {
     span: Span<'static>,
-    /// Whether the word before it comes from the same span, so that the space between them has the
-    /// style too.
+    /// Whether the previous word comes from the same span, in which case the space between the two
+    /// words gets the span's style too.
     continues_span: bool,
 }
 

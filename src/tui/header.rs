@@ -33,7 +33,7 @@ const GAP: u16 = 2;
 /// The step and the key are shown only if they leave this many columns for the title.
 const MIN_TITLE_WIDTH: usize = 14;
 const MAX_KEY_WIDTH: usize = 16;
-/// From this width on, the address of the server stands beside the clock.
+/// The minimum width at which the server's address is shown next to the clock.
 const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
 
 /// The header. An area of one row gets only the title and the clock.
@@ -58,8 +58,8 @@ impl<'a> Header<'a> {
         let positions = self.positions();
         let fits = |title_width: usize, position: &str| title_width + 2 + position.width() <= width;
 
-        // Prefer the longest form beside the whole title. Otherwise clip the title for the shortest
-        // form.
+        // Prefer the longest form of the position that fits beside the whole title. If none fits,
+        // take the shortest form and clip the title.
         let mut position = positions
             .iter()
             .find(|position| fits(title.width(), position));

@@ -146,7 +146,7 @@ impl Repl {
         self.ui.on_snapshot(snapshot);
         let mut effects = self.ui.on_action(action, snapshot);
         effects.extend(self.pass_arguments(action, arguments, snapshot, say));
-        // Only a question stays open after its line.
+        // Close any overlay once the typed line has been handled. Only a question stays open.
         if !matches!(self.ui.overlay, Overlay::Question) {
             self.ui.overlay = Overlay::None;
         }

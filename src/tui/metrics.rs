@@ -323,8 +323,8 @@ fn share(part: u64, all: u64) -> Option<u64> {
     (all > 0).then(|| (part * WHOLE).div_ceil(all))
 }
 
-/// Returns the highest share of each column in eighths. A measured zero has one eighth, so that it
-/// differs from no measurement.
+/// Returns the highest share in each column, in eighths. A measured zero gets one eighth, so that
+/// it looks different from a missing measurement.
 fn levels_by_column(shares: &[Option<u64>], width: usize) -> Vec<u64> {
     let level = |column: usize| {
         let first = column * shares.len() / width;
@@ -370,7 +370,7 @@ struct AgeBucket {
 /// Returns at most `limit` buckets, up to the last one that has reads or predicted stale reads.
 ///
 /// A bucket without reads is merged with the next one if both have the same prediction. If there
-/// are still too many, the youngest are merged.
+/// are still too many buckets, those with the smallest ages are merged.
 fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
     let measured = snapshot.run.meters().staleness_by_age();
     let forecast = snapshot.forecast();

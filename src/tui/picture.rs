@@ -1,7 +1,7 @@
 //! Draws single frames and animations of a run for export, without a terminal.
 //!
-//! Exported frames show no keys, no advice and nothing of the future. An animation pauses the run
-//! while its audience reads a caption.
+//! Exported frames show no keys, no advice and no events after the frame's moment. An animation
+//! pauses the run while its audience reads a caption.
 
 use std::time::Duration;
 

@@ -12,8 +12,8 @@ use crate::terminal::{
     theme::{ColourByDepth, Styles, Theme},
 };
 
-/// The widths of the quiet zone, in modules. The standard asks for four, but readers accept two,
-/// which may allow larger modules.
+/// The possible widths of the quiet zone, in modules. The standard asks for four, but scanners
+/// accept two, which may leave room for larger modules.
 const QUIET_ZONES: [u16; 3] = [4, 3, 2];
 /// The columns between the code and the text beside it.
 const GAP: u16 = 2;
@@ -103,8 +103,9 @@ impl Widget for QrCodeWidget {
     }
 }
 
-/// Encodes `link` in as few modules as possible, with the most error correction that they allow.
-/// The scheme and the host ignore case, so they are written in capitals, which take fewer modules.
+/// Encodes `link` in as few modules as possible, with the strongest error correction that fits into
+/// them. The scheme and the host are case-insensitive, so they are written in capitals, which take
+/// fewer modules.
 fn encode(link: &str) -> Option<QrCode> {
     let host = link.find("://").map_or(0, |scheme| scheme + 3);
     let path = link[host..]

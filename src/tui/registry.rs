@@ -15,7 +15,8 @@ pub use table::{Action, ActionEntry, TABLE};
 
 use crate::system::events::KeyEvent;
 
-/// Returns the action of a pressed key. A release has none, and modifiers must match exactly.
+/// Returns the action of a pressed key. Releasing a key has no action, and modifiers must match
+/// exactly.
 pub fn lookup(layer: KeymapLayer, event: KeyEvent) -> Option<Action> {
     let press = KeyPress::of(event)?;
     for entry in &*TABLE {
@@ -27,7 +28,7 @@ pub fn lookup(layer: KeymapLayer, event: KeyEvent) -> Option<Action> {
     lookup(layer.fallback()?, event)
 }
 
-/// Returns the character that a key types. It applies if [`lookup`] finds no action.
+/// Returns the character that a key types. Use it if [`lookup`] finds no action for the key.
 pub fn typed_char(event: KeyEvent) -> Option<char> {
     KeyPress::of(event)?.typed_char()
 }
@@ -50,8 +51,8 @@ pub fn named(name: &str) -> Option<Action> {
         .map(|entry| entry.action)
 }
 
-/// Returns the action of a key in a layer. The key is written as in the table: `w`, `Enter`,
-/// `Ctrl-R`, `3` of a range, or `:redo`.
+/// Returns the action of a key in a layer. The key is written as in the table, for example `w`,
+/// `Enter`, `Ctrl-R`, `:redo`, or `3` for one key of a range.
 pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
     if let Some(action) = key.strip_prefix(':').and_then(named) {
         return Some(action);

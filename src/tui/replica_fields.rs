@@ -26,7 +26,7 @@ use crate::tui::role_label::RoleLabel;
 
 #[derive(Debug)]
 pub(super) struct Field {
-    /// Empty if the field continues the one before it.
+    /// The name of the field. It is empty if the field continues the previous field.
     pub(super) name: &'static str,
     /// A stored value, which is drawn in its colour before the text.
     pub(super) value: Option<String>,

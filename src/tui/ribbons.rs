@@ -123,7 +123,8 @@ impl<'a> Ribbons<'a> {
 
     /// Returns the replicas from top to bottom, sorted by the sides of the latest partition.
     ///
-    /// If there are fewer than two rows for each, replicas without a copy of the key are left out.
+    /// If there are fewer than two rows per replica, replicas without a copy of the key are left
+    /// out.
     fn replicas(&self, chart: &KeyChart, height: u16) -> Vec<NodeId> {
         let mut nodes: Vec<NodeId> = self.snapshot.node_ids().collect();
         if 2 * nodes.len() > usize::from(height) {
@@ -135,8 +136,8 @@ impl<'a> Ribbons<'a> {
                     || chart.holdings[node.index()].iter().any(has_value)
             });
         }
-        // With too few rows, replicas share a ribbon named like `1–4`, which needs their original
-        // order.
+        // Sort only if each replica has its own row. Otherwise several replicas share a ribbon with
+        // a name like `1–4`, which requires their original order.
         if nodes.len() <= usize::from(height) {
             let cuts = chart.cuts.iter();
             for cut in cuts.filter(|cut| cut.from.step <= self.end().step) {

@@ -13,7 +13,7 @@ pub(super) struct RoleLabel {
 }
 
 impl RoleLabel {
-    /// Returns the label of `role`. A leader that is down "was" one.
+    /// Returns the label of `role`. A leader that is down gets a label such as `was PRIMARY`.
     pub(super) fn of(role: ReplicaRole) -> Self {
         let label = Self::of_kind(role.kind);
         if role.kind.takes_writes() && !role.is_running {

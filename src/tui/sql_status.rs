@@ -76,7 +76,8 @@ impl<'a> SqlStatus<'a> {
 
     /// Returns the lag that monitoring reports, in ever shorter forms.
     ///
-    /// In PostgreSQL the primary reports it. In MariaDB the replica does, so only while it runs.
+    /// In PostgreSQL the primary reports the lag. In MariaDB the replica reports its own lag, so
+    /// there is a figure only while the replica runs.
     pub(super) fn monitored_lag_forms(self) -> Vec<String> {
         let is_postgres = self.policy.is_postgres();
         if !is_postgres && !self.is_running() {

@@ -107,7 +107,7 @@ pub struct Ui {
     pub(crate) fog: FogMode,
     pub(crate) marks: Vec<TimelineMark>,
     pub(crate) question: QuestionPanel,
-    /// The participants with phones. The server shares it.
+    /// The participants with phones. This state is shared with the server.
     pub(crate) class: Arc<Classroom>,
     /// The name or path of the open preset, or `None` if it cannot be opened again by a name.
     pub(crate) preset: Option<String>,
@@ -172,7 +172,8 @@ impl Ui {
 
     #[must_use]
     pub fn with_preset(self, name: &str) -> Self {
-        // `-` was read from a pipe and cannot be read again. A link is too long for a name.
+        // The preset `-` was read from a pipe and cannot be read again. A link is too long to serve
+        // as a name.
         let is_name = name != "-" && !RunLink::is_link(name);
         Self {
             preset: is_name.then(|| name.to_owned()),
@@ -206,7 +207,7 @@ impl Ui {
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
         }
-        // No branch has this generation, so from now on only the times of the marks count.
+        // No branch has this generation, so from now on the marks are found only by their times.
         for mark in &mut self.marks {
             mark.generation = u64::MAX;
         }

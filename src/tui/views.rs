@@ -22,8 +22,8 @@ use super::{
     ui::{Effect, SidePanel, Ui},
 };
 
-/// Lets the open page or the current view handle an action. Returns `None` if the action means here
-/// what it means everywhere.
+/// Lets the open page or the current view handle an action. Returns `None` if the action has no
+/// special meaning there.
 pub(super) fn on_action(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     if ui.views.join.is_open {
         return join::act(ui, action, snapshot);

@@ -1,8 +1,9 @@
 //! `--watch` polls the file of the open preset a few times a second. After a save, the laboratory
 //! plays the run again.
 //!
-//! Editors save in steps: they empty the file or move it away, and then write it. So a file is
-//! loaded only when it has stopped changing, and a broken or truncated file only after a second.
+//! Editors save in steps. They first empty the file or move it away, and then write it. So a file
+//! is loaded only once it has stopped changing, and a broken or truncated file is loaded only after
+//! it has stayed the same for one second.
 
 use std::{
     fs,
@@ -27,7 +28,7 @@ const PATIENT_POLLS: u32 = 7;
 pub struct PresetWatcher {
     /// The watched files, as the command line names them. Only the open one is read.
     files: Vec<String>,
-    /// The seed from the command line, which overrides that of the preset.
+    /// The seed from the command line, which overrides the preset's seed.
     seed: Option<Seed>,
     /// The file at the last poll.
     seen: Option<FileVersion>,
@@ -47,8 +48,8 @@ pub struct PresetWatcher {
 
 /// The state of a file. Both fields are empty if it cannot be read.
 ///
-/// The time makes a save without changes count too, because a file of latencies that the preset
-/// refers to may have changed.
+/// The modification time is included so that saving the file unchanged also counts as a new
+/// version. This matters because a file of latencies that the preset refers to may have changed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct FileVersion {
     bytes: Vec<u8>,
@@ -80,8 +81,8 @@ impl FileVersion {
         Some(Self { bytes, modified })
     }
 
-    /// Returns true if the file is shorter than `before` and has another last line. Parsing cannot
-    /// detect this, because the first half of a preset is often valid.
+    /// Returns true if the file is shorter than `before` and has a different last line. Parsing
+    /// cannot detect truncation, because the first half of a preset is often valid.
     fn may_be_truncated(&self, before: &[u8]) -> bool {
         self.bytes.len() < before.len() && last_line(&self.bytes) != last_line(before)
     }
@@ -176,7 +177,8 @@ impl PresetWatcher {
         )))
     }
 
-    /// Adapts the screen to a reloaded run. After any other new run, the file is judged again.
+    /// Adapts the screen to a reloaded run. If a new run began for any other reason, the file is
+    /// checked again.
     pub(super) fn on_snapshot(&mut self, ui: &mut Ui, snapshot: &Snapshot) {
         self.report.clone_from(&snapshot.reload_report);
         let before = self.shown.replace(Arc::clone(&snapshot.scenario));

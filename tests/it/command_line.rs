@@ -101,7 +101,7 @@ fn json_lines(text: &str) -> Vec<Value> {
         .collect()
 }
 
-// Running.
+// Tests of running presets.
 
 #[test]
 fn every_preset_runs_twice_to_the_same_bytes_for_people_and_for_programs() {
@@ -219,11 +219,12 @@ fn a_full_disk_is_not_passed_over_in_silence() {
     );
 }
 
-// Judging.
+// Tests of checking the expectations of presets.
 
 const HOLDS: &str = "title: Holds\nexpect: [{stale_reads: 0}]\n";
 const FAILS: &str = "title: Fails\nexpect: [{stale_reads: 3}]\n";
-/// Availability without a single operation.
+/// A preset whose expectation cannot be judged, because it expects availability but has no
+/// operations.
 const UNKNOWN: &str = "title: Cannot be told\nexpect:\n  - available: 100%\n";
 const REFUSED: &str = "title: Refused\nexpectations: []\n";
 

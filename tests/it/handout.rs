@@ -29,7 +29,8 @@ fn its_answers_apart() {
     insta::assert_snapshot!(laggard("handout lesson-quorum --answers"));
 }
 
-/// A sentence after a question explains its answer, unless it leads into the next question.
+/// The sentences after a question count as revealing its answer, except for a sentence that leads
+/// into the next question.
 #[test]
 #[ignore = "slow"]
 fn no_worksheet_reveals_an_answer() {

@@ -19,7 +19,7 @@ const DOCUMENTED_ADDRESS: &str = "127.0.0.1:8080";
 
 /// The session secret that the documentation uses.
 const DOCUMENTED_SECRET: &str = "6f1d0c4be2a94753b8e07a5c39d2f148";
-/// The code of the class, as a header.
+/// The access code of the class, as an HTTP header.
 const CLASS: &str = "Authorization: Bearer GREEN7";
 
 /// A server on a free port, which is killed when dropped. Its clock advances only on request.
@@ -67,7 +67,7 @@ impl Server {
         let mut output = BufReader::new(child.stdout.take().expect("a pipe"));
         let mut line = String::new();
         output.read_line(&mut line).expect("a line");
-        // The server prints more lines.
+        // Keep the pipe open, because the server prints more lines.
         child.stdout = Some(output.into_inner());
         let url = line.trim().rsplit_once("http://").expect("an address").1;
         Self {

@@ -193,7 +193,7 @@ fn every_way_to_write_a_history_down_is_judged_both_ways() {
     }
 }
 
-/// 7 was read, and the only write of it failed.
+/// The value 7 was read, although the only write of 7 failed.
 #[test]
 fn a_failed_write_that_was_read_is_named() {
     let text = "0 :invoke :write 7\n0 :fail :write 7\n1 :invoke :read nil\n1 :ok :read 7\n";
@@ -207,8 +207,8 @@ fn a_failed_write_that_was_read_is_named() {
         );
         assert!(printed.contains(named), "{printed}");
     }
-    // A failed write is also named if its value was written before, but not if another value was
-    // read.
+    // The failed write is also named if an earlier write had the same value. It is not named if the
+    // read returned a different value.
     let before = "2 :invoke :write 7\n2 :ok :write 7\n2 :invoke :write 8\n2 :ok :write 8\n";
     let printed = ends(
         1,
@@ -256,7 +256,7 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
         );
         ends(1, &["-", "--model", "register"], &lines.join("\n"));
     }
-    // A write of unknown outcome may come after what its process did later.
+    // A write with an unknown outcome may take effect after later operations of the same process.
     let late = "0 :invoke :write 1\n0 :info :write 1\n0 :invoke :read nil\n0 :ok :read nil\n\
                 0 :invoke :read nil\n0 :ok :read 1\n";
     ends(0, &[&["-"][..], &sequential].concat(), late);
@@ -267,7 +267,7 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
     );
 }
 
-/// Returns a history of one key that takes the search many steps.
+/// Returns a single-key history that the search needs many steps to judge.
 fn hard(key: u32) -> String {
     let mut text = String::new();
     let event = |process: u32, kind: &str, f: &str, value: String| {

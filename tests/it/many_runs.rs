@@ -227,7 +227,8 @@ fn systems_with_different_protocols_can_be_compared() {
         &arguments,
         &["--seeds", "1..1", "--format", "jsonl"],
     ]));
-    // Only MongoDB waits for a majority, and reads from its primary.
+    // Only MongoDB has no stale read, because only it waits for a majority and reads from its
+    // primary.
     assert_eq!(
         rows.iter()
             .map(|row| row["stale_reads"].as_u64())

@@ -227,7 +227,8 @@ fn a_flooding_address_is_refused_and_others_are_answered() {
         "{refused}"
     );
 
-    // Unfinished requests hold connection slots, but only those of their own address.
+    // Unfinished requests occupy connection slots, but only the slots that belong to the sender's
+    // address.
     let half = |_| {
         let mut stream = connect(ADDRESS);
         stream

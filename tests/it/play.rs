@@ -26,7 +26,8 @@ fn preset(text: &str) -> Arc<Scenario> {
     Arc::new(scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain))))
 }
 
-/// Ann writes at a; her copies reach b after 100 ms and c after 200 ms; then Ben reads at c.
+/// Returns a level in which Ann writes at replica a, her write reaches b after 100 ms and c after
+/// 200 ms, and then Ben reads at c.
 fn small_level(play: &str) -> String {
     format!(
         "title: Small\nplay: {{goal: G, debrief: D, {play}}}\ncluster: {{replicas: [a, b, c]}}\n\
@@ -156,14 +157,17 @@ fn the_game_has_its_levels() {
 #[test]
 fn the_search_plays_as_many_games_as_one_counts_by_hand() {
     for (play, games, wins) in [
-        // Two arrivals: drop none, the first or the second; with two moves also both.
+        // Two messages arrive. The player can drop neither, the first or the second. With two
+        // moves, the player can also drop both.
         ("moves: 1, allow: [drop]", 3, 1),
         ("moves: 2, allow: [drop]", 4, 2),
-        // Four turns and three replicas, or no move. Cutting off a or c wins before the copy reaches c.
+        // The player can cut off one of three replicas at one of four turns, or make no move.
+        // Cutting off a or c wins if it happens before the write reaches c.
         ("moves: 1, allow: [partition]", 13, 6),
         ("moves: 1, allow: [partition], turns: [story]", 7, 2),
         ("moves: 1, allow: [cut], turns: [data]", 7, 2),
-        // The copy reaches c after 200 ms: only a partition of 150 ms from the second or third turn covers that.
+        // The write reaches c after 200 ms. A partition of 150 ms covers that instant only if it
+        // begins at the second or third turn.
         (
             "moves: 1, allow: [{do: partition, at: [c], for: 150ms}]",
             5,
@@ -175,7 +179,7 @@ fn the_search_plays_as_many_games_as_one_counts_by_hand() {
             6,
             1,
         ),
-        // Only a write that has not been sent yet travels slowly.
+        // A slow link delays the write only if the write has not been sent yet.
         ("moves: 1, allow: [{do: slow, at: [c]}]", 5, 1),
     ] {
         let text = solution_text(&preset(&small_level(&format!("least: 1, {STALE}, {play}"))))
@@ -418,7 +422,8 @@ fn a_cure_meets_the_same_attack_and_shows_its_price() {
     let drop = session.page().choices[1].1;
     session.choose(drop);
     assert!(has_tone(&session, TextTone::Success));
-    // With the slower links the copy for c arrives first, not second. It is still the one that is dropped.
+    // With the slower links, the message for c arrives first instead of second. The repeated move
+    // must still drop the message for c.
     session.choose(GameChoice::Cure(0));
     assert!(has_tone(&session, TextTone::Failure));
     let before = session.progress.clone();

@@ -72,7 +72,9 @@ fn temporary_file(name: &str, text: &str) -> String {
     path.to_string_lossy().into_owned()
 }
 
-/// R and W, then read, write and visibility at 99.9 % for lnkd-ssd and for wan: the paper's table, recomputed.
+/// The paper's table, recomputed. Each row has R, W, and three figures each for the fits lnkd-ssd
+/// and wan. The figures are the read latency, the write latency and the time until a write is
+/// visible, all in milliseconds at the 99.9th percentile.
 const RECOMPUTED: [(usize, usize, [f64; 3], [f64; 3]); 6] = [
     (1, 1, [0.656, 0.655, 1.97], [3.43, 54.9, 116.1]),
     (1, 2, [0.656, 1.629, 1.85], [3.43, 167.6, 0.0]),

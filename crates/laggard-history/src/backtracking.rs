@@ -1,4 +1,4 @@
-//! A depth-first search for one order of operations in which every read returns what it returned.
+//! A depth-first search for an order of operations in which every read returns its recorded result.
 
 /// The part of its budget that a search has used up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,7 +45,8 @@ pub(crate) trait OrderPrefix {
 
 /// Looks for a complete order that begins with `prefix`. Each attempt to append a change costs a step.
 pub(crate) fn search_order(prefix: &mut impl OrderPrefix, max_steps: u64) -> SearchOutcome {
-    // For each branch its length and the choices that are still untried.
+    // For each branch of the search, the length of the prefix at that point and the choices that
+    // are still untried.
     let mut branches: Vec<(usize, Vec<usize>)> = Vec::new();
     let mut steps = 0;
     while !prefix.append_reads() {

@@ -1,9 +1,10 @@
-//! A history: what clients asked, when, and what they received. A simulation or a file reader
+//! A history lists what clients asked, when, and what they received. A simulation or a file reader
 //! produces [`RecordedOperation`]s. [`History::new`] groups them by key and checks that the model
-//! has them, and [`crate::linear`] judges the result.
+//! supports them, and [`crate::linear`] judges the result.
 //!
-//! An operation takes effect at one moment of its closed interval `[invoked, returned]`: two that share an endpoint
-//! are concurrent. One of unknown outcome may take effect at any moment from its invocation on, or never.
+//! An operation takes effect at one moment of its closed interval `[invoked, returned]`, so two
+//! operations that share an endpoint are concurrent. An operation of unknown outcome may take
+//! effect at any moment from its invocation on, or never.
 
 mod operations;
 mod sort;

@@ -1,5 +1,6 @@
-//! Linearizability: is there one order of all operations that respects real time and explains every answer
-//! (Herlihy and Wing, 1990)? Judged object by object, which is sound: linearizability composes.
+//! Checks linearizability, which holds if one order of all operations respects real time and
+//! explains every answer (Herlihy and Wing, 1990). Each object is checked separately. This is sound
+//! because a history is linearizable exactly if each of its objects is.
 //!
 //! ```text
 //! parallel    all objects of a history, with a budget that grows from round to round, and the overall verdict

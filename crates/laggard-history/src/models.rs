@@ -8,13 +8,14 @@
 //! atomic             the smallest k
 //! ```
 //!
-//! Every write has its own name, so a read tells which write it read from. Then PRAM and causal are decided in polynomial
-//! time, by closing a relation (Bouajjani, Enea, Guerraoui, Hamza, "On verifying causal consistency", 2017: no cycle, and
-//! no read of an overwritten value, among the causes of any one process). Sequential needs a search within a budget, after
-//! the same closure has found most of the violations.
+//! Every write has a unique identity, so each read tells which write it read from. PRAM and causal
+//! consistency can then be decided in polynomial time by computing the closure of a relation. The
+//! causal past of each process must have no cycle and no read of an overwritten value (Bouajjani,
+//! Enea, Guerraoui, Hamza, "On verifying causal consistency", 2017). For sequential consistency the
+//! same closure finds most violations, and a search within a budget decides the rest.
 //!
-//! All of this stays true when operations are forgotten: an order without some writes, and without the reads of them, is
-//! still an order. So a violation by a part of a history is a violation by the whole.
+//! A valid order stays valid if some writes are removed together with their reads. So if a part of
+//! a history violates a model, the whole history does too.
 
 mod atomic;
 mod decide;

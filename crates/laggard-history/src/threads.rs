@@ -58,9 +58,9 @@ pub fn map<T: Sync, R: Send + Sync>(
         .collect()
 }
 
-/// Performs the tasks numbered `0..count`, and returns the final state of each thread. Which state
-/// gets which task differs from call to call, so the caller must merge the states in a way that
-/// does not depend on it, such as a sum.
+/// Performs the tasks numbered `0..count`, and returns the final state of each thread. The
+/// assignment of tasks to threads differs from call to call, so the caller must merge the states in
+/// a way that does not depend on that assignment, such as a sum.
 pub fn fold<State: Send>(
     count: u64,
     threads: NonZeroUsize,

@@ -28,7 +28,7 @@ use crate::{
     service::{ClusterService, ServiceState},
 };
 
-/// This word in the header [`SESSION`] begins a session.
+/// A request begins a session by sending this word in the header [`SESSION`].
 const NEW_SESSION: &str = "new";
 
 /// Adds a participant if a place is available, and returns the participant's name.
@@ -146,8 +146,8 @@ fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSes
     Ok((session, service.place_limits().visit(secret)))
 }
 
-/// Frees a place, by ending another one if necessary. The place is reserved for the caller as long
-/// as it holds the returned guard.
+/// Frees a place, if necessary by ending another client's place. The free place is reserved as long
+/// as the caller holds the returned guard.
 async fn make_room(
     service: &ClusterService,
     address: StudentAddress,

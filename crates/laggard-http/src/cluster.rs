@@ -44,7 +44,7 @@ pub(crate) struct ClusterSummary<'a> {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct VerdictSummary {
     judged: String,
-    /// The observation behind the verdict.
+    /// The observation on which the verdict is based.
     says: String,
     /// `holds`, `violated` or `unknown`.
     verdict: &'static str,
@@ -53,7 +53,8 @@ struct VerdictSummary {
 #[derive(Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct ReplicaSummary<'a> {
-    /// By key: its value; several if versions conflict, `null` for a deleted one.
+    /// The values of each key. There are several if versions conflict, and `null` stands for a
+    /// deletion.
     holds: BTreeMap<&'a str, Vec<Json>>,
     name: &'a str,
     /// `up` if the replica handles messages.

@@ -1,4 +1,4 @@
-//! The header `laggard-context`, which lists the writes behind a response as a version vector.
+//! The header `laggard-context`, a version vector of the writes that a response reflects.
 //!
 //! A write that sends the header back overwrites exactly those versions. Any client can therefore
 //! resolve a conflict, and a late write causes a conflict instead of a lost update.
@@ -29,8 +29,8 @@ pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> O
     (!entries.is_empty()).then(|| Json::from_iter(entries).to_string())
 }
 
-/// Parses the header of a write. The replicas must have every write that it names, because a
-/// context from before an undo would overwrite writes that are still to come.
+/// Parses the context header of a write request. The replicas must have every write that the header
+/// names, because a context from before an undo would overwrite writes that are still to come.
 pub(crate) fn parse_context(
     text: &HeaderValue,
     key: &str,

@@ -16,7 +16,7 @@ pub(crate) struct EventCursor {
     pub(crate) generation: u64,
 }
 
-/// The newest events. Most listeners have read up to `since` and get `text` as it is.
+/// The newest events. Most listeners have read up to `since`, so they receive `text` unchanged.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct EventBatch {
     pub(crate) since: EventCursor,

@@ -1,9 +1,9 @@
 //! Decides who gets a place (a slot for a client in the cluster), and which places end. This module
 //! reads no clock. Time passes through [`PlaceLimits::advance`].
 //!
-//! Sixty phones behind one router look like one program that discards its cookies. However, a phone
-//! returns with its secret at once, and a flood does not. An address may therefore take many
-//! places, but keeps only a few that it does not use.
+//! Sixty phones behind one router look like one program that floods the server and discards its
+//! cookies. However, a phone sends its secret back at once, and such a program does not. An address
+//! may therefore take many places, but may keep only a few unused ones.
 
 use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
 
@@ -19,12 +19,13 @@ use crate::problem::HttpError;
 const MAX_PLACES: usize = 100;
 /// After this time an unused place ends, unless it is among the newest [`FEW_PLACES`] of its address.
 const UNUSED_SECS: u64 = 2 * 60;
-/// After this time without a request a newcomer may take the place, if there is no other.
+/// If no place is free, a newcomer may take a place that has had no request for this long.
 const IDLE_SECS: u64 = 10 * 60;
 const SESSION_SECS: u64 = 30 * 60;
 /// The idle time after which a participant's place ends. A phone may sleep through a whole lecture.
 const PARTICIPANT_SECS: u64 = 3 * 60 * 60;
-/// An address that has used up a [`RunResource`] gets one more after this time.
+/// An address that has used up its share of a [`RunResource`] may spend one more unit after this
+/// time.
 pub(crate) const REFILL_SECS: u64 = 10;
 
 #[derive(Debug, Default)]
@@ -39,7 +40,7 @@ pub(crate) struct PlaceLimits {
 /// A resource that a run never gets back once it is spent. A run has 10,000 of each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum RunResource {
-    /// A client that has left stays in the history.
+    /// The record of a client that has left, which stays in the history.
     FormerClient(PlaceKind),
     Key,
 }

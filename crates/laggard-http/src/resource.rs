@@ -311,7 +311,8 @@ mod tests {
         Json::Object(held).to_string()
     }
 
-    /// The cases of RFC 7396, appendix A, in which both are objects.
+    /// Tests the cases of RFC 7396, appendix A, in which both the original and the patch are
+    /// objects.
     #[test]
     fn a_patch_merges_as_the_standard_says() {
         for (held, patch, result) in [

@@ -122,8 +122,8 @@ pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
                 .clone()
                 .at_leader(&request.service.snapshot().view);
             let (held, at) = request.read_versions(&read).await?;
-            // The patch must be merged into the expected version. The leader checks it again on
-            // writing.
+            // The patch must be merged into the expected version. The leader checks the version
+            // again when it writes.
             if !held.iter().map(|version| version.id).eq([expected]) {
                 return Err(version_mismatch(expected));
             }
@@ -230,7 +230,8 @@ impl KeyRequest {
         }
 
         match precondition {
-            // The write would create the key before the leader refuses it.
+            // Refuse a missing key here, because otherwise the write would create the key before
+            // the leader refuses the write.
             WritePrecondition::Version(expected)
                 if !self.service.has_key(&self.resource.key).await =>
             {

@@ -53,11 +53,12 @@ pub(crate) struct ClusterService {
     /// The latest batch of events, for the listeners of `GET /events`.
     pub(crate) events: watch::Sender<EventBatch>,
     place_limits: std::sync::Mutex<PlaceLimits>,
-    /// Held while a place begins or expires, so that this happens one at a time.
+    /// Held while a place begins or expires, so that only one place changes at a time.
     pub(crate) admission_lock: Mutex<()>,
-    /// `GET /history` replays the session for one request at a time.
+    /// Held by `GET /history`, so that only one request at a time replays the session.
     pub(crate) replay_lock: Mutex<()>,
-    /// The usual sources of commands. They are shared, because the log has thousands of each.
+    /// The most common sources of commands. They are shared, because the log has thousands of
+    /// commands from each.
     command_sources: [CommandSource; 5],
 }
 
@@ -99,8 +100,8 @@ pub(crate) struct CompletedOperation {
     pub(crate) is_from_copy: bool,
 }
 
-/// The client of requests that name none. It sends no causal context, because it is shared by
-/// callers who do not know what the others have read.
+/// The client for requests that do not name one. It sends no causal context, because it is shared
+/// by callers who do not know what the others have read.
 const ANYONE: &str = "anyone";
 /// The header in which a client sets its timeout, as `wait=SECONDS` (RFC 7240).
 const PREFER: HeaderName = HeaderName::from_static("prefer");
@@ -363,7 +364,8 @@ impl ClusterService {
 }
 
 impl RequestContext {
-    /// Directs this request to the leader, unless it names a replica or a level of its own.
+    /// Directs this request to the leader, unless the request names its own replica or consistency
+    /// level.
     pub(crate) fn at_leader(self, view: &ClusterView) -> Self {
         let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
         if view

@@ -262,7 +262,7 @@ const PUBLISH_INTERVAL: Duration = Duration::from_millis(80);
 const FRAME_GRACE: Duration = Duration::from_millis(20);
 /// The period over which the actual speed is measured.
 const SPEED_WINDOW: Duration = Duration::from_millis(500);
-/// The longest time that a request waits until the actor has caught up on idle gossip.
+/// The longest time that a request waits for the actor to catch up on idle gossip.
 const MAX_WAIT: Duration = Duration::from_millis(500);
 
 #[expect(
@@ -673,8 +673,8 @@ impl Actor {
     }
 
     /// Catches up with the wall clock before a request. After a long sleep only idle gossip is due,
-    /// and all of it is performed, so that the command gets the right time. If other events are
-    /// due, the request has priority.
+    /// and the actor performs all of it, so that the command gets the right time. If other events
+    /// are due, the actor performs only one slice before it handles the request.
     fn catch_up_fully(&mut self) {
         let deadline = wall() + MAX_WAIT;
         // During a burst the actor has not slept, and the check would take longer than the answer.

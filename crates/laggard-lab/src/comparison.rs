@@ -1,6 +1,6 @@
-//! Runs a second timeline beside the main run, on the same clock. It is either another branch, or
-//! the same seed and commands with a changed setting or preset. It follows the playhead in both
-//! directions.
+//! Runs a second timeline beside the main run, on the same clock. This other run is either another
+//! branch, or has the same seed and commands with a changed setting or preset. It follows the
+//! playhead in both directions.
 //!
 //! ```text
 //! main     ──c────c──────c──●     c: a command, which the other run repeats (see `command_timing`)
@@ -92,8 +92,8 @@ pub(crate) struct ComparisonRun {
     end: RunPosition,
     /// The latest time until which the next command is delayed in the other run, if it is delayed.
     waits_until: Option<SimTime>,
-    /// The beginning of the main run when the comparison began. If it is pruned, the runs have no
-    /// common past.
+    /// The earliest position of the main run when the comparison began. If the main run prunes this
+    /// position, the runs have no common past.
     beginning: RunPosition,
     /// True while the other run is catching up with the playhead. The main run waits meanwhile.
     pub(crate) lags: bool,
@@ -219,7 +219,8 @@ impl ComparisonRun {
         is_there
     }
 
-    /// Returns a sentence if the runs have just begun to differ in a client's answer.
+    /// Returns a sentence if a client has just received a different answer in the two runs for the
+    /// first time.
     pub(crate) fn new_difference(&mut self, main_run: &Timeline) -> Option<String> {
         self.differences.look(main_run, &self.replay.run)
     }

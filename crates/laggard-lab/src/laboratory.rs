@@ -50,15 +50,16 @@ use crate::{
 };
 
 /// The number of new operations after which the consistency checker must run. A run keeps 1,000
-/// operations and the checker examines 256 neighbors together, so none of them is forgotten yet.
+/// operations and the checker examines 256 consecutive ones together, so at this limit the run
+/// still has every operation that the checker needs.
 const MAX_UNJUDGED_OPERATIONS: u64 = 512;
 
 /// The result of a request: an optional message for the user, or the reason why the request failed.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
 
 impl Laboratory {
-    /// Performs a request at the current instant. If it needs time to finish,
-    /// [`Self::run_deadline`] returns a time afterwards.
+    /// Performs a request at the current instant. If the request needs virtual time to finish,
+    /// [`Self::run_deadline`] returns a deadline after this call.
     ///
     /// # Errors
     ///
@@ -202,8 +203,8 @@ impl Laboratory {
     /// Passes new operations to the consistency checker before the run forgets them. Operations in
     /// the past have been checked already.
     ///
-    /// Checking costs more than the rest of a frame, so it is done rarely while the clock runs. A
-    /// reader of the verdicts checks the newest operations itself.
+    /// Checking costs more than the rest of a frame, so it is done rarely while the clock runs. The
+    /// newest operations are checked only when somebody reads the verdicts.
     fn update_judge(&mut self, run: &Timeline) {
         let operations = &run.history().operations;
         let count = operations.forgotten() + operations.len() as u64;
@@ -314,8 +315,8 @@ impl Laboratory {
         }
     }
 
-    /// Returns the virtual time and the speed once after each change of the clock, so that the
-    /// driver can map wall time to virtual time again.
+    /// Returns the virtual time and the speed if the clock has changed since the last call, so that
+    /// the driver can map wall time to virtual time again.
     pub fn take_clock_change(&mut self) -> Option<(SimTime, Speed)> {
         if !self.clock_changed {
             return None;

@@ -76,12 +76,12 @@ pub struct Snapshot {
     pub focus_changes: u64,
     /// How far the replicas agree on the focused key.
     pub convergence: LazyValue<ConvergenceStatus>,
-    /// For each ring, all replicas in the order of preference for the focused key, and whether each holds it. Empty if
-    /// no ring places keys.
+    /// For each ring, all replicas in the order of preference for the focused key, and whether each
+    /// holds the key. The list is empty if keys are not placed by a ring.
     pub preference: LazyValue<Vec<Vec<(NodeId, bool)>>>,
     /// The effects of the next messages if they arrived now.
     pub delivery_previews: LazyValue<DeliveryPreviews>,
-    /// Silently lost writes of all keys that are still remembered.
+    /// The silently lost writes that the run still remembers, for all keys.
     pub losses: LazyValue<Vec<Loss>>,
     /// The counts of operations and messages up to the playhead.
     pub tally: Tally,
@@ -280,7 +280,7 @@ pub struct ScriptView {
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
-/// The most steps that are simulated again for the chart of one exported image.
+/// The maximum number of steps that are replayed for the chart of one exported image.
 const MAX_REPEATED_STEPS: u64 = 100_000;
 const MAX_DROPPED_MESSAGES: usize = 64;
 const MAX_WRITE_OUTCOMES: usize = 256;
@@ -430,14 +430,15 @@ impl Snapshot {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the history of the focused key on this branch, also after the playhead.
+    /// Returns the history of the focused key on this branch, including the part after the
+    /// playhead.
     pub fn chart(&self) -> Arc<KeyChart> {
         let detail = match self.actual_speed {
             Some(_) => Detail::Samples,
             None => Detail::EveryStep,
         };
-        // Which messages get a wire depends on the future. If the future is hidden, chart a run
-        // that ends at the playhead.
+        // The chart draws a message only if later events show that it mattered. So if the future is
+        // hidden, chart a run that ends at the playhead.
         let position = self.run.position();
         let hides_future = self.run.is_in_past() && !self.is_in_past();
         if hides_future && position.step <= MAX_REPEATED_STEPS && self.run.pruned().is_none() {
@@ -469,7 +470,8 @@ impl Snapshot {
         self.run.ledger().lost_by_key(&self.losses)
     }
 
-    /// Returns the replica and the key of the anomaly or the read that a question "why?" is about now.
+    /// Returns the replica and the key of the anomaly or the read that would be explained if the
+    /// user asked "why?" now.
     pub fn place_to_explain(&self) -> Option<(NodeId, KeyId)> {
         let anomaly = anomaly_to_explain(&self.run, self.told_read);
         match (self.told_read, anomaly) {
@@ -541,8 +543,9 @@ impl Snapshot {
         matches!(self.script.said, Some(LessonPrompt::Question { .. }))
     }
 
-    /// Returns the replica whose value would give away the answer to the current question. That is
-    /// the replica which a later read contacts, or which the next read contacts alone.
+    /// Returns the replica whose value would give away the answer to the current question. This is
+    /// the replica that the answering read will contact. If that read is the next step, the replica
+    /// is hidden only if the read asks no other replica.
     pub fn hidden_replica(&self) -> Option<NodeId> {
         if !self.has_question() {
             return None;

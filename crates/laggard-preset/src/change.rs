@@ -221,7 +221,7 @@ fn remove_foreign_settings(preset: &mut Value, protocol: &str) {
     }
 }
 
-/// Returns those of the [`SQL_SETTINGS`] that the protocol's section in `replication` has.
+/// Returns the [`SQL_SETTINGS`] that are present in the protocol's section in `replication`.
 fn shared_sql_settings(replication: &Value) -> Mapping {
     let mut shared = Mapping::new();
     if let Value::Mapping(sections) = replication
@@ -361,7 +361,8 @@ fn is_named(item: &Value, name: &str) -> bool {
     item.as_str() == Some(name) || item.get("name").and_then(Value::as_str) == Some(name)
 }
 
-/// Sets the level of the cluster and of `set` steps, and removes those of clients and operations.
+/// Sets the consistency level of the cluster and of `set` steps, and removes the levels of clients
+/// and operations.
 fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), ChangeProblem> {
     for path in protocol::level_paths(level.as_str().unwrap_or_default()) {
         *entry_mut(preset, &format!("cluster.replication.{path}"))? = level.clone();

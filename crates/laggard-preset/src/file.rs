@@ -3,8 +3,9 @@
 //! Use them to write a preset: fill in a [`StepConfig`] and pass it to [`to_inline_yaml`].
 //!
 //! The JSON Schema is generated from these types, and their doc comments become the descriptions
-//! that editors show. Each therefore states the meaning, the unit and the default of its setting.
-//! The types use no serde tags and check no ranges, because serde's errors have no position.
+//! that editors show. Each doc comment therefore states the meaning, the unit and the default of
+//! its setting. The types use no serde tags and check no ranges, because serde's errors have no
+//! position.
 
 mod client;
 mod cluster;
@@ -76,12 +77,13 @@ pub struct Preset {
     /// The key that the screen shows first. Default: the first key that the data, the script or the workload names; `x`
     /// if there is none.
     pub key: Option<String>,
-    /// Keys that are there from the start, in this order, before all others. Default: those that the data, the script and
-    /// the workload name, in the order of the file.
+    /// Keys that exist from the start, in this order and before all other keys. Default: the keys
+    /// that the data, the script and the workload name, in the order of the file.
     #[serde(default)]
     pub keys: Vec<String>,
-    /// The system whose documented defaults fill what `cluster` leaves out; `laggard systems` lists them.
-    /// Default: none, and each setting has the default stated beside it.
+    /// The system whose documented defaults apply to the settings that `cluster` leaves out.
+    /// `laggard systems` lists the systems. Default: none, so each setting has the default that its
+    /// own description states.
     pub system: Option<DatabaseSystem>,
     /// The replicas and how they replicate. Default: three replicas, each holding every key.
     #[serde(default)]

@@ -35,13 +35,15 @@ pub(crate) const DEFAULT_PROTOCOL: &str = "leaderless";
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicationConfig {
-    /// Any replica takes writes and reads, and asks as many others as the level says.
+    /// Any replica accepts writes and reads, and contacts as many other replicas as the consistency
+    /// level requires.
     pub leaderless: Option<LeaderlessConfig>,
     /// One replica takes the writes and streams them to the others.
     pub primary: Option<primary::PrimaryConfig>,
     /// One table in several regions, each with a leader of its own.
     pub multi_region: Option<primary::MultiRegionConfig>,
-    /// The first replica takes the writes, which go from each to the next; the last answers.
+    /// The first replica accepts the writes, each replica passes them on to the next, and the last
+    /// replica answers.
     pub chain: Option<chain::ChainPolicy>,
     /// PostgreSQL: standbys receive the primary's log at once, and apply it later.
     pub postgres: Option<sql::PostgresConfig>,
@@ -50,8 +52,8 @@ pub struct ReplicationConfig {
 }
 
 impl ReplicationConfig {
-    /// Applies the section that is present, or else the leaderless defaults. The result is that of
-    /// [`ProtocolConfig::apply_to`](crate::resolve::ProtocolConfig::apply_to).
+    /// Applies the section that is present, or else the leaderless defaults. Returns what
+    /// [`ProtocolConfig::apply_to`](crate::resolve::ProtocolConfig::apply_to) returns.
     pub(crate) fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         if let Some(section) = &self.leaderless {
             section.apply_to(resolver, &at.key("leaderless"))

@@ -12,8 +12,8 @@ use std::sync::LazyLock;
 pub use generate::generate_schema;
 use serde_json::Value;
 
-/// Returns the schema, in draft 2020-12. It rejects unknown settings, allows `null` only where
-/// that is a value, and describes every setting.
+/// Returns the JSON Schema, in draft 2020-12. It rejects unknown settings, allows `null` only where
+/// `null` is a meaningful value, and describes every setting.
 pub fn schema() -> Value {
     SCHEMA.clone()
 }

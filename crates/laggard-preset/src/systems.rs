@@ -52,7 +52,7 @@ pub struct SystemProfile {
     pub presets: Vec<&'static str>,
     /// Templates that translate our settings into the system's own configuration, keyed by
     /// `KEY=VALUE` or `KEY`. `{}` stands for the value, and `{s}` and `{ms}` for a duration in that
-    /// unit. It is empty for a system that cannot be installed.
+    /// unit. The map is empty for a system that cannot be installed.
     #[serde(default)]
     own_settings: BTreeMap<String, String>,
     /// The defaults in the order of the file.
@@ -70,7 +70,8 @@ pub struct DefaultSetting {
     pub path: String,
     /// The default as YAML.
     pub value: &'static str,
-    /// The document that states the default, or `chosen here:` and our reason if there is none.
+    /// The document that states the default. If no document does, this is `chosen here:` followed
+    /// by our reason.
     pub source: &'static str,
 }
 
@@ -197,9 +198,9 @@ pub fn find_profile(name: &str) -> Option<&'static SystemProfile> {
 
 /// Returns one default for each setting that any profile has, as the rows of a comparison table.
 ///
-/// A setting comes after the one that precedes it in the first profile that has it. If a setting is
-/// a map in one profile and a keyword in another (`anti_entropy: off`), only its inner settings are
-/// listed.
+/// Each setting is listed after the setting that precedes it in the first profile that has it. If a
+/// setting is a map in one profile and a keyword in another (`anti_entropy: off`), only its inner
+/// settings are listed.
 pub fn all_settings() -> Vec<&'static DefaultSetting> {
     let mut all: Vec<&DefaultSetting> = Vec::new();
     for profile in PROFILES.iter() {

@@ -1,5 +1,5 @@
-//! The glossary. The help screen lists its terms, and a course may only use a term after one of its
-//! lessons has introduced it.
+//! The glossary. The help screen lists its terms. A course may use a term only after a lesson of
+//! that course has introduced it.
 
 use std::sync::LazyLock;
 

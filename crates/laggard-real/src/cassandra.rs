@@ -55,7 +55,7 @@ const LEVEL_ALL: u16 = 5;
 #[derive(Debug)]
 pub(crate) struct Cassandra<'a> {
     scenario: &'a Scenario,
-    /// The settings as the steps have changed them.
+    /// The current settings, including the changes that steps of the script have made.
     settings: ClusterSettings,
     environment: &'a RunEnvironment,
     java: JavaLauncher,
@@ -332,7 +332,8 @@ impl<'a> Cassandra<'a> {
         let mut connection = if let Some(connection) = cached.take() {
             connection
         } else {
-            // The long timeout does not delay the run, because a node that is down refuses at once.
+            // The long timeout does not delay the run, because a node that is down refuses the
+            // connection at once.
             let address = self.environment.server_address(node, PORT);
             CqlConnection::open(address, Duration::from_secs(10)).ok()?
         };

@@ -30,26 +30,28 @@ use crate::{
     table::{self, PresetResult},
 };
 
-/// Plays presets against real servers, in real time, and prints what they did beside what the model says.
+/// Plays presets against real servers, in real time, and compares their behaviour with the model's.
 ///
-/// The servers are started here, on loopback addresses of their own, with a proxy between them that delays and cuts links as the
-/// preset says. It needs no root, and nothing of it stays behind, however it ends. Where a preset lets hours pass, an hour is a
-/// minute here, for the model too.
+/// The tool starts the servers on this machine, on loopback addresses of their own. A proxy between
+/// them delays and cuts links as the preset says. The tool needs no root, and leaves nothing
+/// behind, however it ends. If a preset lets hours pass, each hour is shortened to a minute, also
+/// in the model.
 ///
-/// In front of each line: nothing where both agree, `~` where it took another time (by more than a factor of 1.5), `X` where
-/// something else happened, `-` where the real ones have no word for it.
+/// Each line begins with a mark: none if both sides agree, `~` if the times differ by more than a
+/// factor of 1.5, `X` if the results differ, and `-` if the step cannot be performed or observed on
+/// real servers.
 ///
-/// Exit status: 0 all agree, 1 something does not, 2 something could not be played.
+/// Exit status: 0 if everything agrees, 1 if something differs, 2 if something could not be played.
 #[derive(Debug, Parser)]
 #[command(name = "laggard-real", version)]
 struct Args {
-    /// Which servers
+    /// The system whose servers to run
     system: RealSystem,
 
     /// Built-in names, or YAML files [default: every built-in preset and every test case of the system]
     presets: Vec<String>,
 
-    /// How often to play each: what differs from run to run is luck
+    /// How many times to play each preset, because results can vary by chance
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..))]
     runs: u8,
 
@@ -57,7 +59,7 @@ struct Args {
     #[arg(long, value_name = "N", default_value_t = NonZeroU8::MIN)]
     at_once: NonZeroU8,
 
-    /// Let only what happened count, not when
+    /// Compare only what happened, and ignore the timing
     #[arg(long)]
     untimed: bool,
 
@@ -68,8 +70,8 @@ struct Args {
 
 /// The longest preset that is run. Real servers cannot skip ahead in time.
 const MAX_DURATION: Duration = Duration::from_secs(900);
-/// The longest scheduling delay that a run tolerates. With more, servers may consider each other
-/// dead.
+/// The longest scheduling delay that a run tolerates. With a longer delay, servers may consider
+/// each other dead.
 const MAX_LATENESS: Duration = Duration::from_millis(500);
 /// How often a preset is tried before the tool gives up on a conclusive run.
 const MAX_ATTEMPTS: usize = 20;

@@ -13,7 +13,7 @@ use crate::record::{Answer, RunRecord, ServerEvent};
 /// The smallest difference in time that can be measured reliably on a busy machine.
 const RESOLUTION: Duration = Duration::from_millis(250);
 
-/// One observation, as the model and the real servers made it.
+/// One observation, with its result in the model and on the real servers.
 #[derive(Debug)]
 pub(crate) struct ComparisonRow {
     /// What was observed. It is unique among the rows of a run.
@@ -267,7 +267,8 @@ fn list_lost(record: &RunRecord) -> String {
 /// The time of a server event, relative to the last step that changed the cluster.
 #[derive(Clone, Copy)]
 struct EventTime {
-    /// The index of that step, or `None` for the start of the run.
+    /// The index of the last step that changed the cluster before the event, or `None` for the
+    /// start of the run.
     after_step: Option<usize>,
     delay: Duration,
 }

@@ -1,8 +1,8 @@
 //! Keeps random choices from showing up as differences between the model and real servers.
 //!
-//! Both sides choose at random when periodic tasks run, which of several equal replicas is
-//! promoted, and which server a load balancer picks. The real servers are steered to make the
-//! model's choices where that is possible. For the rest, the model tries several seeds.
+//! Both sides make random choices: when periodic tasks run, which of several equal replicas is
+//! promoted, and which server a load balancer picks. Where possible, the real servers are steered
+//! to make the same choices as the model. For the other choices, the model tries several seeds.
 
 use laggard_sim::{
     Seed,

@@ -25,8 +25,9 @@ use crate::{
 
 /// The interval at which conditions are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// How long the script waits for the answer to a request before it goes on. Clients run beside
-/// their server, so any answer that needs no other server arrives within this time.
+/// How long the script waits for the answer to a request before it goes on. Clients reach their
+/// server without a network delay, so any answer that needs no other server arrives within this
+/// time.
 const IMMEDIATE: Duration = Duration::from_millis(100);
 /// How long the tool waits after the last server event before it stops expecting the servers to
 /// settle.
@@ -45,7 +46,8 @@ struct PresetPlayer<'a> {
     writes: Vec<TrackedWrite>,
     last_read: Option<String>,
     /// The time at which the current step gave a command to a SQL server. Such a command takes no
-    /// time in the model, so the step counts as ended then, and the time goes to the next step.
+    /// time in the model, so the step counts as having ended at this time, and the command's real
+    /// duration counts towards the next step.
     command_began: Option<Duration>,
 }
 
@@ -454,7 +456,8 @@ impl PresetPlayer<'_> {
         lost
     }
 
-    /// Returns the indices of the writes that some server holds, or that a value it holds replaced.
+    /// Returns the indices of the writes that some server holds, and of the writes that those
+    /// replaced.
     fn surviving_writes(&self) -> BTreeSet<usize> {
         let mut surviving = BTreeSet::new();
         for node in self.nodes() {
@@ -485,8 +488,8 @@ impl PresetPlayer<'_> {
             let write = &earlier[index];
             earlier = &earlier[..index];
 
-            // A write without an answer did not report what it replaced. Assume that this was the
-            // previous write to the same server.
+            // A write without an answer did not report what it replaced. Assume that it replaced
+            // the previous write to the same server.
             let same_server = |other: &&TrackedWrite| other.key == key && other.at == write.at;
             if let Some(previous) = &write.previous {
                 value = previous;

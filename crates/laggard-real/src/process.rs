@@ -36,13 +36,14 @@ const CLEANUP_FLAG: &str = "--sweep";
 /// The id of the user `nobody`, and of its group.
 const NOBODY: u32 = 65_534;
 
-/// Does the work that the first argument selects and exits, if this program was started by itself.
-/// Returns without effect if the user started it.
+/// If another instance of this program started this process, does the work that the first argument
+/// selects, and exits. If the user started it, returns without effect.
 pub(crate) fn run_child_role() {
     let mut args = env::args_os().skip(1);
     let Some(role) = args.next() else { return };
     if role == SERVER_FLAG || role == UNPRIVILEGED_FLAG {
-        // Changing the user clears the parent-death signal, so it must happen before that is set.
+        // Changing the user clears the parent-death signal, so the user must be changed before the
+        // signal is set.
         let may_run = role == SERVER_FLAG || give_up_root().is_ok();
         process::exit(if may_run { become_server(args) } else { 1 });
     } else if role == CLEANUP_FLAG {
@@ -56,7 +57,8 @@ pub(crate) fn run_child_role() {
     }
 }
 
-/// Switches from root to `nobody`. It affects only the calling thread, so there must be no other.
+/// Switches from root to `nobody`. The switch affects only the calling thread, so the process must
+/// have no other threads.
 fn give_up_root() -> io::Result<()> {
     if geteuid().is_root() {
         set_thread_groups(&[])?;
@@ -84,7 +86,8 @@ fn become_server(mut args: impl Iterator<Item = OsString>) -> i32 {
 /// Waits until standard input is closed, and then removes `folder`. Returns true if it is gone.
 fn clean_up(folder: &Path) -> bool {
     let frozen: Vec<String> = io::stdin().lines().map_while(Result::ok).collect();
-    // A server's children exit when they notice that it has ended, which frozen ones cannot.
+    // A server's children exit when they notice that the server has ended, but frozen children
+    // cannot notice that.
     for id in frozen
         .iter()
         .filter_map(|id| Pid::from_raw(id.parse().ok()?))

@@ -80,8 +80,8 @@ pub(crate) struct RunRecord {
     pub(crate) lost_writes: Vec<String>,
     /// The server that received the request of each step. Only the model records this.
     pub(crate) routes: BTreeMap<usize, NodeId>,
-    /// For each read, the SQL standbys that passed the load balancer's health check, if there is
-    /// one.
+    /// For each read, the SQL standbys that passed the load balancer's health check, if the
+    /// balancer has such a check.
     pub(crate) offered_standbys: BTreeMap<usize, Vec<NodeId>>,
     /// The role and the rows of each SQL server at the end of the run.
     pub(crate) last_states: Vec<String>,

@@ -1,4 +1,5 @@
-//! Runs Redis servers. A Sentinel may run beside each, and suffers the same faults as its server.
+//! Runs Redis servers. Each server may have a Sentinel, which suffers the same faults as that
+//! server.
 
 mod client;
 mod resp;
@@ -258,7 +259,7 @@ impl<'a> Redis<'a> {
                 send_command(sentinel, &["SENTINEL", "FAILOVER", "lab"]);
             }
             PromotionMethod::Failover => {
-                // Without a timeout, the primary keeps sending pings. If one is always in flight
+                // Without a timeout, the primary keeps sending pings. If a ping is always in flight
                 // when the replica reports its offset, the failover never finishes.
                 let command = ["FAILOVER", "TO", &ip, &port, "TIMEOUT", "60000"];
                 if let Some(primary) = nodes().find(|node| self.is_primary(*node)) {

@@ -38,7 +38,8 @@ pub(crate) struct RunEnvironment {
 }
 
 impl RunEnvironment {
-    /// Locks the first free range of addresses, creates a folder, and removes those of killed runs.
+    /// Locks the first free range of addresses, creates a folder for this run, and removes the
+    /// folders of killed runs.
     pub(crate) fn acquire() -> io::Result<Self> {
         let free = (1..100).find_map(|number| Some((number, try_lock(number)?)));
         let Some((number, lock)) = free else {

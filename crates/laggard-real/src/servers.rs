@@ -63,8 +63,8 @@ pub(crate) trait RealCluster {
         None
     }
 
-    /// Returns the standbys that pass the load balancer's health check, which is `max_lag` or that
-    /// of Patroni. Returns `None` if there is no check.
+    /// Returns the standbys that pass the load balancer's health check, which is either `max_lag`
+    /// or Patroni's health check. Returns `None` if there is no check.
     fn offered_standbys(&self) -> Option<Vec<NodeId>> {
         None
     }

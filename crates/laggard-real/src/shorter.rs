@@ -1,4 +1,4 @@
-//! Shortens presets that last for hours to minutes.
+//! Shortens presets that last for hours, so that they take minutes.
 
 use std::time::Duration;
 

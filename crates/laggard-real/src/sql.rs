@@ -45,7 +45,7 @@ use crate::{
 #[derive(Debug)]
 pub(crate) struct SqlCluster<'a> {
     scenario: &'a Scenario,
-    /// The settings as the steps have changed them.
+    /// The current settings, including the changes that steps of the script have made.
     policy: SqlPolicy,
     database: Arc<dyn SqlDatabase>,
     hosts: Vec<SqlHost<'a>>,

@@ -23,7 +23,7 @@ use crate::{
 /// A database system that the tool can run.
 #[derive(Debug, Clone, Copy, ValueEnum)]
 pub enum RealSystem {
-    /// `redis-server`, a Sentinel beside each
+    /// `redis-server`, with a Sentinel for each server
     Redis,
     /// Apache Cassandra, which Maven fetches the first time
     Cassandra,

@@ -38,13 +38,13 @@ fn main() -> Result<(), Box<dyn Error>> {
     let simulation = report.timeline.simulation();
     let ledger = report.timeline.ledger();
 
-    // What the preset claims and expects.
+    // Print the verdicts on the preset's own claims and expectations.
     for finding in &report.findings {
         let (verdict, _evidence) = finding.verdict.name_and_evidence();
         println!("{}: {verdict}", finding.what);
     }
 
-    // What is checked in every run.
+    // Print the verdicts on the properties that are checked in every run.
     for property in ledger.verdicts(simulation) {
         let name = property.subject.name(simulation.keys());
         println!("{name}: {}", property.says);

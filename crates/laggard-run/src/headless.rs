@@ -23,7 +23,8 @@ pub struct RunReport {
     pub timeline: Timeline,
     /// The verdicts on the claims and answers of the script, then those on the expectations.
     pub findings: Vec<ExpectationResult>,
-    /// The sentences of the script, each with the position at which everything before it has happened.
+    /// The sentences of the script, each with the position that the run had reached when all
+    /// earlier steps were done.
     pub said: Vec<(RunPosition, LessonPrompt)>,
     /// Each `judge` step, and the choice with which it has answered.
     pub judged: Vec<(usize, Arc<str>)>,
@@ -271,7 +272,7 @@ impl<F: FnMut(&Timeline, &Fact)> FactFeed<F> {
     }
 }
 
-/// A run in progress. The last five fields become those of its [`RunReport`].
+/// A run in progress. The last five fields are moved into its [`RunReport`].
 struct HeadlessRun<F> {
     timeline: Timeline,
     options: RunOptions,
@@ -381,7 +382,8 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
     }
 
     /// Runs until the target is reached or can no longer be reached. Returns `None` if the run is
-    /// cut off first. A second without events counts as a step.
+    /// cut off first. One second of simulated time without events counts as one step towards that
+    /// limit.
     fn reach(&mut self, target: &RunTarget) -> Option<()> {
         let mut left = self
             .options

@@ -1,5 +1,6 @@
-//! The script runner performs the steps of a preset in order. It says what must be reached before it can go on; its
-//! driver brings the timeline there, at full speed or at a human one.
+//! The script runner performs the steps of a preset in order. It returns the target that the run
+//! must reach before the script can continue. Its driver then advances the timeline to that target,
+//! at full speed or slowly enough to watch.
 
 mod awaited_event;
 mod step_parts;
@@ -22,7 +23,7 @@ use crate::{
     timeline::{CommandSource, LoggedCommand, Timeline},
 };
 
-/// The limit of a `when` or an `until` without its own.
+/// The time limit of a `when` or an `until` that specifies no limit of its own.
 pub const DEFAULT_LIMIT: SimDuration = ScriptStep::DEFAULT_TIMEOUT;
 
 /// Without a clock, the run advances by this much time between two checks of its target.
@@ -37,10 +38,10 @@ const LOOKAHEAD_STEPS: usize = 20_000;
 pub enum RunTarget {
     /// A time.
     Time(SimTime),
-    /// A position. If the run has changed and has fewer steps in that instant, the end of the
-    /// instant.
+    /// A position. If the run has changed and now has fewer steps in that instant, the target is
+    /// the end of the instant.
     Moment(RunPosition),
-    /// A condition. At the deadline it has failed.
+    /// A condition. The target is missed if the condition has not held by the deadline.
     Condition {
         /// The condition.
         condition: Condition,
@@ -92,7 +93,8 @@ pub struct StepResult {
     pub step: usize,
     /// Its line in the preset.
     pub line: usize,
-    /// Where the script came to the step. The beginning of the run if that is unknown.
+    /// The position at which the script reached this step, or the beginning of the run if that is
+    /// unknown.
     pub began: RunPosition,
     /// The text or question that the step shows.
     pub said: Option<LessonPrompt>,
@@ -170,7 +172,8 @@ pub struct ScriptRunner {
     pub position: ScriptPosition,
     /// Where the run was when the next step began. `None` until it begins.
     pub began: Option<RunPosition>,
-    /// By step: when it was done. Valid for the steps before `next`.
+    /// The time at which each step was done. Only the entries for the steps before `next` are
+    /// valid.
     step_ends: Vec<SimTime>,
 }
 
@@ -257,7 +260,8 @@ impl RunTarget {
         None
     }
 
-    /// Performs the next step if it is due by `stop`. Returns false if none is; then time passes until `stop`.
+    /// Performs the next step of the timeline if it is due by `stop`. Otherwise advances the clock
+    /// to `stop` and returns false.
     pub fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
         let stop = stop.min(self.limit());
         let is_there = matches!(self, Self::Moment(moment) if timeline.position().step >= moment.step
@@ -316,7 +320,7 @@ impl ScriptRunner {
         Some(self.finish(timeline, None))
     }
 
-    /// The step that gave this command, if it has begun.
+    /// Returns the index of the step that gave this command, if that step has begun.
     fn performed(&self, logged: &LoggedCommand) -> Option<usize> {
         let begun = self.begun().map_or(0, |last| last + 1);
         self.scenario
@@ -551,7 +555,8 @@ fn verdicts(
     verdicts
 }
 
-/// The choices that are right for the operation of the step; empty if it is a read that was answered.
+/// Returns the choices that match the outcome of the step's operation. The list is empty for a read
+/// that was answered.
 fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'static str] {
     let Some(ClientOperation {
         client,
@@ -576,7 +581,8 @@ fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), StepFailure
     Ok(())
 }
 
-/// The end of a step that performed its action at `since`.
+/// Returns the target that ends a step which performed its action at `since`, or `None` if the step
+/// ends at once.
 fn awaited_after(step: &ScriptStep, since: SimTime) -> Option<RunTarget> {
     match &step.action {
         StepAction::Request { .. } => Some(RunTarget::Answer {

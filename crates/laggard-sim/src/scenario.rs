@@ -30,8 +30,9 @@ use crate::{
 
 /// A cluster with its clients, its keys and what is to happen to it.
 ///
-/// The simulation expects that every id in a scenario exists, that N replicas can meet its levels,
-/// and that it has at least one replica, one client and one key.
+/// The simulation expects that every id in a scenario exists, that N replicas are enough for the
+/// scenario's consistency levels, and that the scenario has at least one replica, one client and
+/// one key.
 #[derive(Debug, Clone)]
 pub struct Scenario {
     /// The title for display.
@@ -44,7 +45,7 @@ pub struct Scenario {
     pub system: Option<DatabaseSystem>,
     /// A warning about the name of its `system`.
     pub caveat: Option<&'static str>,
-    /// The place in the course, if the scenario is a lesson.
+    /// The scenario's data as a lesson of the course, if it is a lesson.
     pub lesson: Option<Arc<Lesson>>,
     /// The user's task after the lesson, or in a challenge.
     pub goal: Option<Arc<Goal>>,
@@ -91,9 +92,10 @@ pub struct Goal {
     pub reached: Condition,
     /// Hints for the user, in the order in which they are shown.
     pub hints: Vec<Arc<str>>,
-    /// Steps that reach the goal: the proof that it is possible. A challenge may have none.
+    /// Steps that reach the goal, and so prove that it can be reached. For a challenge, the list
+    /// may be empty.
     pub solution: Vec<ScriptStep>,
-    /// Its line in the file, from 1.
+    /// The line of the goal in the preset's file, counted from 1.
     pub line: usize,
 }
 
@@ -110,11 +112,11 @@ pub struct ReplicaSpec {
     pub drift: i32,
 }
 
-/// The client of a scenario that names none.
+/// The name of the default client, which a scenario gets if it names no clients.
 pub const DEFAULT_CLIENT: &str = "you";
 
-/// A Poisson stream of random operations. Each goes to a random replica, or to the primary if only
-/// that may serve it.
+/// A Poisson stream of random operations. Each operation goes to a random replica, or to the
+/// primary if only the primary may serve it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WorkloadSpec {
     /// The mean time between two operations.
@@ -155,7 +157,7 @@ pub enum StepTiming {
     Next,
     /// At this time.
     At(SimTime),
-    /// At an exact position of the simulation. Saved sessions have it for each command.
+    /// At an exact position of the simulation. Saved sessions use this timing for each command.
     AtPosition(RunPosition),
     /// This long after the end of the previous step.
     After(SimDuration),
@@ -200,7 +202,8 @@ pub enum StepAction {
         /// The choice that the script expects to be right.
         answer: Arc<str>,
     },
-    /// Shows a run of the changed preset beside this one during the next sentence.
+    /// During the next sentence, shows a run of the changed preset side by side with the current
+    /// run.
     Compare(PresetChange),
     /// Runs until the condition holds. The script fails if that takes longer than the limit.
     Until(Condition, SimDuration),
@@ -229,8 +232,8 @@ impl PredictionChoice {
     /// All choices that stand for a failure.
     pub const FAILURES: [&str; 3] = [Self::REFUSED, Self::TIMEOUT, Self::ERROR];
 
-    /// Returns the choices that are right for `outcome`, the most general last. Empty if a read was
-    /// answered: its values decide.
+    /// Returns the choices that are right for `outcome`, with the most general one last. The list
+    /// is empty for a successful read, because the right choice then depends on the values read.
     pub fn matching(outcome: &OperationOutcome) -> &'static [&'static str] {
         match outcome {
             OperationOutcome::Found(_) => &[],
@@ -253,7 +256,7 @@ impl PredictionChoice {
 }
 
 impl ScriptStep {
-    /// The limit of a `when` or `until` where the preset states none.
+    /// The time limit of a `when` or `until` if the preset does not state one.
     pub const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(60);
 
     /// Returns the sentence that the step says, or the question that it asks.
@@ -283,7 +286,8 @@ impl Scenario {
         matches!(&self.clients[..], [one] if &*one.name == DEFAULT_CLIENT)
     }
 
-    /// Returns the client with this id: one of the preset, or one that joins by the script.
+    /// Returns the client with this id, which is either declared in the preset or joins in a step
+    /// of the script.
     pub fn client(&self, id: ClientId) -> Option<&ClientSpec> {
         let joins = self.script.iter().filter_map(|step| match &step.action {
             StepAction::Do(Command::Join(newcomer)) => Some(newcomer),
@@ -292,8 +296,8 @@ impl Scenario {
         self.clients.iter().chain(joins).nth(id.index())
     }
 
-    /// Returns the name of an entry in a vector: `ams#2` stands for the writes of ams on its second
-    /// disk.
+    /// Returns the name of an actor in a version vector. For example, `ams#2` stands for the writes
+    /// that the replica `ams` made on its second disk.
     pub fn actor_name(&self, actor: NodeId) -> String {
         let nodes = u16::try_from(self.replicas.len()).unwrap_or(u16::MAX);
         let (node, disk) = replica_of(actor, nodes);

@@ -1,5 +1,5 @@
-//! What a client remembers between operations. Session guarantees compare answers with it, and
-//! writes carry it as their dependencies.
+//! What a client remembers between operations. Session guarantees compare each answer with this
+//! memory, and the client's writes carry it as their dependencies.
 
 use std::sync::Arc;
 
@@ -27,12 +27,14 @@ struct KeyHistory {
     /// The version that the client read or wrote last, or `None` if that was a read that found
     /// nothing.
     last_version: Option<WriteId>,
-    /// The result of its last read, if that was one version and the token has it.
+    /// The result of the client's last read, if that read returned a single version and the session
+    /// token contains that version.
     last_read: Option<WriteId>,
 }
 
 /// The versions of a key that the client has read or written, and that its next read must reflect.
-/// A read takes a copy at its start: later events do not change it.
+/// A read copies the token when it starts, so later events do not change what that read must
+/// reflect.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SessionToken {
     /// The client's acknowledged writes, without those that it has overwritten.
@@ -55,8 +57,8 @@ fn remember(
     conflicts: ConflictResolution,
 ) {
     let covers_version = |known: &Arc<Version>| conflicts.covers(known, version);
-    // A read of many siblings mostly returns known ones. The list is nearly sorted by id, so a
-    // binary search usually finds them and saves the scan.
+    // A read of many siblings mostly returns versions that are already known. The list is nearly
+    // sorted by id, so a binary search usually finds them and saves the scan.
     if known.len() > 1
         && let Ok(index) = known.binary_search_by_key(&version.id, |known| known.id)
         && covers_version(&known[index])
@@ -84,7 +86,8 @@ impl Session {
     #[inline]
     fn index_of(&self, key: KeyId) -> Result<usize, usize> {
         match self.memory.get(key.index()) {
-            // The client has used every key up to this one.
+            // If the client has used every key up to this one, the key's id is also its index, and
+            // no search is needed.
             Some((known, _)) if *known == key => Ok(key.index()),
             _ => self.memory.binary_search_by_key(&key, |(key, _)| *key),
         }
@@ -132,7 +135,7 @@ impl Session {
             .map_or(&EMPTY_VECTOR, |memory| &memory.context)
     }
 
-    /// Returns the versions that a write says it was made on top of.
+    /// Returns the context of a write, which is the versions that the write claims to supersede.
     pub(crate) fn context_for<'a>(
         &'a self,
         key: KeyId,
@@ -160,7 +163,8 @@ impl Session {
     ) {
         let memory = self.history_mut(key);
         memory.last_version = held.newest();
-        // Most reads return the same version as the previous one, and then the token has it.
+        // Most reads return the same version as the previous read, and then the token already
+        // contains that version.
         let write = held.single_write();
         let is_repeated = write.is_some() && write == memory.last_read;
         memory.last_read = write;
@@ -227,8 +231,8 @@ impl Session {
         memory.is_some_and(|memory| memory.token.written.iter().any(|own| own.id == version.id))
     }
 
-    /// Forgets the versions that reads must reflect, but not the contexts, which belong to the
-    /// client.
+    /// Forgets the versions that reads must reflect. Keeps the contexts, because the client itself
+    /// stores them.
     pub(crate) fn clear_tokens(&mut self) {
         for (_, memory) in &mut self.memory {
             memory.token = SessionToken::default();

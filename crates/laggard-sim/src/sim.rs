@@ -24,9 +24,9 @@
 //! queue        the events that are scheduled
 //! ```
 //!
-//! Each of these modules, except `view` and `queue`, adds the methods of its subject to
-//! [`Simulation`]. Questions about one protocol, such as the lag of a standby, are with that
-//! protocol.
+//! Each of these modules, except `view` and `queue`, adds the methods for its subject to
+//! [`Simulation`]. Queries about a single protocol, such as the lag of a standby, are in that
+//! protocol's module.
 
 mod clients;
 mod commands;

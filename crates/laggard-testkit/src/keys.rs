@@ -1,13 +1,13 @@
-//! The table of keys: for each chord of each action, in each layer that binds it, a row that says
-//! what pressing it changes on the screen.
+//! The table of key tests. It has a row for each chord of each action, in each layer that binds the
+//! chord. The row says what pressing the chord changes on the screen.
 //!
 //! The program's tests play the table twice: in process (`src/tui/tests/keys.rs`), and in a
 //! pseudo-terminal (`tests/it/screen/keys.rs`). A third test compares the rows with the registry of
 //! actions, so a new action, chord or layer needs a new row in a scene that suits it.
 //!
-//! The real program starts with a running clock, and a loaded machine presses its keys late. So a
-//! row must wait for words that its keys cause and that then stay on the screen, never for a time
-//! on the clock. The player in process checks this by also playing each scene with delays.
+//! The real program starts with a running clock, and on a busy machine the keys arrive late. So a
+//! row must wait for words that its keys make appear and that then stay on the screen, never for a
+//! time on the clock. The in-process test checks this rule by also playing each scene with delays.
 
 mod endings;
 mod goals;
@@ -216,7 +216,7 @@ pub fn pressed_bindings() -> Vec<Binding> {
     bindings
 }
 
-/// A key that a string of keys writes as a symbol.
+/// A special key, such as Enter, which is written as a symbol in a string of keys.
 struct SpecialKey {
     /// The name of the key in a chord.
     name: &'static str,

@@ -1,7 +1,7 @@
 //! The number of cases that random tests try.
 //!
-//! `cargo test` tries a few. `RUNS=all cargo test`, which `.ci/run` runs, tries the full number.
-//! `RUNS=20000 cargo test` makes every such test try that many.
+//! `cargo test` tries a few cases. `RUNS=all cargo test`, which `.ci/run` runs, tries the full
+//! number. `RUNS=20000 cargo test` makes every random test try 20,000 cases.
 
 use std::env;
 

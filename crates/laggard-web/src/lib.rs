@@ -7,8 +7,8 @@ unsafe extern "C" {
     fn __wasm_call_ctors();
 }
 
-/// Initializes the module. The page calls this once, before any other function. Without it, the
-/// linker would make each call initialize the module again.
+/// Initializes the module. The page calls this once, before any other function. If this function
+/// did not exist, the linker would make every exported function initialize the module again.
 #[unsafe(no_mangle)]
 pub extern "C" fn _initialize() {
     // SAFETY: nothing has run before, and the page calls it only once.

@@ -1,4 +1,4 @@
-//! `cargo xtask docs`: regenerates the parts of the docs that repeat what the program knows.
+//! `cargo xtask docs`: regenerates the parts of the docs that are derived from the program.
 //!
 //! HTML comments, which readers do not see, mark those parts:
 //!

@@ -57,7 +57,8 @@ pub struct NarrationLine {
 #[derive(Debug)]
 pub struct AnsweredQuestion {
     pub choices: Vec<PredictionChoice>,
-    /// The run's answer, in the words of the choices if it is one of them.
+    /// The answer that the run gave. If the answer matches a choice, this is the text of that
+    /// choice.
     pub answer: Option<Arc<str>>,
     /// The step of the script that gave the answer.
     answer_step: usize,
@@ -126,7 +127,7 @@ impl HandoutContent {
 
     /// Returns true if the class may read this item before answering. That holds for a question,
     /// for the sentences before the first question, and for the sentence that leads into a later
-    /// one. All other sentences explain answers.
+    /// question. All other sentences explain answers.
     pub(super) fn is_before_answers(&self, item: usize) -> bool {
         let is_question = |item: &HandoutItem| item.question.is_some();
         let (before, from_here) = self.items.split_at(item);
@@ -269,7 +270,8 @@ impl HandoutContent {
         items
     }
 
-    /// Finds the first step after the question that answers it.
+    /// Finds the step that answers a question, which is the first step after it that gives an
+    /// answer.
     fn answer_question(
         &self,
         question_step: usize,
@@ -302,7 +304,8 @@ impl HandoutContent {
             if let AnswerState::Known(answer) = state {
                 question.answer = Some(answer);
                 question.answer_step = index;
-                // Only a request has a single event that shows its answer. A `judge` step has none.
+                // Only a request has a single event that shows its answer. A `judge` step has no
+                // such event.
                 if matches!(step.action, StepAction::Request { .. }) {
                     question.event = self.events.iter().rfind(|event| event.at <= *at).cloned();
                 }
@@ -313,7 +316,8 @@ impl HandoutContent {
     }
 }
 
-/// Returns the key in focus at each step. A step without a key of its own keeps the previous one.
+/// Returns the key in focus at each step. A step that names no key keeps the key of the previous
+/// step.
 fn focus_by_step(scenario: &Scenario) -> Vec<KeyId> {
     let mut current = scenario.focus;
     let mut keys = Vec::new();

@@ -14,7 +14,8 @@ const GAP_DIVISOR: u64 = 8;
 const QUIET_AFTER: SimDuration = SimDuration::secs(4);
 const QUIET_GAP_DIVISOR: u64 = 2;
 
-/// Returns the moments in order. Those without a sentence or question are at least `min_gap` apart.
+/// Returns the moments to show, in order. Moments without a sentence or a question are at least
+/// `min_gap` apart.
 pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
     let mut marks: Vec<RunPosition> = content.narration().map(|line| line.at).collect();
     let times: Vec<SimTime> = marks.iter().map(|mark| mark.at).collect();

@@ -45,7 +45,7 @@ pub fn handout(content: &HandoutContent) -> String {
             text.extend(["\n", &pictures[at]]);
         } else {
             let _ = writeln!(text, "{}  _{}_\n", escape_markdown(sentence), at.at);
-            // If nothing has happened since the last picture, it would be the same.
+            // If nothing has happened since the last picture, a new picture would look the same.
             let is_new = !has_questions && last.replace(*at) != Some(*at);
             if let Some(comparison) = comparison_picture(content, &item.line) {
                 text += &comparison;

@@ -1,5 +1,6 @@
 //! The handout as one self-contained HTML file, with a slider that moves through the run. Without
-//! JavaScript each sentence has its own picture. With it, one moving picture replaces them.
+//! JavaScript, each sentence has its own picture. With JavaScript, one moving picture replaces
+//! those pictures.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -182,7 +183,7 @@ impl<'a> HandoutPage<'a> {
             let at = item.line.at;
             let frame = self.frame_index(at);
 
-            // If nothing has happened since the last picture, it would be the same.
+            // If nothing has happened since the last picture, a new picture would look the same.
             let mut anchor = String::new();
             let mut still = "";
             if last.replace(at) != Some(at) {
@@ -350,7 +351,7 @@ impl<'a> HandoutPage<'a> {
     }
 }
 
-/// Returns a description of the cluster that only screen readers present.
+/// Returns a description of the cluster that is hidden visually and read only by screen readers.
 fn hidden_description(snapshot: &Snapshot) -> String {
     let lines = describe_cluster(snapshot);
     let sentences: Vec<&str> = lines

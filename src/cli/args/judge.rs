@@ -53,7 +53,7 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_name = "N", default_value_t = 100_000_000)]
     pub(crate) steps: u64,
 
-    /// Memory that the search of one key may use; as many keys are searched at once as there are cores
+    /// The most memory that the search may use for one key; each core searches one key at a time
     #[arg(long, value_name = "MIB", default_value_t = 1_024)]
     pub(crate) memory: u32,
 

@@ -59,7 +59,8 @@ pub(crate) struct StalenessArgs {
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "PATH=VALUE")]
     pub(crate) set: Vec<String>,
 
-    /// When reads begin after a write is acknowledged, such as 0s,10ms [default: up to the wanted chance]
+    /// The times after a write's acknowledgement at which reads begin, such as 0s,10ms [default:
+    /// until the wanted chance is reached]
     #[arg(long, value_name = "TIMES", value_delimiter = ',', value_parser = |text: &str| parse_duration(text).map(SimDuration))]
     pub(crate) after: Vec<SimDuration>,
     /// The wanted chance of a fresh read; also the percentile of the latencies

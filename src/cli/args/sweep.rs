@@ -54,7 +54,7 @@ pub(crate) struct SweepArgs {
     /// A setting as for --set, and its values. If repeated, every combination is run
     #[arg(long, value_name = "PATH=A,B,C")]
     pub(crate) over: Vec<SweepAxis>,
-    /// Run only shard I of N, which has every Nth seed. I may count from 0 or from 1
+    /// Run only shard I of N, which has every Nth seed. Shards may be numbered from 0 or from 1
     #[arg(long, value_name = "I/N")]
     pub(crate) shard: Option<ShardIndex>,
     /// Save the runs in this folder, so that the same command can resume after an interruption

@@ -248,7 +248,7 @@ enum FactJson<'a> {
         /// The change, in the words of the event list.
         command: String,
     },
-    /// A coordinator did more than ask and answer.
+    /// A coordinator took an extra step, such as forwarding a request or performing a read repair.
     #[serde(untagged)]
     Coordinator {
         #[serde(flatten)]
@@ -587,7 +587,7 @@ struct DotJson {
 struct ReplacedJson {
     /// The write that was replaced.
     write: String,
-    /// The causal relation of the new write to it.
+    /// The causal relation of the new write to the replaced write.
     relation: String,
 }
 
@@ -651,7 +651,7 @@ enum CoordinatorFact<'a> {
     StoodIn {
         /// The substitute.
         by: &'a str,
-        /// The replica that the coordinator believes down.
+        /// The replica that the coordinator believes to be down.
         #[serde(rename = "for")]
         instead_of: &'a str,
     },

@@ -52,12 +52,12 @@ pub(super) enum ReplicationFact<'a> {
         /// The offset up to which the member has that region's log.
         offset: u64,
     },
-    /// The monitor believes a replica down.
+    /// The monitor believes that a replica is down.
     Suspected {
         /// The silent replica.
         replica: &'a str,
     },
-    /// The monitor believes a replica up again.
+    /// The monitor believes that a replica is up again.
     Trusted {
         /// The replica that answers again.
         replica: &'a str,

@@ -16,7 +16,8 @@ use laggard_history::{
 };
 use laggard_lab::export::json_line;
 
-/// With more keys than this, the report lists only violated and undecided ones, and at most this many.
+/// If a history has more keys than this, the report lists only the violated and undecided keys, up
+/// to this number.
 const MAX_KEYS: usize = 20;
 /// The number of a witness's operations that the report lists.
 const MAX_OPERATIONS: usize = 12;

@@ -1,7 +1,8 @@
 //! The report of `laggard staleness`, as tables for 80 columns and as JSON.
 //!
-//! A file of latencies can be read in several ways, for example because it does not say how a round
-//! trip divides. The model runs once for each such reading, and the report shows the range.
+//! A file of latencies can be interpreted in several ways, for example because it does not say how
+//! a round trip divides between the two directions. Each interpretation is called a reading. The
+//! model runs once for each reading, and the report shows the range of the results.
 
 mod json;
 
@@ -98,7 +99,8 @@ impl RangedFigure {
     }
 }
 
-/// The times of one row, in milliseconds. The tails are taken at the report's `chance`.
+/// The times of one row, in milliseconds. The tail latencies are the quantiles at the report's
+/// `chance`.
 struct QuorumTimes {
     fresh_after: RangedFigure,
     read_median: RangedFigure,

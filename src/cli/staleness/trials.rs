@@ -10,7 +10,8 @@ use laggard_run::check::{
 };
 use laggard_sim::{Seed, SimDuration};
 
-/// The number of runs that first find out which waits are too long to simulate.
+/// The number of pilot runs, which are played first to find out which waits are too long to
+/// simulate.
 const PILOT_RUNS: u32 = 8;
 
 #[derive(Debug, Clone, Copy)]

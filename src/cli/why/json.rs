@@ -5,7 +5,8 @@ use laggard_run::Timeline;
 use laggard_sim::action::Command;
 use serde::Serialize;
 
-/// The number rises whenever a field changes its meaning or is removed.
+/// The name and the version of this format. The version rises whenever a field changes its meaning
+/// or is removed.
 const SCHEMA: &str = "laggard-why/1";
 
 #[derive(Serialize)]
@@ -88,7 +89,8 @@ struct TriedJson<'a> {
     result: &'static str,
     /// The number of additional operations that fail; `null` unless the change prevents the anomaly.
     failed: Option<u64>,
-    /// Only a change that prevents the anomaly in a SQL cluster has this part.
+    /// The cost of the change. The field is present only if the change prevents the anomaly in a
+    /// SQL cluster.
     #[serde(flatten)]
     sql_cost: Option<SqlCostJson>,
 }

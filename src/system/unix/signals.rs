@@ -1,8 +1,8 @@
 //! The signal watcher: one thread that sleeps until a signal comes or the terminal goes away.
 //!
-//! It has its own thread so that the program still ends when the event loop is busy or blocked on a
-//! slow terminal. It first asks the loop to finish, and ends the process itself if that takes more
-//! than a second.
+//! The watcher has its own thread so that the program still ends when the event loop is busy or
+//! blocked on a slow terminal. The watcher first asks the loop to finish, and ends the process
+//! itself if that takes more than a second.
 
 use std::{
     ffi::c_int,
@@ -82,7 +82,8 @@ pub(crate) fn exit_on_termination() {
     }
 }
 
-/// Starts the watcher. Once this function returns, none of its signals has the default action.
+/// Starts the watcher. Once this function returns, the watched signals no longer trigger their
+/// default actions.
 pub(crate) fn watch_signals(hooks: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {
     let (read, write) = UnixStream::pair()?;
     let signals = SignalDelivery::with_pipe(
@@ -122,8 +123,8 @@ fn run_watcher(mut signals: Signals, notices: &UnboundedSender<SignalEvent>, hoo
     }
 }
 
-/// Ends the program. The event loop gets the first chance. The watcher exits by itself after
-/// [`GRACE`], or at a second termination signal.
+/// Ends the program. The watcher first asks the event loop to finish. It ends the process itself
+/// after [`GRACE`], or when a second termination signal arrives.
 fn end(
     how: TerminationSignal,
     signals: &mut Signals,

@@ -28,7 +28,7 @@ type InputHandler = Box<dyn FnMut() -> ControlFlow<()>>;
 thread_local! {
     static SCREEN: RefCell<Option<RunningScreen>> = const { RefCell::new(None) };
     static ON_INPUT: RefCell<Option<InputHandler>> = const { RefCell::new(None) };
-    /// True once all tasks wait.
+    /// True once all tasks are waiting.
     static IS_IDLE: Cell<bool> = const { Cell::new(false) };
     /// Wakes the turn, so that the runtime returns instead of sleeping.
     static TURN_WAKER: Cell<Option<Waker>> = const { Cell::new(None) };

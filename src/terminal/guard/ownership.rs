@@ -135,7 +135,8 @@ fn retake() -> bool {
 }
 
 pub(super) fn acquire(ownership: &mut TerminalOwnership, mouse: MouseCapture) -> io::Result<()> {
-    // Raw mode comes first, because it stops a background process before that has written anything.
+    // Raw mode comes first, because enabling it stops a process that runs in the background before
+    // the process has written anything.
     enable_raw_mode()?;
     *ownership = TerminalOwnership::Ours(mouse);
     write_to_terminal(ENTER)?;

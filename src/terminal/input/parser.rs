@@ -1,4 +1,5 @@
-//! Parses the bytes of a terminal into keys, mouse events, pastes, and the answer about its background.
+//! Parses the bytes from a terminal into keys, mouse events, pastes, and the terminal's answer to
+//! the query for its background colour.
 //!
 //! Many sequences begin alike, so the parser holds back an incomplete one until a timeout, or until
 //! a byte arrives that cannot belong to it. It then treats the bytes as single keys, or drops them
@@ -27,9 +28,11 @@ const PASTE_END: &[u8] = b"\x1b[201~";
 /// The size limit of a paste, in bytes. The rest of a longer paste is dropped.
 const MAX_PASTE: usize = 1 << 20;
 
-/// The rest of a sequence arrives within this time, but a person's next key does not.
+/// How long to wait for the rest of an escape sequence. The rest arrives within this time, but a
+/// person's next key press does not.
 pub(super) const SEQUENCE_TIMEOUT: Duration = Duration::from_millis(100);
-/// The time that the rest of a paste or of an answer may take over a slow connection.
+/// How long to wait for the rest of a paste or of the terminal's answer to a query, which may
+/// arrive over a slow connection.
 const LONG_SEQUENCE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Whether the terminal still owes an answer to the query for its background colour.
@@ -135,8 +138,9 @@ impl InputParser {
             ParseStatus::Invalid => {
                 self.pending.pop();
                 let mut next = vec![byte];
-                // A trailing Esc may begin a new sequence, but not if a letter follows it. Esc, Esc
-                // and w are three keys, even if they were typed while the program was busy.
+                // A trailing Esc is kept as the start of a new sequence only if the next byte can
+                // continue one. For example, Esc, Esc and w are three keys, even if they were typed
+                // while the program was busy.
                 if self.pending.len() > 1
                     && self.pending.ends_with(&[ESC])
                     && b"\x1b[]O".contains(&byte)

@@ -99,7 +99,7 @@ impl InputStream {
                 Some(event) = async { self.parser.events.pop_front() } => return event,
                 bytes = self.bytes.recv() => match bytes {
                     Some(bytes) => self.feed(&bytes),
-                    // The reading thread ends only with its terminal.
+                    // The reading thread ends only when the terminal is gone.
                     None => return InputEvent::End(TerminationSignal::HANGUP),
                 },
                 () = sleep_until(self.deadline) => {

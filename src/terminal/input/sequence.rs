@@ -23,7 +23,7 @@ use crate::{
 
 use ParseStatus::{Complete, Incomplete, Invalid};
 
-/// Longer sequences are invalid.
+/// The maximum length of a sequence. Longer sequences are invalid.
 const MAX_LENGTH: usize = 60;
 /// The event type of a key release in the kitty keyboard protocol.
 const RELEASED: u16 = 3;
@@ -49,7 +49,7 @@ pub(super) fn parse_csi(rest: &[u8]) -> ParseStatus {
             KeyModifiers::NONE,
         ))),
         [b'[', ..] => Invalid,
-        // A report would continue with a digit, so these bytes are keys.
+        // A report from the terminal would continue with a digit, so these bytes are key presses.
         [b'<' | b'=' | b'>' | b'?', next] if !next.is_ascii_digit() => Invalid,
         [b'<', numbers @ .., end @ (b'M' | b'm')] => Complete(parse_mouse(numbers, *end)),
         [b'<', .., last] if !last.is_ascii_digit() && *last != b';' => Invalid,
@@ -195,7 +195,7 @@ pub(super) const ESC: u8 = 0x1B;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ParseStatus {
     Incomplete,
-    /// The last byte does not belong to those before it.
+    /// The last byte cannot continue the sequence that the earlier bytes began.
     Invalid,
     /// The sequence is complete. It has no event if it is unknown.
     Complete(Option<InputEvent>),
@@ -224,8 +224,8 @@ pub(super) fn key_event(code: KeyCode, modifiers: KeyModifiers) -> InputEvent {
     InputEvent::Key(KeyEvent::new(code, modifiers))
 }
 
-/// The query ends with BEL, because the answer ends in the same way, and a single byte cannot be
-/// split.
+/// The query for the background colour. It ends with BEL, because the terminal ends its answer with
+/// the same terminator, and a one-byte terminator cannot be split across two reads.
 pub(super) const BACKGROUND_QUERY: &[u8] = b"\x1b]11;?\x07";
 
 const BEL: u8 = 0x07;
@@ -304,7 +304,7 @@ pub enum InputEvent {
     Resumed(Size),
     /// The terminal has reported its background colour, which this theme suits.
     Background(ThemeKind),
-    /// The program must end with the exit status of this signal. After a second it is ended by
-    /// force.
+    /// The program must end with the exit status of this signal. If it is still running one second
+    /// later, it is ended by force.
     End(TerminationSignal),
 }

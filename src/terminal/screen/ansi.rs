@@ -56,7 +56,8 @@ type PlacedCell<'a> = (u16, u16, &'a Cell);
 /// Writes cells, which come row by row. The terminal must have its default style.
 pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = PlacedCell<'a>>) {
     let mut cells: Vec<PlacedCell<'a>> = cells.collect();
-    // A wide character covers its neighbour, so there the order of writing matters.
+    // A wide character covers the next cell, so the cells may be reordered only if none of them is
+    // wide.
     if cells.iter().all(|(_, _, cell)| cell.symbol().width() == 1) {
         cells = group_by_style(&cells);
     }
@@ -78,8 +79,8 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = PlacedCel
     write_style_change(out, style, PLAIN);
 }
 
-/// Puts the cells of each style together, so that a frame names each style once. A change of two
-/// true colours takes up to 38 bytes, and a move of the cursor only about 8.
+/// Groups the cells by style, so that a frame sends each style only once. This saves bytes, because
+/// changing two true colours takes up to 38 bytes, while moving the cursor takes only about 8.
 fn group_by_style<'a>(cells: &[PlacedCell<'a>]) -> Vec<PlacedCell<'a>> {
     let mut groups = vec![(PLAIN, Vec::new())];
     for run in cells.chunk_by(|left, right| AnsiStyle::of(left.2) == AnsiStyle::of(right.2)) {

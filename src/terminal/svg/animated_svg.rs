@@ -56,7 +56,7 @@ impl AnimatedSvg {
             .collect();
 
         let mut drawn = style_sheet(&durations, length);
-        // Backgrounds come before letters, however long they are visible.
+        // Backgrounds are drawn before letters, regardless of when each is visible.
         let layers = [ZOrder::Behind, ZOrder::InFront].into_iter();
         let parts = layers.flat_map(|layer| self.shown.ended.iter().map(move |part| (layer, part)));
         for (layer, ((from, to), groups)) in parts {

@@ -249,7 +249,8 @@ fn backgrounds(buffer: &Buffer, colours: &DefaultColours) -> Vec<SvgElement> {
     patches.into_iter().map(Patch::into_element).collect()
 }
 
-/// Returns the background of each cell of a row. A wide character gives its own to the cell that it covers.
+/// Returns the background of each cell of a row. The cell that a wide character covers gets that
+/// character's background.
 fn row_backgrounds(cells: &[Cell], colours: &DefaultColours) -> Vec<Option<String>> {
     let mut row = Vec::new();
     while let Some(cell) = cells.get(row.len()) {
@@ -271,7 +272,7 @@ struct CellRun<'a> {
     text: String,
 }
 
-/// Neighbouring cells of one kind and one style are one run.
+/// The kind of a cell. Neighbouring cells of the same kind and style form one run.
 #[derive(PartialEq, Eq)]
 enum RunKind<'a> {
     Blank,
@@ -339,7 +340,7 @@ impl<'a> CellRun<'a> {
         };
 
         let modifier = visible_modifier(style.add_modifier);
-        // Only letters are bold or italic.
+        // Lines and shapes can only be dim. Bold and italic apply only to letters.
         let dim = modifier & Modifier::DIM;
         if has(Modifier::UNDERLINED) {
             add(dim, SvgPrimitive::Filled(bar(self.at, width, 160, 10)));
@@ -496,7 +497,8 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
     })
 }
 
-/// Returns the outline of a quadrant block, of which the narrow large letters are made.
+/// Returns the outline of a quadrant block. The narrow form of the large letters is made of these
+/// blocks.
 fn quadrants(symbol: &str) -> Option<GlyphOutline> {
     Some(GlyphOutline::Filled(match symbol {
         "▘" => "m0 0h4.5v9h-4.5z",

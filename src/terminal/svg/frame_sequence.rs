@@ -65,8 +65,9 @@ impl FrameSequence {
 
     /// Records one pair of colours, and returns the light colour to use.
     ///
-    /// White text may stay white on one fill of the dark theme and turn black on another. The
-    /// second white is then changed imperceptibly, so that the style sheet can tell the two apart.
+    /// White text in the light theme may stay white on one fill of the dark theme and turn black on
+    /// another. In the second case the white is changed imperceptibly, so that the style sheet can
+    /// tell the two cases apart.
     fn record_colour(&mut self, light: Color, dark: Color) -> Color {
         let (Color::Rgb(red, green, blue), Some(dark)) = (light, svg_colour(dark)) else {
             return light;
@@ -86,7 +87,7 @@ impl FrameSequence {
     pub fn render(&mut self, title: &str) -> String {
         self.shown.update(self.count, Vec::new());
         let mut parts = String::new();
-        // Backgrounds come before letters, however long they are visible.
+        // Backgrounds are drawn before letters, regardless of when each is visible.
         for layer in [ZOrder::Behind, ZOrder::InFront] {
             for ((from, to), groups) in &self.shown.ended {
                 let drawn = groups.render_layer(layer, ThemeKind::Light);

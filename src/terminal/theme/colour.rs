@@ -119,7 +119,8 @@ impl From<Rgb> for Color {
 }
 
 impl Rgb {
-    /// The backgrounds for which the themes are made. The screen keeps the terminal's own.
+    /// The background colours that the themes are designed for. The screen itself keeps the
+    /// terminal's own background.
     pub(crate) const DARK_BACKGROUND: Self = Self(17, 19, 25);
     pub(crate) const LIGHT_BACKGROUND: Self = Self(251, 250, 247);
     pub(super) const BLACK: Self = Self(0, 0, 0);

@@ -49,8 +49,8 @@ pub(super) static GREY: Swatch = Swatch {
     light: fill(0xE2_E2E2, 254),
 };
 
-/// Further colours, which only the value of that name gets. Yellow, orange and gold are shades
-/// that differ from the amber of faults.
+/// Further colours, each used only for the value that names it. The shades of yellow, orange and
+/// gold differ from the amber that marks faults.
 pub(super) static NAMED_COLOURS: [Swatch; 29] = [
     swatch("yellow", fill(0xF5_F55A, 227)),
     swatch("orange", fill(0xF0_6E14, 202)),
@@ -136,7 +136,7 @@ pub(crate) struct ValueColours {
     owners: [Option<ColourOwner>; PALETTE.len()],
     /// Values that name a colour outside the palette.
     named: Vec<(String, &'static Swatch)>,
-    /// The value that stands out where there are no colours.
+    /// The value that is highlighted on a terminal with 16 colours or none.
     newest: Option<String>,
     /// The number of calls of [`Self::assign`].
     round: u64,
@@ -205,7 +205,8 @@ impl ValueColours {
         named.map(|(_, swatch)| *swatch)
     }
 
-    /// Gives "red" the colour red, unless another visible value, such as "Red", has that name too.
+    /// Gives a value that names a colour, such as "red", that colour, unless another visible value
+    /// with that name, such as "Red", already has it.
     fn claim_own_colour(&mut self, value: &str) {
         let Some(index) = PALETTE
             .iter()

@@ -46,7 +46,8 @@ impl ThemeKind {
     }
 }
 
-/// What a piece of the screen means. Backgrounds in colour belong to values, and have no role.
+/// The meaning of a piece of the screen, which decides its colour. Coloured backgrounds are
+/// reserved for values, so they have no role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ColourRole {
     /// Ordinary text.
@@ -139,7 +140,7 @@ impl Theme {
         let bold = Style::new().add_modifier(Modifier::BOLD);
         match role {
             ColourRole::Text => Style::new(),
-            // A title on a rule must not take the colour of the rule.
+            // A title on a horizontal rule must not inherit the rule's colour.
             ColourRole::Title if self.has_fills() => bold.fg(Color::Reset),
             ColourRole::Title => bold,
             ColourRole::Selected => bold.add_modifier(Modifier::REVERSED),

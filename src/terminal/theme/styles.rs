@@ -29,8 +29,8 @@ impl Styles<'_> {
         Span::styled(text.into(), self.style(role))
     }
 
-    /// Returns false with 16 colours or none. There the newest value is in reverse video, and
-    /// the others are outlined.
+    /// Returns true if values have coloured backgrounds. With 16 colours or none they do not, so
+    /// the newest value is in reverse video and the others are outlined.
     pub(crate) fn has_fills(self) -> bool {
         self.theme.has_fills()
     }

@@ -37,7 +37,8 @@ impl Ui {
         request_from_key(action, plan.commands)
     }
 
-    /// Selects the next client. If there is only one, adds a second beside the selected replica.
+    /// Selects the next client. If there is only one, adds a second client that is connected to the
+    /// selected replica.
     pub(super) fn next_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         if snapshot.view.active_clients().nth(1).is_some() || snapshot.scenario.has_no_clients() {
             self.selection.next_client(snapshot);

@@ -37,7 +37,8 @@ impl Ui {
         views::copied_text(self, snapshot)
     }
 
-    /// In a page, copies the link to this moment. In a terminal, offers it beside the command line.
+    /// In the web page, copies the link to this moment. In a terminal, offers a choice between that
+    /// link and a command line.
     pub(super) fn copy_run(&mut self, snapshot: &Snapshot) -> ActionResult {
         let link = RunLink::to_moment(snapshot)
             .map_err(|error| Refusal::NotRepeatable(error.to_string()))?;

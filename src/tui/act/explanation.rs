@@ -9,7 +9,8 @@ use crate::tui::{
 };
 
 impl Ui {
-    /// Opens the explanation of the latest anomaly, or else of the selected replica; or closes it.
+    /// Opens the explanation of the latest anomaly, or of the selected replica if there is no
+    /// anomaly. If the explanation is already open, closes it.
     pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         self.explanation.restart();
         if self.side_panel == SidePanel::Explanation {
@@ -24,8 +25,9 @@ impl Ui {
             self.selection.keep_client(self.selection.client);
             self.selection.choose_key(key, snapshot);
         }
-        // The laboratory tries the possible fixes only while the clock is paused. A run to a
-        // condition is left alone, because it ends by itself and may be about to reach the anomaly.
+        // The laboratory tries the possible fixes only while the clock is paused. A clock that runs
+        // until a condition holds is not paused, because it stops by itself and may be about to
+        // reach the anomaly.
         let has_anomaly = snapshot.anomaly_counts().so_far > 0;
         if has_anomaly && snapshot.is_running() && snapshot.run_until.is_none() {
             return vec![Effect::Request(LaboratoryRequest::Pause)];
@@ -75,7 +77,8 @@ impl Ui {
         }
     }
 
-    /// Moves the choice of the explanation, or scrolls the details. Returns false if nothing can move.
+    /// Moves the selection in the explanation panel, or scrolls the details panel. Returns false if
+    /// nothing can move.
     pub(super) fn move_in_panel(&mut self, by: isize, snapshot: &Snapshot) -> bool {
         let (position, last) = match self.side_panel {
             SidePanel::Closed | SidePanel::Settings => return false,
@@ -89,7 +92,8 @@ impl Ui {
         last > 0
     }
 
-    /// Compares the run with the chosen change. The last entry opens the list of all changes.
+    /// Compares the run with a second run that has the chosen change. The last entry opens the list
+    /// of all changes instead.
     fn accept_change(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let Some(change) = snapshot
             .explanation

@@ -79,7 +79,7 @@ impl Ui {
         }
     }
 
-    /// Begins the lesson's run again, as the client that the goal names.
+    /// Restarts the lesson's run, and lets the user act as the client that the goal names.
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
         self.hint = 0;
         self.view = View::Replicas;
@@ -98,7 +98,8 @@ impl Ui {
         snapshot.scenario.lesson.is_some() && is_at_end && !self.question.is_open()
     }
 
-    /// After the last lesson of a course, shows the rules of all its lessons.
+    /// Opens the next lesson. After the last lesson of a course, shows the rules of all its lessons
+    /// instead.
     fn open_next_lesson(&mut self) -> ActionResult {
         if let Some(next) = self.next_lesson() {
             return Ok(vec![Effect::OpenPreset(next)]);
@@ -144,7 +145,8 @@ impl Ui {
             .position(|lesson| Some(lesson) == self.preset.as_ref())
     }
 
-    /// Opens a question when the script comes to it, also when the user has gone back.
+    /// Opens a question when the script reaches it, even if the user has gone back in time to reach
+    /// it again.
     pub(super) fn follow_question(&mut self, snapshot: &Snapshot) {
         let step = snapshot.script.next;
         let is_new =

@@ -78,7 +78,7 @@ impl Ui {
         })
     }
 
-    /// Closes the topmost of the overlay, the join page, the panel and the view.
+    /// Closes whichever of these is on top: the overlay, the join page, the panel or the view.
     pub(super) fn close(&mut self) -> Vec<Effect> {
         match mem::take(&mut self.overlay) {
             Overlay::None if self.views.join.is_open => return self.toggle_join_page(),

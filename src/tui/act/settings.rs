@@ -51,7 +51,8 @@ impl Ui {
         }
     }
 
-    /// Restarts with the pending value, opens a prompt, or else turns to the next value.
+    /// Handles Enter. Restarts the run if a new value is pending, opens a prompt if the setting
+    /// takes a typed value, and otherwise steps to the next value.
     fn enter_setting(&mut self, snapshot: &Snapshot) -> ActionResult {
         if let Some(restart) = self.settings.pending {
             return self.restart(restart, snapshot);

@@ -51,8 +51,9 @@ impl Ui {
         LaboratoryRequest::SetSpeed(speed)
     }
 
-    /// The forward key of a presenter's remote does what a teacher would press next: it reveals an answer, goes on with the script,
-    /// or follows the advice if that is a single key. Otherwise it steps to the next event.
+    /// Handles the forward key of a presenter's remote by doing what a teacher would do next. It
+    /// reveals an answer, continues the script, or follows the advice if the advice is a single
+    /// key. Otherwise it steps to the next event.
     pub(super) fn forward(&mut self, snapshot: &Snapshot) -> ActionResult {
         if matches!(self.overlay, Overlay::Question) {
             return self.on_question_action(Action::Reveal, snapshot);
@@ -64,7 +65,8 @@ impl Ui {
             return Err(Refusal::Running(goal.clone()));
         }
         let script = &snapshot.script;
-        // Once the script has begun, the back key moves by sentences, and so must this key.
+        // Once the script has begun, the back key moves one sentence at a time, so the forward key
+        // must do the same.
         if script.next < script.steps && (script.performed > 0 || !snapshot.is_in_past()) {
             return self.control_time(Action::TellOn, snapshot);
         }
@@ -146,7 +148,8 @@ impl Ui {
             });
         }
         self.status.show(format!("mark {number}, at {}", at.at));
-        // On another branch the same step may happen at another time, so go by the time.
+        // On another branch the same step may happen at another time, so seek by time instead of by
+        // step.
         let is_same_branch = generation == snapshot.run.generation();
         let request = if is_same_branch {
             LaboratoryRequest::Seek(at)

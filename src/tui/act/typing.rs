@@ -1,4 +1,4 @@
-//! Keys in a prompt or a list, and what accepting it does.
+//! Handles the keys in a prompt or a list, and carries out the input that the user accepts.
 
 use std::mem;
 
@@ -111,7 +111,8 @@ impl Ui {
         Ok(Vec::new())
     }
 
-    /// Closes the prompt or list and does what it was for. After a refusal it is open again.
+    /// Closes the prompt or list and carries out the user's input. If the input is refused, the
+    /// prompt or list opens again.
     pub(super) fn accept(&mut self, snapshot: &Snapshot) -> ActionResult {
         if self.leave_help_page() {
             return Ok(Vec::new());

@@ -105,7 +105,7 @@ impl Band<'_> {
             || self.cards.iter().any(has_obstacle)
     }
 
-    /// Draws a bracket below all cards once a write has reached them all.
+    /// Draws a bracket below the whole row of cards once a write has reached every replica.
     fn draw_convergence(&self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let snapshot = scene.snapshot;

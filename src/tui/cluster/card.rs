@@ -47,7 +47,7 @@ pub(super) struct Card {
 pub(super) enum Face {
     /// A value, which may be drawn in block letters.
     Value(String),
-    /// A word about a value that is not there, such as `nothing`.
+    /// A word that stands for a missing value, such as `nothing`.
     Absent(&'static str),
     Fields(Fields),
     Siblings(Vec<Sibling>),
@@ -123,7 +123,7 @@ fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> Strin
 pub(super) struct CardWidget<'a> {
     pub(super) card: &'a Card,
     pub(super) styles: Styles<'a>,
-    /// `None` draws the value in bold text.
+    /// The size of the block letters, or `None` to draw the value in bold text.
     pub(super) letters: Option<LetterSize>,
 }
 

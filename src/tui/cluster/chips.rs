@@ -56,8 +56,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             _ => message.held_since().map(|_| "held".to_owned()),
         };
         let has_data = message.carries.is_some() && carries_data(message.kind);
-        // A reply to a read could give away the answer to a question. One that comes after the read
-        // has ended has no effect.
+        // A reply to a read gets no chip while a question is open, because it could give away the
+        // answer. It also gets no chip once the read has ended, because it then has no effect.
         let is_pointless = message.kind == MessageKind::ReadReply
             && (snapshot.has_question() || !has_open_read(snapshot, message.to));
         if (has_data || note.is_some()) && !is_pointless && message.from != message.to {
@@ -145,7 +145,8 @@ impl Chip {
         u16::try_from(covered).unwrap_or(distance)
     }
 
-    /// Returns the label. A write of a key that is not shown is grey and has the key's name.
+    /// Returns the chip's label. If the write's key is not shown, the label is grey and includes
+    /// the key's name.
     pub(super) fn label(&self, views: &[KeyView]) -> ChipLabel {
         let snapshot = &views[0].snapshot;
         let grey = |text: &str| ChipLabel {

@@ -21,8 +21,8 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-/// The last operation of each client is looked for among this many recent operations on the shown
-/// keys.
+/// The number of recent operations on the shown keys that are searched for each client's last
+/// operation.
 const SEARCHED_OPERATIONS: usize = 64;
 /// At most this many siblings of an answer get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
@@ -30,7 +30,7 @@ const MAX_NAME_WIDTH: usize = 12;
 /// The number of free columns between the texts of two clients.
 const GAP: u16 = 2;
 
-/// How much of an operation a line says.
+/// How much detail a client's line gives about an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Detail {
     Full,
@@ -48,7 +48,8 @@ impl Detail {
 #[derive(Debug, Clone)]
 pub(super) struct ClientLine {
     pub(super) node: NodeId,
-    /// `None` for the names of clients that have done nothing yet.
+    /// The operation that the line describes, or `None` if the line only names clients that have
+    /// done nothing yet.
     pub(super) operation: Option<OperationId>,
     /// The line at each [`Detail`].
     pub(super) forms: [Line<'static>; 3],
@@ -355,7 +356,8 @@ impl OperationWords<'_> {
             return None;
         }
         if answered.len() < 2 {
-            // Point out a read that asked one replica although the level in the header asks more.
+            // Point out a read that asked only one replica although the read level in the header
+            // requires more.
             let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
             let is_unusual =
                 self.operation.act.is_read() && self.operation.required == 1 && usual.count > 1;
@@ -421,7 +423,7 @@ impl OperationWords<'_> {
     }
 }
 
-/// A line, and the column that its stem points at.
+/// A client's line, and the column that its stem (the vertical line down to the card) points at.
 pub(super) struct AnchoredLine<'a> {
     pub(super) line: &'a ClientLine,
     pub(super) anchor: u16,
@@ -430,7 +432,7 @@ pub(super) struct AnchoredLine<'a> {
 /// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last
 /// row. Returns the number drawn.
 ///
-/// `lines` has the newest first, and the oldest are left out first.
+/// `lines` is ordered from newest to oldest. If room is short, the oldest lines are left out.
 pub(super) fn draw_lines(
     canvas: &mut Canvas<'_>,
     lines: &[AnchoredLine<'_>],

@@ -103,7 +103,7 @@ impl Column {
 impl<'a> Fork<'a> {
     /// The rows of the full form.
     pub(crate) const HEIGHT: u16 = 5;
-    /// The rows of the compact form. Nothing is drawn in a lower area.
+    /// The height of the compact form. Nothing is drawn in an area with fewer rows.
     pub(crate) const MIN_HEIGHT: u16 = 3;
 
     /// Returns the fork of the shown key, from the moment when two writes meet until the next write
@@ -133,8 +133,8 @@ impl<'a> Fork<'a> {
         })
     }
 
-    /// Returns the roomiest measure with which the chips, the first column and the fates fit into
-    /// `width`.
+    /// Returns the most spacious `Measure` with which the chips, the first column and the fates fit
+    /// into `width`.
     fn measure(&self, width: usize) -> Measure {
         let mut measure = Measure {
             value_width: MAX_VALUE_WIDTH,
@@ -301,7 +301,8 @@ fn fate(
     } else if snapshot.losses.iter().any(|loss| loss.write == write) {
         ("LOST", ColourRole::Trouble)
     } else {
-        // It is not a lost write, because some replica still holds it or it was never acknowledged.
+        // This write does not count as lost, because some replica still holds it or it was never
+        // acknowledged.
         ("loses", ColourRole::Trouble)
     }
 }
@@ -324,8 +325,8 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
             cells: conflict.stamps(),
             role: ColourRole::Title,
         });
-        // If the later write loses, the writers come first, because it matters whose clock stamped
-        // it.
+        // If the later write loses, the column of writers comes first, because it matters whose
+        // clock gave that write its timestamp.
         if conflict.loser.version.id > conflict.winner.version.id {
             columns.push(writers);
             columns.extend(vectors);
@@ -358,8 +359,8 @@ fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
 
 /// Returns the version vectors of both writes, or `None` if they would mislead.
 ///
-/// One vector can include the other although the writes are concurrent, because a dotted version
-/// does not claim its coordinator's earlier writes.
+/// One vector can dominate the other although the writes are concurrent, because a dotted version
+/// does not claim to have seen its coordinator's earlier writes.
 fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2]> {
     let [earlier, later] = records.map(|record| record.version.history());
     let is_sequence = records[1].version.descends_from(&records[0].version);

@@ -14,8 +14,8 @@ use unicode_width::UnicodeWidthStr;
 
 /// The number of recent writes that are compared.
 const COMPARED_WRITES: usize = 8;
-/// Block letters are sized for this many upcoming values too, so that a write does not change their
-/// size.
+/// The number of upcoming values that are also considered when block letters are sized, so that a
+/// write does not change the size of the letters.
 const UPCOMING_VALUES: usize = 2;
 /// A prefix that all values share is left out only if it is at least this wide.
 const MIN_SHARED_PREFIX: usize = 12;

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::terminal::{paint::cells, theme::ColourRole};
 
-/// A taller lane would only be harder to follow.
+/// The maximum height of a lane. A taller lane would only be harder to follow.
 const MAX_HEIGHT: u16 = 9;
 
 pub(super) struct Lanes<'a> {
@@ -105,7 +105,8 @@ impl Lanes<'_> {
         self.draw_chips(canvas, &chips, free_rows, arrow);
     }
 
-    /// Draws each chip in a row of its own in `area`, the higher the further its message has come.
+    /// Draws each chip in its own row of `area`. The further a message has travelled, the higher
+    /// its chip is.
     fn draw_chips(&self, canvas: &mut Canvas<'_>, chips: &[&Chip], area: Rect, arrow: &str) {
         let scene = self.scene;
         let last_row = area.bottom() - 1;

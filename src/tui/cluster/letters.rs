@@ -14,7 +14,7 @@ const FULL_HEIGHT: usize = 9;
 /// The free columns on each side of a word.
 const MARGIN: usize = 2;
 
-/// The letters whose middle column may be repeated.
+/// The letters that can be widened by repeating their middle column.
 const STRETCHABLE: &str = "abcdeghnopqrsuyABCDEFHJLOPQRSU023456789-";
 
 /// The rows of each letter, from the top.

@@ -1,5 +1,6 @@
-//! Draws quorums as brackets: above the replicas that acknowledged the last write, and below those
-//! that answered the read after it. The read is fresh if the two share a replica.
+//! Draws quorums as brackets. One bracket is above the replicas that acknowledged the last write,
+//! and another is below the replicas that answered the following read. The read is fresh if the two
+//! quorums share a replica.
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome};
@@ -30,8 +31,8 @@ pub(super) struct Quorums<'a> {
 }
 
 impl<'a> Quorums<'a> {
-    /// Returns the operations that get brackets. There are none unless one of them needs several
-    /// replicas.
+    /// Returns the operations that get brackets. No operation gets a bracket unless the write or
+    /// the read needs several replicas.
     pub(super) fn of(scene: &'a Scene<'_>) -> Self {
         let snapshot = scene.snapshot;
         let has_quorums = snapshot.view.settings.protocol.has_no_leader();

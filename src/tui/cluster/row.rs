@@ -39,7 +39,8 @@ use crate::{
 };
 
 const MIN_CARD_WIDTH: u16 = 11;
-/// Keeps a single card from becoming wider than each of two cards would be on a large screen.
+/// The maximum width of a card. It keeps a lone card from being wider than a card in a two-replica
+/// cluster on a large screen.
 const MAX_CARD_WIDTH: u16 = 96;
 const MAX_KEY_WIDTH: usize = 9;
 /// The usual height of a card.
@@ -111,8 +112,8 @@ impl<'a> CardRow<'a> {
         let wall_gap = if gap == 1 { 3 } else { 5 };
         let gaps = (count.checked_sub(1)? - wall_count) * gap + wall_count * wall_gap;
         let width = (room.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
-        // Walls may make the cards two columns too narrow, so that a partition does not change the
-        // arrangement.
+        // Walls may push the cards up to two columns below their minimum width, so that a partition
+        // does not change the arrangement.
         if (room + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
             return None;
         }
@@ -176,7 +177,7 @@ impl<'a> CardRow<'a> {
             heights.strip = budget.take(STRIP_HEIGHT);
         }
 
-        // Two rows for messages come before block letters, which need a card of six rows.
+        // Two rows for messages take priority over block letters, which need a card of six rows.
         let mut band = budget.take(2);
         if band > 0 && has_decision {
             band += budget.take(1);
@@ -229,8 +230,8 @@ impl<'a> CardRow<'a> {
     fn shown_quorums(&self, heights: Heights, band: Rect) -> Quorums<'a> {
         let scene = self.scene;
         let mut quorums = Quorums::of(scene);
-        // The bracket of a read and a fork share the band. The bracket comes first, for a short
-        // time.
+        // A read's bracket and a fork compete for the band. The bracket takes priority for a short
+        // time after the read.
         let now = scene.snapshot.view.position.at;
         let read_end = quorums.read.and_then(|read| read.returned);
         let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
@@ -394,8 +395,8 @@ impl<'a> CardRow<'a> {
         drawn
     }
 
-    /// Divides an area at the walls. With a strip it stays whole, because the walls end below the
-    /// strip.
+    /// Divides an area at the walls. If the strip of all replicas is shown, the area stays whole,
+    /// because the walls end below the strip.
     fn between_walls(&self, area: Rect) -> Vec<Rect> {
         if self.has_strip() {
             return vec![area];

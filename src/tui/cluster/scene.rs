@@ -211,8 +211,8 @@ impl<'a> Scene<'a> {
             }
         }
         words.push("?".to_owned());
-        // Block letters are not possible in ASCII, which has no half blocks, nor in a low card
-        // whose outline takes a row.
+        // Block letters cannot be drawn in ASCII, which has no half blocks, or in a low card whose
+        // outline takes up a row.
         if (!self.styles.has_fills() && room.height < 7) || self.styles.glyphs.is_ascii() {
             room = Size::ZERO;
         }

@@ -1,8 +1,8 @@
 //! Draws a large cluster as tiles in the colours of their values, with a legend and a curve of how
 //! the newest write has spread.
 //!
-//! If tiles do not fit, a replica gets one cell or half a cell. If that is still too large, a group
-//! shares a cell, which shows its oldest value.
+//! If tiles do not fit, each replica gets one cell or half a cell. If that still does not fit, a
+//! group of replicas shares a cell, which shows the oldest value in the group.
 
 mod census;
 mod curve;

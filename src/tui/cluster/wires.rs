@@ -78,8 +78,8 @@ impl Wire<'_> {
 }
 
 impl<'a> Wires<'a> {
-    /// Returns `None` if the messages are too many for `height` rows, or if a sender has no card.
-    /// `walls` has the column of each wall.
+    /// Lays out the wires. Returns `None` if there are too many messages for `height` rows, or if a
+    /// sender has no card. `walls` has the column of each wall.
     pub(super) fn new(
         scene: &'a Scene<'a>,
         cards: &'a [Placement],
@@ -125,8 +125,8 @@ impl<'a> Wires<'a> {
         })
     }
 
-    /// Returns the column at which a wire meets a card. Longer wires meet it further from their
-    /// other end, so that they pass below the shorter ones.
+    /// Returns the column at which a wire meets a card. The longer a wire is, the further this
+    /// column is from the wire's other end, so that long wires pass below short ones.
     fn port(&self, index: usize, card: Placement) -> u16 {
         let indices = 0..self.by_length.len();
         let side_of = |index: &usize| self.by_length[*index].side_of(card.node);

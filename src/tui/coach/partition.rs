@@ -102,10 +102,11 @@ fn clients_at(snapshot: &Snapshot, node: NodeId) -> Vec<ClientId> {
         .collect()
 }
 
-/// Returns the client that made all chosen writes of the shown key, if a single client did.
+/// Returns the client that made all those writes of the shown key for which `is_chosen` is true, or
+/// `None` if no single client did.
 ///
-/// Returns `None` if the preset names no clients, because each replica then has its own, or if
-/// concurrent writes cannot be lost.
+/// Also returns `None` if concurrent writes cannot be lost, or if the preset names no clients, in
+/// which case each replica has its own client.
 fn single_client(snapshot: &Snapshot, is_chosen: impl Fn(WriteId) -> bool) -> Option<ClientId> {
     if snapshot.scenario.has_no_clients() || !snapshot.view.settings.conflicts.uses_timestamps() {
         return None;

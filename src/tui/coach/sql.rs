@@ -66,7 +66,7 @@ fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
     }
 }
 
-/// Returns the running standby that has received the most writes, or the first of several.
+/// Returns the running standby that has received the most writes. In a tie, returns the first.
 fn best_standby<'a>(servers: impl Iterator<Item = SqlStatus<'a>>) -> Option<SqlStatus<'a>> {
     let standbys = servers.filter(|server| server.is_running_as(SqlRole::Standby));
     standbys.min_by_key(|server| std::cmp::Reverse(server.view.received))

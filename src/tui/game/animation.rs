@@ -6,7 +6,8 @@ use laggard_sim::SimTime;
 
 /// The number of frames between two events.
 const FRAMES_PER_EVENT: u64 = 10;
-/// An animation with many events has fewer frames for each, and about this many in all.
+/// The approximate limit on the number of frames in an animation. An animation with many events
+/// uses fewer frames for each event.
 const MAX_FRAMES: u64 = 90;
 
 #[derive(Debug)]
@@ -20,7 +21,8 @@ pub(super) struct StoryAnimation {
 impl StoryAnimation {
     /// Returns the animation from `from` to the moment that `page` shows; `None` if no time passes.
     ///
-    /// Each event takes the same time on the screen, because a level has milliseconds beside minutes.
+    /// Each event takes the same time on the screen, because the events of one level can be
+    /// milliseconds or minutes apart.
     pub(super) fn new(page: &GamePage<'_>, from: SimTime) -> Option<Self> {
         let timeline = page.timeline()?;
         let end = timeline.position();

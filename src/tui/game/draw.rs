@@ -198,7 +198,8 @@ impl PageWidget<'_> {
         }
     }
 
-    /// Draws the picture, and below it the last events and the moves that are on no wire.
+    /// Draws the picture. Below it, draws the last events and any moves that the picture does not
+    /// show on a wire.
     fn render_cluster(&self, snapshot: &Snapshot, area: Rect, below: Rect, buffer: &mut Buffer) {
         let keys = snapshot.run.simulation().key_ids().collect();
         let mut picture = ClusterPicture::new(snapshot, self.styles).keys(keys);
@@ -213,7 +214,8 @@ impl PageWidget<'_> {
             picture = picture.message_note(message, String::new());
         }
         Widget::render(picture, area, buffer);
-        // A low picture has no wires, and then the move needs a line like any other.
+        // A move is left out of the text only if the picture really shows it. A low picture has no
+        // wires, so there the move needs its own line.
         if let Some(index) = noted
             && shows_text(buffer, area, MOVE_LABEL)
         {

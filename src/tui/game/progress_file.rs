@@ -54,8 +54,9 @@ impl ProgressFile {
             .map_err(|_| io::Error::other("the file is damaged; mend or remove it"))
     }
 
-    /// Adds new results to the file; another game may have added its own. Returns `None`, because
-    /// only the web page saves by sending an escape sequence to the terminal.
+    /// Merges new results into the file, to which another running game may also have added results.
+    /// Always returns `None`, because only the web version saves by sending an escape sequence to
+    /// the terminal.
     ///
     /// # Errors
     ///

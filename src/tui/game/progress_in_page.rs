@@ -1,6 +1,7 @@
 //! Keeps the solved levels in the web page, which has no files.
 //!
-//! The page passes them in `LAGGARD_PROGRESS`, and stores what an escape sequence sends back.
+//! The page passes the solved levels to the program in `LAGGARD_PROGRESS`, and stores the new
+//! progress that the program sends back in an escape sequence.
 
 use std::env;
 

@@ -5,7 +5,7 @@ use ratatui::layout::{
     Layout, Rect,
 };
 
-/// The rows that a list of choices keeps on the lowest screen.
+/// The number of rows that a list of choices keeps even on the shortest screen.
 const MIN_MENU_ROWS: u16 = 3;
 /// The height of a picture that has only names and values.
 const SMALLEST_PICTURE: u16 = 2;
@@ -55,8 +55,9 @@ impl FreeRows {
 }
 
 impl PageRows {
-    /// Divides `area` among parts that want these rows. If rows are short, the question and its
-    /// choices come first. Rows that are left over go to the events.
+    /// Divides `area` among the parts, each of which wants the number of rows given in `self`. If
+    /// there are too few rows, the question and its choices come first. Rows that are left over go
+    /// to the events.
     pub(super) fn divide(self, area: Rect) -> PageAreas {
         let mut free = FreeRows(area.height);
         let mut rows = Self::default();

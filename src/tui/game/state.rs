@@ -34,7 +34,8 @@ pub struct GameScreen {
     selected: Option<usize>,
     /// The number that the last key has typed, if it was a digit.
     typed: Option<usize>,
-    /// The first visible line of a long text or of the log. It may lie beyond the last one.
+    /// The first visible line of a long text or of the log. It may be greater than the index of the
+    /// last line.
     pub(super) scroll: usize,
     /// True while the whole log is shown in place of the picture.
     pub(super) shows_log: bool,
@@ -125,7 +126,8 @@ impl GameScreen {
             .collect()
     }
 
-    /// Returns the choice that Enter takes: the user's own, or else the first with most votes.
+    /// Returns the choice that Enter plays. This is the user's selection, or else the first choice
+    /// with the most votes, or else the page's default choice.
     pub(super) fn selection(&self, page: &GamePage<'_>) -> usize {
         let votes = self.votes(page);
         let highest = votes.iter().max().filter(|count| **count > 0);
@@ -294,7 +296,8 @@ impl GameScreen {
         self.scroll = first_line.min(self.drawn.hidden_lines);
     }
 
-    /// Opens, turns or closes the page on which phones join. Returns true if it has used the key.
+    /// Opens or closes the page on which phones join, or shows the next address on it. Returns true
+    /// if the key was handled.
     fn on_class_key(&mut self, code: KeyCode) -> bool {
         let Some(class) = &mut self.class else {
             return false;

@@ -1,5 +1,5 @@
-//! Every page of every level fits a small terminal, a win is held at its moment, and no key or
-//! size breaks the screen.
+//! Every page of every level fits a small terminal, the picture of a win stays at the moment of the
+//! win, and no key or size breaks the screen.
 
 use laggard_lab::{
     game::{GameChoice, GameProgress, GameSession, TextTone},
@@ -91,7 +91,7 @@ fn assert_fits(screen: &mut GameScreen) {
     }
 }
 
-/// Plays on to the first win. Returns false if there is none.
+/// Tries the choices depth-first until one sequence of them wins. Returns false if none does.
 fn win(screen: &mut GameScreen) -> bool {
     let page = screen.session.page();
     if !page.is_turn() {

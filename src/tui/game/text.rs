@@ -11,9 +11,9 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-/// Longer lines are hard to read.
+/// The maximum width of text, because longer lines are hard to read.
 const MAX_TEXT_WIDTH: u16 = 110;
-/// The columns of a time in the log, with the gap behind it.
+/// The width of a time in the log, including the gap after it.
 const TIME_WIDTH: u16 = 9;
 const NO_BREAK_SPACE: char = '\u{a0}';
 pub(super) const MOVE_LABEL: &str = "your move: ";
@@ -33,7 +33,7 @@ impl<'a> TextWrapper<'a> {
         }
     }
 
-    /// Returns the lines of a paragraph. Of a verdict, only the first sentence stands out.
+    /// Returns the lines of a paragraph. In a verdict, only the first sentence is highlighted.
     pub(super) fn paragraph(self, tone: TextTone, text: &str) -> Vec<Line<'static>> {
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         let role = match tone {
@@ -57,7 +57,7 @@ impl<'a> TextWrapper<'a> {
         lines
     }
 
-    /// Returns the lines of one entry of the log, the first of them behind its time.
+    /// Returns the lines of one entry of the log. The first line begins with the entry's time.
     pub(super) fn log_entry(self, entry: &LogLine) -> Vec<Line<'static>> {
         let mut time = time_text(entry.at.at);
         let mut lines = Vec::new();

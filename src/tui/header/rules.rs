@@ -40,7 +40,8 @@ struct Rule {
 /// The consistency level of the next read or write.
 struct Level {
     level: ConsistencyLevel,
-    /// "write" for the cluster's level; "Ann's write" or "this write" for another level.
+    /// The words for the operation, such as "write" if it uses the cluster's level, and "Ann's
+    /// write" or "this write" if it uses another level.
     subject: String,
 }
 

@@ -107,8 +107,8 @@ impl Repl {
         self.run_request(LaboratoryRequest::Explain(None), say);
     }
 
-    /// Prints the curve of the last anomaly. The request toggles the curve, so an existing one is
-    /// removed first.
+    /// Prints the recurrence curve of the last anomaly. The request toggles the curve, so an
+    /// existing curve is removed first.
     fn print_recurrence_curve(&mut self, say: LineOutput<'_>) {
         if self.snapshot().recurrence_curve.is_some() {
             self.run_request(LaboratoryRequest::ToggleRecurrenceCurve, say);
@@ -120,7 +120,7 @@ impl Repl {
         }
     }
 
-    /// Does what a prompt of the screen does with this text.
+    /// Handles `text` as if the user had typed it into a prompt on the screen and pressed Enter.
     pub(super) fn accept(
         &mut self,
         kind: PromptKind,
@@ -202,7 +202,7 @@ impl Repl {
         }
     }
 
-    /// Chooses from the open list, and from those that it opens.
+    /// Chooses an entry from the open list, and then from any further lists that the choice opens.
     pub(super) fn choose(
         &mut self,
         name: &str,
@@ -239,7 +239,8 @@ impl Repl {
             return self.accept(PromptKind::Until, condition, snapshot, say);
         }
         let mut entries = stop_entries(&self.ui.selection, snapshot);
-        // Drop the entry that opens a prompt, and the one that only lets a running clock go on.
+        // Keep only the entries with a stop condition. This drops the entry that opens a prompt,
+        // and the entry that only keeps anomalies from stopping the clock.
         entries.retain(|entry| matches!(entry.choice, ListChoice::Until(Some(_))));
         let list = FilterList::new(entries);
         if let Some(index) = find_entry(&list, condition, "run until", say)

@@ -85,7 +85,7 @@ impl TableState {
         }
     }
 
-    /// Moves the selection. In the last row it follows the newest operation.
+    /// Moves the selection by `by` rows. A selection on the last row follows the newest operation.
     pub(crate) fn move_selection(&mut self, source: &dyn RowSource, by: isize) {
         let last = self.count(source).saturating_sub(1);
         let to = self

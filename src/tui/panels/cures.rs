@@ -31,8 +31,8 @@ use crate::{
     },
 };
 
-/// Names are shortened to this width before the figures lose detail, and to half of it before
-/// columns are dropped.
+/// When room is short, names are first shortened to this width, and only then do the figures lose
+/// detail. Names shrink to half this width before columns are dropped.
 const MIN_NAME_WIDTH: usize = 24;
 /// The rows below the list: a rule, the chosen change's name, its `--set` options, and the real
 /// system's settings.

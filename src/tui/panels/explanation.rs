@@ -32,8 +32,8 @@ use crate::{
 
 /// The list shows this many changes at once, and scrolls to the others.
 const MAX_VISIBLE_CHOICES: usize = 4;
-/// Below this width there is no column for prices. The price of the chosen change stands below the
-/// list.
+/// Below this width there is no column for prices, and the price of the chosen change is shown
+/// below the list instead.
 const MIN_TABLE_WIDTH: u16 = 58;
 const MIN_PRICE_WIDTH: usize = 26;
 const ALL_CHANGES: &str = "All changes, over many seeds …";

@@ -30,7 +30,8 @@ const GAPS: usize = 4;
 const HEAD_HEIGHT: u16 = 2;
 /// The rows that repeat the chosen entry in full.
 const DETAIL_HEIGHT: u16 = 2;
-/// A list below the cards shows at most this many entries, or a third of a tall screen.
+/// A list below the cards shows at most this many entries. On a tall screen it may instead take up
+/// to a third of the height.
 const MAX_ENTRIES: u16 = 10;
 
 /// The open list.
@@ -164,7 +165,8 @@ impl StatefulWidget for ListPanel<'_> {
             _ if !self.is_cut(area.width) => 0,
             0..5 => 0,
             5..18 => DETAIL_HEIGHT,
-            // A page has room for long texts, also on a phone.
+            // A full-screen list has rows to spare for long texts, even on a screen as narrow as a
+            // phone's.
             _ => (200 / area.width.max(1) + 1).clamp(DETAIL_HEIGHT, 5),
         };
         let [rule, filter, entries, detail] =

@@ -178,7 +178,7 @@ impl<'a> QuestionWidget<'a> {
 
         let is_wrong = correct_choice(&self.question).is_some_and(|correct| correct != index);
         let mark = match self.marked {
-            // While hands are counted, the mark is only a cursor, so it is not shown as a wrong
+            // During a show of hands, the mark is only a cursor, so it is not drawn as a wrong
             // answer.
             Some(marked) if marked == index && is_wrong && !self.has_votes() => {
                 self.styles.span("× ", ColourRole::Trouble)

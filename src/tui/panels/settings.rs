@@ -41,7 +41,7 @@ use crate::{
 const VISIBLE_ROWS: u16 = 6;
 const NAME_WIDTH: u16 = 16;
 const NOTE_WIDTH: u16 = 17;
-/// In a wider table, a note would be too far from its setting.
+/// The maximum width of the table. In a wider table, a note would be too far from its setting.
 const MAX_TABLE_WIDTH: u16 = 84;
 /// Below this width the rows have no notes.
 const MIN_WIDTH_FOR_NOTES: u16 = 70;
@@ -137,8 +137,8 @@ impl<'a> SettingsPanel<'a> {
         ])
     }
 
-    /// Returns the value to mark in the chosen row: the one that waits for Enter, or else
-    /// `current`.
+    /// Returns the value to mark in the chosen row. This is the pending value that Enter would
+    /// apply, or else `current`.
     fn marked(&self, focus: Focus, current: String) -> Option<String> {
         if focus == Focus::Other {
             return None;
@@ -308,8 +308,8 @@ impl<'a> SettingsPanel<'a> {
             .width
             .saturating_sub(cells(MARK.width()) + NAME_WIDTH + note_width);
         if note_width == 0 {
-            // Without notes the latency must be shown as text, so leave too little room for the
-            // slider.
+            // Without notes, the slider would have no figure beside it. Leave too little room for
+            // the slider, so that the latency is shown as text.
             value_width = value_width.min(31);
         }
         let visible = rows.iter().enumerate().skip(first).take(height);

@@ -27,7 +27,7 @@ use crate::{
 const MIN_NAME_WIDTH: usize = 12;
 /// The width of the heading before each paragraph of a lesson's page.
 const HEADING_WIDTH: usize = 7;
-/// Longer lines are hard to read.
+/// The maximum width of text, because longer lines are hard to read.
 const MAX_TEXT_WIDTH: u16 = 110;
 
 /// The page that [`Ui::summary_page`] asks for.
@@ -83,7 +83,8 @@ impl<'a> SummaryWidget<'a> {
     fn render_course(&self, rules: &[(String, String)], area: Rect, buffer: &mut Buffer) {
         let page = text_area(area);
         let width_of = |name: &str| name.chars().count() + 2;
-        // A name that takes more than a sixth of the page indents only its own rule.
+        // A name that is wider than a sixth of the page does not widen the column of names. Only
+        // its own rule is indented further.
         let limit = usize::from(page.width / 6).max(MIN_NAME_WIDTH);
         let widths = rules.iter().map(|(name, _)| width_of(name));
         let column = widths.filter(|width| *width <= limit).max().unwrap_or(0);

@@ -9,13 +9,15 @@ use crate::system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 /// A key, or a range of keys, that an action is bound to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyChord {
-    /// A key without modifiers. Capitals are characters of their own: Shift does not count.
+    /// A key without modifiers. Shift is ignored, because a capital letter counts as a separate
+    /// character.
     Key(KeyCode),
     /// A letter with Control, in lower case.
     Control(char),
     /// A key other than a letter, with Control.
     ControlKey(KeyCode),
-    /// A range of characters, both ends included. Each runs the same action with another number.
+    /// A range of characters, both ends included. Each character runs the same action with a
+    /// different number.
     Range(char, char),
 }
 

@@ -68,7 +68,7 @@ impl ActionEntry {
         Some(format!(":{}", self.name))
     }
 
-    /// Returns the keys of the first layers that bind the action, or else its palette command.
+    /// Returns the keys in the action's first binding, or its palette command if it has one.
     pub fn key_names(&self) -> Vec<String> {
         if let Some(command) = self.palette_command() {
             return vec![command];
@@ -326,8 +326,8 @@ actions! {
 pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| ACTIONS.to_vec());
 
 impl Action {
-    /// Returns the action of the key at `offset` in a range of keys. Replicas count from 1, answers
-    /// from 0.
+    /// Returns this action with the number that belongs to the key at `offset` in a range of keys.
+    /// Replicas count from 1, and answers from 0.
     pub(crate) fn with_number(self, offset: u8) -> Self {
         match self {
             Self::Pick(_) => Self::Pick(offset.saturating_add(1)),

@@ -152,7 +152,7 @@ fn shift_tab_is_not_tab() {
     );
 }
 
-/// Aliases count, and a range counts as one key.
+/// Each alias of a key counts separately, and a range counts as one key.
 #[test]
 fn at_most_45_keys_are_bound_on_the_main_screen() {
     let chords = TABLE

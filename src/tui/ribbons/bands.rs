@@ -88,7 +88,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
     }
 }
 
-/// Returns the first column that is faded.
+/// Returns the first column of a ribbon that is drawn faded.
 fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
     let last = match scene.causes {
         Some(causes) => lane
@@ -308,8 +308,8 @@ fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
     }
 }
 
-/// Writes the present value to the right of the ribbon if its stretch is still too short for a
-/// label.
+/// Writes the present value to the right of the ribbon if the value's stretch is still too short to
+/// hold a label.
 fn draw_label_behind(styles: Styles<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
     let Some(held) = &last.holding.held else {
         return;

@@ -172,7 +172,7 @@ fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
     [full, vec![trouble], Vec::new()]
 }
 
-/// Draws a mark above or below its ribbon. It tries ever shorter texts, and lets them cover ever
+/// Draws a mark above or below its ribbon. Each further attempt uses a shorter text, or may cover
 /// more of the wires.
 fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     let rows = &scene.layout.rows;
@@ -208,8 +208,8 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     }
 
     for (text, has_room) in attempts {
-        // The tip of a wire or another mark may occupy the column. Before dropping the text, try it
-        // without an arrow.
+        // The tip of a wire or another mark may occupy the arrow's column. Before dropping the
+        // text, try to place the text without an arrow.
         if text.is_empty() && mark.trouble.is_some() {
             let above = ribbon.start - 1;
             if place_beside(x, above, &full, grid) || place_beside(x, above, &short, grid) {

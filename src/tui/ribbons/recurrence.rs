@@ -65,8 +65,8 @@ pub(super) fn draw(scene: Scene<'_>, curve: &RecurrenceCurve, area: Rect, buffer
     }
 }
 
-/// Returns the number of recurrences for each column. A column takes the lowest count of its
-/// period, so that a rise at the very start is visible.
+/// Returns the number of recurrences for each column. A column takes the lowest count in its
+/// period, so that a rise at the very start of the run is still visible.
 fn returns_by_column(scene: Scene<'_>, curve: &RecurrenceCurve) -> Vec<u32> {
     let times = curve
         .moments

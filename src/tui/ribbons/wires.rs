@@ -112,7 +112,7 @@ struct Route {
     rows: Vec<u16>,
     /// The indexes in `rows` of the possible tracks, the best first.
     tracks: Vec<usize>,
-    /// The sides of a cell towards the sender, and towards the receiver.
+    /// The side of a cell that faces the sender. `ahead` is the side that faces the receiver.
     back: u8,
     ahead: u8,
     style: Style,
@@ -221,8 +221,8 @@ impl Route {
         if let Some(&track) = self.tracks.iter().find(is_free) {
             self.draw_line(track, grid);
         } else if !self.tip.is_some_and(|tip| tip.is_dropped) {
-            // There is no room for the line. Only the cross of a dropped message is worth drawing
-            // alone.
+            // There is no room for the wire. The only tip that is worth drawing without its wire is
+            // the cross of a dropped message.
             return;
         }
         if let Some(Tip { symbol, style, .. }) = self.tip {

@@ -58,7 +58,7 @@ pub(crate) struct SettingState {
 pub(crate) enum TurnDirection {
     Down,
     Up,
-    /// Up, and from the top to the bottom.
+    /// Steps up, and wraps around from the highest value to the lowest.
     Cycle,
 }
 

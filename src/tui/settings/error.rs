@@ -57,7 +57,8 @@ pub(crate) enum ValueError {
     TooManyCopies { copies: u16, replicas: u16 },
     #[error("a key needs one copy at least")]
     NoCopies,
-    /// The fields are an example from this cluster.
+    /// The fields hold an example zone and number of copies from this cluster, for the error
+    /// message.
     #[error("name the zone and its copies: {zone} {copies}")]
     MissingZone { zone: String, copies: u16 },
     #[error("no zone is called {name}: there are {}", .zones.join(", "))]

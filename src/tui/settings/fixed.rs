@@ -39,7 +39,8 @@ pub(super) fn failover(snapshot: &Snapshot) -> SettingResult {
     Ok(fixed(setting))
 }
 
-/// A SQL database lacks this setting, because its commit settings decide what a crash loses.
+/// Returns the state of the durability setting. A SQL database lacks this setting, because its
+/// commit settings decide what a crash loses.
 pub(super) fn durability(snapshot: &Snapshot) -> SettingResult {
     let settings = &snapshot.view.settings;
     if settings.sql().is_some() {

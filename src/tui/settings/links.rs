@@ -15,7 +15,7 @@ use laggard_sim::{
 
 use super::{SettingParser, SettingState, ValueError, dial::parse_duration};
 
-/// The latencies that `-` and `+` step through, in percent of the preset's.
+/// The latencies that `-` and `+` step through, as percentages of the preset's latency.
 pub(crate) const LATENCY_STEPS: [u32; 15] = [
     1, 2, 5, 10, 20, 50, 70, 100, 150, 200, 300, 500, 1_000, 2_000, 5_000,
 ];

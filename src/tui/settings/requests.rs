@@ -193,7 +193,8 @@ fn copies_of_zones(snapshot: &Snapshot) -> SettingState {
 
 /// Returns the command that adds `by` copies to every zone, or `None` if no zone would change.
 ///
-/// A zone without copies stays so. Any other keeps between one copy and one on each replica.
+/// A zone without copies is left unchanged. Every other zone keeps at least one copy, and at most
+/// one copy per replica.
 fn change_copies_of_zones(snapshot: &Snapshot, by: i16) -> Option<Command> {
     let now = &snapshot.view.settings.per_zone;
     let mut next = now.clone();

@@ -45,7 +45,7 @@ pub(crate) enum Restart {
 #[derive(Debug)]
 pub(crate) struct NewRun {
     pub(crate) scenario: Arc<Scenario>,
-    /// The commands that repeat the changes of settings made in the old run.
+    /// The commands that reapply the settings that were changed in the old run.
     pub(crate) commands: Vec<Command>,
 }
 
@@ -103,7 +103,7 @@ pub(crate) fn conflict_rule_name(rule: ConflictResolution) -> &'static str {
 }
 
 impl Restart {
-    /// Returns what the new run has: `4 replicas`, `the rule "siblings"`.
+    /// Describes the new value, such as `4 replicas` or `the rule "siblings"`.
     pub(crate) fn describe(self) -> String {
         match self {
             Self::Replicas(1) => "1 replica".to_owned(),
@@ -207,7 +207,7 @@ fn resize(preset: &mut Value, count: usize, old: &Scenario) {
         None => cluster["replicas"] = count.into(),
     }
     if old.settings.protocol.has_no_leader() {
-        // If every replica held the key, every replica still does.
+        // If every replica held a copy of each key before the change, the same is true afterwards.
         let copies = usize::from(old.settings.copies);
         let had_all = copies == old.replicas.len();
         let copies = if had_all { count } else { copies.min(count) };
@@ -244,7 +244,8 @@ fn mentions_any(value: &Value, names: &[String]) -> bool {
     }
 }
 
-/// Returns a free name that goes with the others: `db4` after `db3`, and else a city.
+/// Returns an unused name in the style of the existing ones, such as `db4` after `db3`. If they do
+/// not end in numbers, returns the name of a city.
 fn new_name(names: &[String]) -> String {
     let is_free = |name: &str| names.iter().all(|taken| taken != name);
     let last = names.last().map_or("", String::as_str);
@@ -262,7 +263,8 @@ fn new_name(names: &[String]) -> String {
     format!("{stem}{number}")
 }
 
-/// Returns the last change of each setting up to now, as far as the new cluster accepts it.
+/// Returns the latest command for each setting that has been changed so far, without the commands
+/// that the new cluster rejects.
 fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> {
     let mut changes: Vec<Command> = Vec::new();
     let applied = snapshot.run.applied_commands();

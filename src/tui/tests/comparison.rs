@@ -9,7 +9,8 @@ use crate::tui::{
     ui::{ListKind, Overlay, View},
 };
 
-/// Compares three replicas at read level ONE with the same at ALL, and presses `keys`.
+/// Compares a run of three replicas at read level ONE with the same run at read level ALL, and
+/// presses `keys`.
 fn comparison(keys: &str) -> Stage {
     let mut stage = Stage::after(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
@@ -111,7 +112,7 @@ fn the_clock_stops_where_an_answer_first_differs_and_only_there() {
     // At ALL the write takes longer, but its answer is the same.
     let mut stage = Stage::after(3, "Vwrite level all⏎w||||||||");
     assert!(stage.snapshot().is_running(), "{}", stage.status());
-    // Behind a partition it times out.
+    // Behind a partition, the write at ALL times out.
     stage.keys("3p1w");
     for _ in 0..40 {
         stage.wait(1_000);

@@ -15,9 +15,9 @@ use crate::{
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
 
-/// A lesson with more key presses would not fit into a class.
+/// The maximum number of key presses in a lesson. A lesson with more would not fit into a class.
 const MAX_PRESSES: usize = 12;
-/// A lecture of 90 minutes has room for the course, and for questions.
+/// The maximum length of the course, so that a lecture of 90 minutes also has time for questions.
 const MAX_MINUTES: u32 = 70;
 /// The longest time from a key press to the next sentence.
 const LONGEST_WAIT_MS: u64 = 5_000;
@@ -361,7 +361,8 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
     );
 }
 
-/// These labels once stayed on the screen beside a sentence that they contradicted.
+/// Each of these labels once stayed on the screen, where it contradicted the lesson's last
+/// sentence.
 #[test]
 fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
     for (name, over) in [

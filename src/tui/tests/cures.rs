@@ -7,8 +7,8 @@ use laggard_lab::statistics::{CureEffect, CureRanking, Figure};
 use super::stage::Stage;
 use crate::terminal::theme::ASCII;
 
-/// Causes a stale read, opens the page of all changes, and waits until they have been tried with at
-/// least `seeds` seeds.
+/// Causes a stale read, opens the page of all changes, and waits until each change has been tried
+/// with at least `seeds` seeds.
 fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
     let mut stage = Stage::built_in("favorite-color");
     stage.keys("w|2re▼▼▼▼⏎");

@@ -105,7 +105,8 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
             if let Some(DiagnosisSubject::Anomaly(anomaly)) = &explanation.subject
                 && anomaly.kind == AnomalyKind::LostWrite
             {
-                // The loss is the reason for the answer.
+                // An explanation may be about a lost write if that loss caused the read's answer,
+                // so both must concern the same key.
                 assert_eq!(anomaly.key, read.key, "{name}");
                 stage.keys("e");
                 answers += 1;

@@ -1,5 +1,5 @@
-//! The first minutes of a user who is slow, or who presses keys in another order than the advice
-//! says.
+//! Tests the first minutes of a user who is slow, or who presses keys in a different order than the
+//! advice suggests.
 
 use laggard_lab::{EventCategory, StatusMessage};
 use laggard_sim::{
@@ -173,7 +173,7 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
     }
 }
 
-/// Presses the keys of the advice. Returns the last one.
+/// Presses the keys that the advice names. Returns the last key.
 fn follow_advice(stage: &mut Stage) -> String {
     let advice = coach::advice(&stage.ui, &stage.snapshot());
     let (keys, _) = advice
@@ -194,7 +194,8 @@ fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
         alone.expect = Vec::new();
         alone.clients.truncate(1);
         for scenario in [preset("favorite-color", seed), alone] {
-            // After the last three, one client has written on both sides already.
+            // After each of the last three key sequences, one client has already written on both
+            // sides of the partition.
             for keys in [
                 "p",
                 "2p",

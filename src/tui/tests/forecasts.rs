@@ -18,7 +18,8 @@ fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
         let text = stage.text(width, height);
         assert!(text.contains("measured  │ predicted (PBS)"), "{text}");
         assert!(text.contains("any coordinator"), "{text}");
-        // Every message takes 2 s. Until then a read is stale at two of the three replicas.
+        // Every message takes 2 s. Until the write arrives, a read is stale at two of the three
+        // replicas.
         let line = text
             .lines()
             .find(|line| line.contains("1 of 1"))

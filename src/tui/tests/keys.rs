@@ -1,4 +1,5 @@
-//! Plays the table of keys in process, and tests the keys that need more than one row of it.
+//! Runs the scenes from the table of keys inside the test process, and tests the keys that one row
+//! of that table cannot cover.
 
 use std::{collections::BTreeSet, mem};
 
@@ -27,8 +28,8 @@ use crate::tui::{
     ui::{Effect as UiEffect, ListKind, Overlay, Toggle},
 };
 
-/// The delays, in milliseconds, with which a scene is played. They stand for a loaded machine, on
-/// which the clock of the real program runs on between two rows.
+/// The delays, in milliseconds, with which a scene is played. They simulate a loaded machine, on
+/// which the real program's clock keeps running between two rows of the table.
 const DELAYS_MS: [u64; 6] = [0, 32, 950, 7_300, 2_000, 61_700];
 
 test_each_scene!(play);

@@ -143,7 +143,8 @@ impl<'a> Picture<'a> {
         }
     }
 
-    /// A chip has a blank at each end. A chip that another one covers has lost one of them.
+    /// Checks that no chip covers another. Each chip has a blank at both ends, and a covered chip
+    /// would have lost one of its blanks.
     fn check_chips(&self) {
         let has_tiles = self.cards.iter().all(|card| card.height < 2);
         if has_tiles {
@@ -170,7 +171,8 @@ impl<'a> Picture<'a> {
     }
 }
 
-/// Calls `check` at each sentence of a preset, and at a moment between each two.
+/// Calls `check` at each sentence of a preset, and at one moment between each pair of consecutive
+/// sentences.
 fn for_each_moment(name: &str, mut check: impl FnMut(&Snapshot)) {
     let scenario = Arc::new(crate::presets::find(name).expect("built in"));
     let report = laggard_lab::run(&scenario, scenario.seed, |_, _| {});

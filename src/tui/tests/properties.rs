@@ -47,7 +47,7 @@ fn is_coloured(cell: &Cell) -> bool {
     (cell.fg, cell.bg) != (Color::Reset, Color::Reset)
 }
 
-/// Themes with fills share one text, and themes without fills share another.
+/// All themes with fills draw the same characters, and so do all themes without fills.
 #[test]
 fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
     let mut kept = Modifier::empty();

@@ -112,7 +112,7 @@ proptest! {
         for _ in 0..5 {
             stage.code(KeyCode::Esc);
         }
-        // Esc hides and shows an open question in turn, so one more press may be needed.
+        // Esc alternately hides and shows an open question, so one more press may be needed.
         if stage.ui.layer() == KeymapLayer::Question {
             stage.code(KeyCode::Esc);
         }

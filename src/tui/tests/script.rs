@@ -84,7 +84,8 @@ fn the_selection_of_the_user_lasts_until_the_script_names_another() {
 #[test]
 fn a_write_at_a_replica_comes_from_the_client_beside_it() {
     let mut stage = Stage::built_in("favorite-color");
-    // As the README's first minute: write in Oslo, isolate it, write in Tokyo, heal.
+    // These are the keys of the README's first minute: write in Oslo, isolate Oslo, write in Tokyo,
+    // and heal.
     stage.keys("wp3w");
     let writers: Vec<_> = stage
         .snapshot()
@@ -94,8 +95,8 @@ fn a_write_at_a_replica_comes_from_the_client_beside_it() {
         .map(|operation| operation.client.0)
         .collect();
     assert_eq!(writers, [0, 1], "{}", stage.text(80, 24));
-    // Lima has no client, so the last one stays selected. A client chosen by hand stays until
-    // another replica is selected.
+    // Lima has no client, so the previous client stays selected. A client chosen by hand stays
+    // selected until another replica is selected.
     stage.keys("2");
     assert_eq!(shown(&stage), "color, ben at lima");
     stage.keys("1i");
@@ -267,7 +268,8 @@ fn cards_stay_in_their_columns_while_a_script_plays() {
         let cards = |stage: &mut Stage| {
             stage.text(80, 24);
             let cards = stage.ui.frame.cards.iter();
-            // A question, a fork or a bracket takes rows from the cards.
+            // Compare only the columns of the cards, because a question, a fork or a bracket takes
+            // rows from them.
             cards.map(|card| (card.x, card.width)).collect::<Vec<_>>()
         };
         let before = cards(&mut stage);

@@ -1,4 +1,4 @@
-//! Marks, undo, and what to run until.
+//! Tests of marks, of undo, and of running until a condition holds.
 
 use std::sync::Arc;
 

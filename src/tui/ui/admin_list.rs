@@ -10,7 +10,7 @@ use laggard_sim::{
 use super::{ListChoice, ListEntry};
 use crate::tui::sql_status::SqlStatus;
 
-/// Longer than the default `max_standby_streaming_delay`.
+/// The duration of a long query. It is longer than the default `max_standby_streaming_delay`.
 const LONG_QUERY: SimDuration = SimDuration::secs(40);
 
 /// Each task with its label and a description of its effect. Repairs come first, then faults.

@@ -1,7 +1,8 @@
 //! Keeps the picture of a busy cluster still long enough to be read.
 //!
 //! Under a heavy workload the values on the cards change in every frame, and their colours would
-//! flash. So the picture shows one instant for a while. The clock and the ribbons go on.
+//! flash. So the picture shows one instant for a while, although the clock and the ribbons keep
+//! moving.
 
 use std::time::Duration;
 

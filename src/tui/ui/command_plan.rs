@@ -260,8 +260,8 @@ fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
     }
 }
 
-/// Returns the command that steps a setting. There is none at the end of its scale, or if the
-/// cluster lacks the setting.
+/// Returns the command that steps a setting. There is no such command if the setting is at the end
+/// of its scale, or if the cluster lacks the setting.
 fn setting_command(
     setting: SettingId,
     direction: TurnDirection,
@@ -309,7 +309,7 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
     Ok(KeyOperation::Update(update))
 }
 
-/// Returns the confirmation of a fault, to follow the replica's name.
+/// Returns the words that confirm a fault. In the sentence, they follow the replica's name.
 fn fault_confirmation(fault: NodeFault) -> &'static str {
     match fault {
         NodeFault::Crash => "crashed",

@@ -42,7 +42,8 @@ pub enum Effect {
 
 pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;
 
-/// Returns the effect that executes `commands`, recorded as given by the key of `action`.
+/// Returns the effect that executes `commands`. The run's log records the key of `action` as their
+/// source.
 pub(crate) fn request_from_key(action: Action, commands: Vec<Command>) -> Vec<Effect> {
     let key = registry::main_key(action);
     vec![Effect::Request(LaboratoryRequest::Execute(

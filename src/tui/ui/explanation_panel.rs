@@ -7,7 +7,7 @@ pub(crate) struct ExplanationPanel {
     pub(crate) follows_latest: bool,
     /// The chosen entry of the list of changes.
     pub(crate) chosen: usize,
-    /// The rows of the details above the first visible one.
+    /// The number of rows by which the details panel is scrolled.
     pub(crate) scroll: usize,
 }
 

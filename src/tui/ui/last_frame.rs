@@ -41,9 +41,10 @@ impl LastFrame {
             .map(|(_, view)| *view)
     }
 
-    /// Returns the replica, of `count`, that an arrow key leads to from replica `from`: the one with
-    /// the nearest card in that direction. Where there is none, Left and Right follow the order of
-    /// the replicas, unless all cards stand in one row.
+    /// Returns the replica that an arrow key selects next, starting at replica `from` of `count`
+    /// replicas. This is the replica with the nearest card in the arrow's direction. If no card
+    /// lies in that direction, Left and Right follow the order of the replicas, unless all cards
+    /// are in one row.
     pub(crate) fn neighbour(&self, from: usize, count: usize, arrow: Action) -> usize {
         if let Some(nearest) = self.nearest_card(from, arrow) {
             return nearest;

@@ -46,14 +46,14 @@ pub(crate) enum ListChoice {
     Moment(RunPosition, NodeId),
     /// The condition that stops the clock. `None` removes the stop at anomalies.
     Until(Option<StopCondition>),
-    /// Opens a prompt for the value that a replica must hold to stop the clock.
+    /// Opens a prompt for a value. The clock stops once a replica holds that value.
     UntilTyped,
     /// The number of a marked moment.
     Mark(u8),
     /// A lesson, and the next step of its script when the user left it.
     ResumeLesson(String, usize),
     Message(MessageId),
-    /// Commands, as if the key of this action gave them.
+    /// Commands to execute as if the user had pressed the key of this action.
     Plan(Action, CommandPlan),
     Promotion(PromotionMethod),
     Admin(AdminOrder),
@@ -65,7 +65,8 @@ pub(crate) enum ListChoice {
     Remote(Toggle),
     Mouse(MouseCapture),
     Cast(AsciicastVersion),
-    /// A run to compare with, and the setting in which it differs, if it is a setting.
+    /// A run to compare with, and the setting in which the two runs differ, if they differ in a
+    /// setting.
     Compare(CompareWith, Option<SettingId>),
     /// A description of what is copied, and the text for the clipboard.
     Copy(&'static str, String),

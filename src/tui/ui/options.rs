@@ -11,7 +11,8 @@ use crate::terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard:
 pub struct UiOptions {
     /// The big mode for projectors, in which the cluster gets more rows.
     pub big: Toggle,
-    /// A presenter's remote: `PageUp` and `PageDown` lead through the preset.
+    /// Support for a presenter's remote, whose `PageUp` and `PageDown` keys step through the
+    /// preset.
     pub remote: Toggle,
     pub motion: Motion,
     pub mouse: MouseCapture,

@@ -18,7 +18,7 @@ pub(crate) enum PromptKind {
     Replicas,
     /// The filter of the table of operations.
     Filter,
-    /// What a replica must hold before the clock stops.
+    /// The value that a replica must hold for the clock to stop.
     Until,
 }
 

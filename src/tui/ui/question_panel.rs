@@ -198,8 +198,9 @@ impl QuestionPanel {
         !stays && action == Action::Close
     }
 
-    /// Returns true if a key was a vote that came too late, so that its usual `action` must not
-    /// run. `vote` is the key's action during a question. The key `e` still explains.
+    /// Returns true if the key would have been a vote but the vote is over, in which case the key's
+    /// usual `action` must not run. `vote` is the action that the key has during a question. The
+    /// key `e` is exempt, so it still opens the explanation.
     pub(crate) fn is_late_vote(&self, vote: Option<Action>, action: Action) -> bool {
         let is_vote = matches!(
             vote,

@@ -1,4 +1,4 @@
-//! The replica, the client and the key that keys act on.
+//! The selected replica, client and data key, which key presses act on.
 
 use laggard_lab::Snapshot;
 use laggard_sim::{
@@ -10,9 +10,11 @@ use laggard_sim::{
 pub(crate) struct Selection {
     pub(crate) replica: NodeId,
     pub(crate) client: ClientId,
-    /// True if the keys send requests where the client's routing policy leads, and not to the selected replica.
+    /// True if reads and writes go to the replica that the client's routing policy chooses, rather
+    /// than to the selected replica.
     pub(crate) is_routed: bool,
-    /// The replica for which `client` was chosen last. A newly selected replica brings its own client.
+    /// The replica that was selected when `client` was last chosen. Selecting another replica also
+    /// selects a client of that replica.
     client_chosen_for: Option<NodeId>,
     chosen_key: Option<ChosenKey>,
 }
@@ -21,7 +23,8 @@ pub(crate) struct Selection {
 #[derive(Debug, Clone, Copy)]
 struct ChosenKey {
     key: KeyId,
-    /// [`Snapshot::focus_changes`] at that moment. The choice ends when the script changes the focus.
+    /// [`Snapshot::focus_changes`] at the moment of the choice. The choice ends when the script
+    /// changes the focus.
     focus_changes: u64,
 }
 
@@ -57,7 +60,7 @@ impl Selection {
         }
     }
 
-    /// Selects a client that stays selected although it is not at the selected replica.
+    /// Selects a client, and keeps it selected even if it is not connected to the selected replica.
     pub(crate) fn keep_client(&mut self, client: ClientId) {
         self.client = client;
         self.client_chosen_for = Some(self.replica);
@@ -72,7 +75,8 @@ impl Selection {
             .map_or(self.client, ClientId::at);
     }
 
-    /// Replaces a replica or a client that is gone, and selects the client beside a newly selected replica.
+    /// Replaces a selected replica or client that no longer exists. If another replica has been
+    /// selected, also selects a client that is connected to it.
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
         let view = &snapshot.view;
         let last_replica = NodeId::at(view.replicas.len().saturating_sub(1));

@@ -197,7 +197,8 @@ const ROUTES: &Choices<RoutingPolicy> = &[
     (RoutingPolicy::RoundRobin, "one replica after the other"),
     (RoutingPolicy::Random, "any replica that is up, at random"),
 ];
-/// The routes as a SQL database has them. All but the first lead through the load balancer.
+/// The routing policies, described for a SQL database. All but the first go through the load
+/// balancer.
 const SQL_ROUTES: &Choices<RoutingPolicy> = &[
     (
         RoutingPolicy::Fixed,
@@ -246,8 +247,8 @@ fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
     }
 }
 
-/// Returns the guarantees of a client in one line, such as `[read your writes ✓ 1]  monotonic reads ?`.
-/// Brackets mark those that its policy promises.
+/// Returns the guarantees of a client in one line, such as `[read your writes ✓ 1]  monotonic reads
+/// ?`. Brackets mark the guarantees that the client's policy provides.
 pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> String {
     let Some(view) = snapshot.view.clients.get(client.index()) else {
         return String::new();

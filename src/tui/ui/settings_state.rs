@@ -51,7 +51,8 @@ impl SettingRow {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct SettingsState {
     pub(crate) chosen: SettingRow,
-    /// A new value of the chosen row. It ends the run, so it waits for Enter.
+    /// A new value for the chosen row. Applying it restarts the run, so it is applied only when the
+    /// user presses Enter.
     pub(crate) pending: Option<Restart>,
 }
 

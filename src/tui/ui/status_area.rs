@@ -1,4 +1,4 @@
-//! The answer to the last key, and warnings. The caption shows them.
+//! The response to the last key press, and warnings. The caption shows both.
 
 use std::{
     fmt::{self, Display},
@@ -30,7 +30,7 @@ pub(crate) struct StatusArea {
     shown_at: RunPosition,
 }
 
-/// While the clock runs, the answer to a key stays for this wall time.
+/// While the clock runs, the response to a key press stays on the screen for this much wall time.
 const ANSWER_TIME: Duration = Duration::from_secs(4);
 
 /// A confirmation that is shown once the actor has executed a command.
@@ -42,7 +42,7 @@ struct PendingStatus {
 }
 
 impl StatusArea {
-    /// Forgets the answer to the last key, but no warning.
+    /// Clears the response to the last key press, but keeps the warnings.
     pub(crate) fn clear(&mut self) {
         self.line = None;
         self.pending = None;

@@ -55,7 +55,8 @@ impl ColourAssignment {
     }
 }
 
-/// A deleted value is grey like an absent one, and no replica holds the update of a counter.
+/// Returns true if a value gets its own colour. A deleted value does not, because it is grey like
+/// an absent value. Nor does the update of a counter, because no replica holds it as its value.
 fn has_colour(value: &Value) -> bool {
     !matches!(value, Value::Tombstone | Value::Update(_))
 }

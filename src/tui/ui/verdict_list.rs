@@ -1,4 +1,5 @@
-//! The list of verdicts, of the anomalies so far, and of the anomalies at which the clock can stop.
+//! The list that shows the verdicts, the anomalies so far, and the kinds of anomaly at which the
+//! clock can stop.
 
 use laggard_lab::{Snapshot, sentences::Refusal, text::join};
 use laggard_run::check::{PropertyVerdict, Verdict};

@@ -6,7 +6,8 @@ use laggard_lab::ReloadReport;
 pub(crate) enum WatchNotice {
     /// The errors of the file, as `laggard check` prints them. They stay until the next good save.
     Mistake(String),
-    /// Failed claims, and what the new run does not repeat. The user may close them.
+    /// The claims that failed, and the parts of the old run that the new run does not repeat. The
+    /// user may close this notice.
     Problems(Vec<String>),
 }
 

@@ -20,8 +20,8 @@ use crate::tui::{
 };
 
 impl Ui {
-    /// Lists the runs to compare with. If a comparison exists already, shows it, or ends it if it
-    /// is shown.
+    /// Lists the runs to compare with. If a comparison already exists, shows it instead. If that
+    /// comparison is already shown, ends it.
     pub(crate) fn compare(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         match (&snapshot.comparison, self.view) {
             (Some(_), View::Replicas) => self.end_comparison(),

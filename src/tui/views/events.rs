@@ -61,7 +61,8 @@ impl Ui {
         if let Some(node) = event.node {
             self.select_replica(node.index() % snapshot.view.replicas.len());
         }
-        // The list ends at the playhead, so this event becomes the newest.
+        // The list ends at the playhead, so after the seek this event is the newest one in the
+        // list.
         self.views.chosen_event = None;
         vec![Effect::Request(LaboratoryRequest::Seek(event.at))]
     }

@@ -288,8 +288,8 @@ fn places_text(class: &ClassState) -> String {
     }
 }
 
-/// Names the address that holds the most session slots, if it holds more than a few. It may be a
-/// router, or a program that grabs slots.
+/// Names the network address that holds the most session slots, if it holds more than a few. The
+/// address may belong to a router, or to a program that grabs slots.
 fn crowd_text(class: &ClassState) -> Option<String> {
     let counts = count_by_address(class.places()).into_iter();
     let (count, address) = counts

@@ -82,7 +82,8 @@ impl Ui {
         }
     }
 
-    /// Goes to the end of the selected operation and explains its replica there.
+    /// Moves the playhead to the end of the selected operation, and explains the state of the
+    /// operation's replica at that moment.
     fn explain_operation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let effects = self.go_to_operation(snapshot);
         if !effects.is_empty() {

@@ -46,7 +46,7 @@ fn report(calls: &[(Value, Value)], slack: u64) -> String {
 /// A store that performs one request at a time.
 #[derive(Default)]
 struct CorrectStore {
-    /// Value, revision and lease.
+    /// The value, the revision and the lease of each key.
     keys: BTreeMap<String, (String, u64, u64)>,
     revision: u64,
 }

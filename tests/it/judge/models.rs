@@ -92,7 +92,7 @@ fn no_initial_value_excuses_a_real_violation_and_none_is_suggested() {
             );
         }
     }
-    // In quotes the word is a value like any other.
+    // In quotes, `"any"` is an ordinary value.
     ends(
         1,
         &["-", "--model", "register", "--initial", "\"any\""],

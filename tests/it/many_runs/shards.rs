@@ -51,7 +51,8 @@ fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() 
     let seeds = ["--seeds", "3..2000"];
     let whole = printed(&[&SWEEP, &seeds, &["--format", "jsonl"]]);
     let mut dice = Seed(37).stream(RandomPurpose::Prediction, [0, 0]);
-    // Counted from 1, as GNU parallel does. Each shard is killed ten times in its first four fifths.
+    // Shards are numbered from 1, as in GNU parallel. Each shard is killed ten times during the
+    // first four fifths of its work.
     for index in 1..=7 {
         let shard = ["--shard", &format!("{index}/7"), "--out", &folder];
         let mut moments: Vec<usize> = (0..10).map(|_| dice.index(whole.len() / 9)).collect();
@@ -127,7 +128,7 @@ fn attempts_at_the_same_time_all_succeed_and_leave_one_file() {
 #[test]
 fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_sweep() {
     let folder = empty_folder("incomplete");
-    // Three of the shards have no seed.
+    // There are five seeds for eight shards, so three shards get no seed.
     let play = |index: u32, set: &str| {
         printed(&[&[
             "sweep",

@@ -51,7 +51,7 @@ fn says(terminal: &super::Terminal, words: &str) -> bool {
     String::from_utf8_lossy(terminal.raw()).contains(words)
 }
 
-/// Whether anything was drawn in that colour.
+/// Returns true if anything was drawn in `colour`.
 fn draws(terminal: &super::Terminal, colour: &str) -> bool {
     ["m", ";"]
         .into_iter()

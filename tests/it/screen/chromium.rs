@@ -19,7 +19,7 @@ pub(super) struct Browser {
     number: u64,
 }
 
-/// The number of animation frames to wait for a condition. Only failing tests reach it.
+/// The number of animation frames to wait for a condition. Only failing tests reach this limit.
 const PATIENCE: u32 = 3_000;
 
 impl Browser {

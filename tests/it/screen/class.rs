@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::{Pty, Terminal, chromium::Browser, folder, laggard, with};
 
-/// Messages take ten minutes, so every read at the other replica is stale.
+/// A preset in which messages take ten minutes, so every read at the other replica is stale.
 const PRESET: &str = "\
 title: A colour for the class
 cluster: {replicas: [oslo, lima], replication: {leaderless: {n: 2, write: one, read: one}}}

@@ -60,7 +60,8 @@ fn see_a_stale_read(pty: &mut Pty) {
     pty.wait_text("and then read blue");
 }
 
-/// Presses a key until the screen shows what is wanted. Esc removes the answer to the last key.
+/// Presses `key` until `wanted` is true for the screen. After each press, it sends Esc to clear the
+/// program's response from the caption.
 fn press_until(pty: &mut Pty, key: &str, mut wanted: impl FnMut(&Terminal) -> bool) {
     for _ in 0..200 {
         if wanted(&pty.look()) {
@@ -77,7 +78,7 @@ fn press_until(pty: &mut Pty, key: &str, mut wanted: impl FnMut(&Terminal) -> bo
 }
 
 fn see_all_agree(pty: &mut Pty) {
-    // Event by event: Lima is nearer than Tokyo.
+    // Step one event at a time. The write reaches Lima first, because Lima is nearer than Tokyo.
     press_until(pty, ".", |terminal| versions(terminal) == [2, 2, 1]);
     pty.send(":faster\r".repeat(4));
     pty.send("g");
@@ -164,7 +165,7 @@ fn keys_typed_ahead_are_judged_by_what_the_keys_before_them_did() {
     });
     pty.send("====");
     pty.wait_text("latency 10–15 s");
-    // Two writes are two values.
+    // Each of the two writes must get a different value.
     pty.send(" 1w2w");
     pty.wait("two writes", |terminal| {
         versions(terminal) == [2, 3, 1] && shows(terminal, &["green", "red"])

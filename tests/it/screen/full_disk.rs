@@ -33,7 +33,7 @@ fn files(folder: &Path) -> Vec<String> {
 fn dismiss_warning(pty: &mut Pty, warning: &str) {
     pty.wait_text(warning);
     answered(pty);
-    // A refusal covers the warning until the next key.
+    // The response to the unbound keys covers the warning until the next key press.
     pty.send("1");
     pty.wait("the warning again", |terminal| {
         shows(terminal, &[warning, "Esc close"])
@@ -109,7 +109,7 @@ fn a_recording_ended_by_a_full_disk_has_only_whole_frames() {
     pty.wait_text("recording laggard-favorite-color-2.cast");
 }
 
-/// A command without a screen, where no file may be longer than `blocks`.
+/// Runs a command that opens no screen, with a file size limit of `blocks` blocks.
 fn run_with_room(folder: &Path, blocks: &str, arguments: &str) -> Output {
     let line = format!("ulimit -f {blocks}; exec '{LAGGARD}' {arguments}");
     Command::new("sh")

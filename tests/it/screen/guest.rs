@@ -179,7 +179,7 @@ fn a_hung_up_terminal_ends_the_program() {
         .filter_map(|after| after.split('.').next()?.parse::<i32>().ok());
     let pid = pids.last().expect("a process");
     pty.signal(Signal::KILL);
-    // Its terminal is gone, so the process itself must be watched.
+    // The program's terminal is gone, so the test must watch the process itself.
     let ended = (0..3000).any(|_| {
         thread::sleep(Duration::from_millis(10));
         has_ended(pid)

@@ -119,7 +119,8 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
                     .any(|line| line.contains(&value) && line.contains("OK"))
                     || is_readable()
             });
-            // The next request comes after the acknowledgement, which takes a millisecond more.
+            // The acknowledgement takes one more millisecond. Send another request, so that the
+            // write has been acknowledged by the time that request is answered.
             request(&address, "GET /kv/x", "", "").expect("an answer");
             acknowledged.insert(format!("hand{round}"));
         }

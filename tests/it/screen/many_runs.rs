@@ -1,4 +1,4 @@
-//! Tables of many runs on a terminal, whose width they must keep.
+//! Tables of many runs must fit the width of the terminal.
 
 use crate::screen::{Pty, with};
 

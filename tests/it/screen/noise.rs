@@ -110,7 +110,7 @@ fn thousands_of_random_bytes_without_enter_leave_a_program_that_answers_and_no_f
     check_noise("noise-without-enter", 77, b"\r\n");
 }
 
-/// Keys that mean something, some more often than others.
+/// Keys that are bound to actions. Some are repeated, so that they are chosen more often.
 const KEYS: &str = "1234567890hjklwrwrwrWRxcCfFdDpPPpioOaAnNnnn,.;[]<>>>>gGzZtTvVuUeE!@#$%&*bBmMyYsSJKLQXHI/:?'\"{}()-+=~| \t\r";
 
 /// Sends random keys to one preset after another, each in its own terminal.

@@ -8,7 +8,8 @@ use std::{
 
 use crate::screen::{laggard, shows};
 
-/// The status and the whole answer; `None` if the server is gone. Each of the `headers` ends with CR LF.
+/// Sends a request, and returns the status and the whole response, or `None` if the server is gone.
+/// Each of the `headers` must end with CR LF.
 pub(super) fn request(
     address: &str,
     request: &str,

@@ -10,7 +10,7 @@ use std::time::Duration;
 use portable_pty::{CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::process::{Pid, Signal, kill_process};
 
-/// How long to wait for a condition. Only failing tests reach it.
+/// How long to wait for a condition. Only failing tests reach this timeout.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// The state of the emulated terminal.

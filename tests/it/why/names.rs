@@ -1,4 +1,5 @@
-//! People read a version as `v2`, or as `cart:v2` if the run has several keys. `w1` is for programs.
+//! Output for people names a version `v2`, or `cart:v2` if the run has several keys. Write IDs such
+//! as `w1` appear only in output for programs.
 
 use std::{
     collections::BTreeMap,

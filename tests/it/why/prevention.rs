@@ -61,7 +61,8 @@ script:
 #[test]
 fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
     let github = include_str!("../../cases/github-2018.yaml");
-    // A partition that does not wait for the failover can be over before it.
+    // This partition lasts a fixed time instead of waiting for the failover, so it can end before
+    // the failover happens.
     let short_partition = github.replace("until: {primary: west}", "pause: 4s");
     let cases: [(&str, &[&str]); 6] = [
         (&short_partition, &["failover.after=10s"]),

@@ -27,7 +27,7 @@ fn survey(timeline: &Timeline, anomaly: &Anomaly, slice: usize) -> RecurrenceCur
     survey.curve().clone()
 }
 
-/// The first runs that have an anomaly, each with the curve of its last one.
+/// Returns the first runs that have an anomaly, each with the recurrence curve of its last anomaly.
 fn curves(preset: &str) -> Vec<(Timeline, RecurrenceCurve)> {
     let with_curve = |timeline: Timeline| {
         let curve = survey(
@@ -65,7 +65,8 @@ script:
 
 #[test]
 fn the_turning_point_is_the_step_that_sent_the_deciding_message() {
-    // The message misses the read with these probabilities, in percent.
+    // Each network comes with the probability, in percent, that the message does not arrive before
+    // the read.
     for (network, odds) in [
         ("{latency: 10ms, loss: 30%}", 30),
         ("{latency: {uniform: {min: 1s, max: 3s}}}", 50),
@@ -148,7 +149,8 @@ script:
 
 #[test]
 fn a_message_that_the_user_dropped_is_dropped_also_where_it_has_another_id() {
-    // The phases of gossip decide how many messages come before the write. Gossip is too slow to bring it.
+    // The timing of gossip decides how many messages precede the write, and so which ID the write's
+    // message gets. Gossip is too slow to deliver the write before the read.
     let preset = "
 title: By hand
 cluster: {replicas: [a, b], replication: {leaderless: {n: 2, write: one, read: one, anti_entropy: {every: 7s, style: push_pull}}}}

@@ -349,7 +349,7 @@ fn a_waiting_commit_is_in_a_log() {
     );
 }
 
-/// Seen on MariaDB 10.11.19, after a clean stop as after a kill.
+/// This behaviour was observed on MariaDB 10.11.19, both after a clean stop and after a kill.
 #[test]
 fn a_restart_costs_a_mariadb_replica_the_writes_that_it_has_only_received() {
     let steps = "{write: {key: x, value: 1}}, {pause: 1s}, {destroy: db1}, {stop: db2}, {stop: db3}, {restart: db2}";

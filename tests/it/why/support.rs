@@ -42,7 +42,7 @@ pub(crate) fn preventions(findings: &DiagnosisResult) -> impl Iterator<Item = &P
     prevented.map(|tried| &tried.change)
 }
 
-/// The result of the change that ends in this setting.
+/// Returns the result of the tried change whose first `--set` argument ends with `setting`.
 pub(crate) fn result_of(findings: &DiagnosisResult, setting: &str) -> Option<ChangeResult> {
     findings
         .tried

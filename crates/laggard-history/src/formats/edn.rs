@@ -1,6 +1,7 @@
-//! EDN as Jepsen, Knossos and porcupine write histories: maps `{:process 0, :type :invoke, :f :read, :value nil}`, or
-//! `[0 :invoke :read nil]`; one after another or in one vector or list; records (`#jepsen.history.Op{…}`) are their
-//! maps.
+//! Reads histories in EDN, as Jepsen, Knossos and porcupine write them. An event is a map such as
+//! `{:process 0, :type :invoke, :f :read, :value nil}`, or a vector such as `[0 :invoke :read
+//! nil]`. The events follow one another, or are enclosed in one vector or list. A record
+//! (`#jepsen.history.Op{…}`) is read like a map.
 
 mod reader;
 

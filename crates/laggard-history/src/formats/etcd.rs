@@ -1,7 +1,7 @@
 //! Reads the `operations.json` of etcd's robustness tests, which holds porcupine's operations with
-//! etcd's requests as their input. Each request becomes operations on single keys, all with its
-//! interval. These are never stricter than the request, so a linearizable report stays
-//! linearizable.
+//! etcd's requests as their input. Each request becomes operations on single keys, which all have
+//! the time interval of the request. These operations are never stricter than the request, so a
+//! linearizable report stays linearizable.
 //!
 //! ```text
 //! range                          a read of each key in it; nil for a key that some put names and the answer lacks
@@ -112,7 +112,7 @@ impl<'a> KeyAccess<'a> {
         }
     }
 
-    /// A write, or a cas if the value `before` it is known.
+    /// Returns a write, or a compare-and-set if the key's previous value `before` is known.
     fn change(
         key: &'a str,
         before: Option<HistoryValue>,

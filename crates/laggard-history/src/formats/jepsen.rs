@@ -8,7 +8,8 @@
 //!                                            :invoke, :ok, :fail or :info ──┘
 //! ```
 //!
-//! A keyword in place of the number, as `:nemesis`, is no client. Other lines are skipped.
+//! A line with a keyword such as `:nemesis` in place of the process number does not belong to a
+//! client. Lines without a client's operation are skipped.
 
 use super::{
     HistoryFormat, RecordedHistory,

@@ -1,7 +1,9 @@
-//! JSON: an array of objects, or objects one after another. Either events,
-//! `{"process": 0, "type": "invoke", "f": "read", "value": null}`, in the order of the file; or complete operations,
-//! `{"process": 0, "f": "write", "value": 3, "start": 0, "end": 10}`. `result` is the returned value, `end` is null if the
-//! outcome is unknown, and times have any unit: two operations that share an endpoint are concurrent.
+//! Reads histories in JSON, either as an array of objects or as objects one after another. The
+//! objects are either events in the order of the file, such as `{"process": 0, "type": "invoke",
+//! "f": "read", "value": null}`, or complete operations, such as `{"process": 0, "f": "write",
+//! "value": 3, "start": 0, "end": 10}`. `result` is the returned value, and `end` is null if the
+//! outcome is unknown. Times may have any unit. Two operations that share an endpoint are
+//! concurrent.
 
 use serde_json::{Deserializer, Map, Value};
 
@@ -133,7 +135,7 @@ impl<'a> JsonReader<'a> {
     }
 }
 
-/// The parser's error; its position counts from `start`.
+/// Converts an error of the JSON parser, whose position is relative to `start`.
 fn syntax_error(start: LineColumn, error: &serde_json::Error) -> HistoryParseError {
     let passed = if error.line() == 1 {
         start.column - 1
@@ -168,7 +170,7 @@ impl JsonFields {
         self.position.error(message, FORMAT_HELP)
     }
 
-    /// `None` for the nemesis.
+    /// Returns the name of the client process, or `None` for Jepsen's nemesis.
     fn process(&self) -> ParseResult<Option<String>> {
         let process = self
             .object

@@ -144,7 +144,8 @@ impl EventPairing {
         Ok(())
     }
 
-    /// The operations by invocation. Those that have not returned keep their unknown outcome.
+    /// Returns the operations in the order of their invocation. An operation that has not returned
+    /// keeps its unknown outcome.
     pub(super) fn finish(self) -> Vec<RecordedOperation> {
         self.operations
     }

@@ -66,7 +66,8 @@ impl<'a> Cursor<'a> {
         Self::in_line(text, 0, 1)
     }
 
-    /// Starts at the byte `at` of `text`, which is the line with this number.
+    /// Creates a cursor at byte offset `at` of `text`, where `text` is line number `line` of the
+    /// file.
     pub(super) fn in_line(text: &'a str, at: usize, line: usize) -> Self {
         let mut cursor = Self {
             text,

@@ -1,4 +1,4 @@
-//! Readers: good files in every format, hostile ones too.
+//! Tests the readers with valid files in every format, and with hostile files.
 
 use laggard_testkit::runs;
 
@@ -209,7 +209,7 @@ fn jepsens_independent_tuples_are_keys() {
     );
 }
 
-/// A `cas` names its key beside the pair, or before both of its values.
+/// A `cas` may be written as `[key [old new]]` or as `[key old new]`.
 #[test]
 fn a_cas_may_have_its_key_old_and_new_value_in_one_row() {
     let text = "0 :invoke :write [\"k\" 1]\n0 :ok :write [\"k\" 1]\n\

@@ -13,7 +13,7 @@ use strum::VariantArray;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{lines}: {message}\n{help}")]
 pub struct UnsupportedOperation {
-    /// Where the operation stands in its file.
+    /// The lines of the operation in its file.
     pub lines: SourceLines,
     /// What is wrong.
     pub message: String,
@@ -23,7 +23,8 @@ pub struct UnsupportedOperation {
 
 type ModelResult<T> = Result<T, UnsupportedOperation>;
 
-/// The limit for an amount of a counter, either way. Millions of them still fit into 64 bits.
+/// The largest absolute amount that one operation may add to a counter. The sum of millions of such
+/// amounts still fits into 64 bits.
 const MAX_AMOUNT: i64 = 1_000_000_000_000;
 
 impl History {
@@ -87,7 +88,8 @@ impl History {
         })
     }
 
-    /// The operations on `object` that failed, as if they had been done, the latest first.
+    /// Returns the failed operations on `object`, the latest first, converted as if they had taken
+    /// effect.
     pub fn failed<'a>(&'a self, object: &'a ObjectHistory) -> impl Iterator<Item = Operation> + 'a {
         let recorded = self.uninformative.iter().rev();
         let failed =
@@ -96,9 +98,10 @@ impl History {
     }
 }
 
-/// True if the keys stand in front of the values, as in Jepsen's independent tuples. Then no operation has a key field, and
-/// each is invoked with `[key value]`: a read with `[key nil]`, a `cas` with `[key [old new]]` or `[key old new]`. So one
-/// read that is invoked with nothing rules it out.
+/// Returns true if each value begins with its key, as in Jepsen's independent tuples. In that form
+/// no operation has a key field, and each is invoked with `[key value]`. A read is invoked with
+/// `[key nil]`, and a `cas` with `[key [old new]]` or `[key old new]`. A single read that is
+/// invoked without a value therefore rules out this form.
 fn has_keys_in_values(recorded: &[RecordedOperation]) -> bool {
     let is_tuple = |operation: &RecordedOperation| match (&*operation.function, &operation.argument)
     {
@@ -120,7 +123,8 @@ fn first_error(model: ObjectModel, recorded: &[RecordedOperation]) -> Option<Uns
         .find_map(|operation| action(model, operation).err())
 }
 
-/// Adds to the help a model that accepts the whole history, or says that none does.
+/// Extends the error's help text with a model that accepts the whole history, or with a note that
+/// no model does.
 fn with_fitting_model(
     error: UnsupportedOperation,
     recorded: &[RecordedOperation],
@@ -158,7 +162,8 @@ fn split_key(operation: &mut RecordedOperation) -> ModelResult<()> {
     Ok(())
 }
 
-/// The key and the value of `[key value]`; `[key old new]` is `[key [old new]]`.
+/// Splits `[key value]` into the key and the value. `[key old new]` is treated like `[key [old
+/// new]]`.
 fn split_tuple(tuple: HistoryValue) -> (Option<HistoryValue>, HistoryValue) {
     match tuple {
         HistoryValue::List(mut tuple) if tuple.len() == 2 || tuple.len() == 3 => {
@@ -218,7 +223,7 @@ fn completed(operation: &RecordedOperation, action: ObjectAction) -> Operation {
 /// The action of an operation, even of a failed one; `None` for a read that never returned.
 fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Option<ObjectAction>> {
     let value = || match (&operation.argument, operation.outcome) {
-        // The invocation may leave it open.
+        // If the invocation has no value, take the value from the result.
         (Nil, HistoryOutcome::Ok) => operation.result.clone(),
         (argument, _) => argument.clone(),
     };
@@ -312,7 +317,8 @@ fn parse_read_result(
     }
 }
 
-/// A value of the key-value model: text, a number as its digits, nothing as the empty text.
+/// Converts a value to a string for the key-value model. A number becomes its digits, and nil
+/// becomes the empty string.
 fn string(operation: &RecordedOperation, value: &HistoryValue) -> ModelResult<HistoryValue> {
     match value {
         Nil => Ok(HistoryValue::text("")),

@@ -55,7 +55,7 @@ impl HistoryValue {
         }
     }
 
-    /// The value short enough for a message; it is printed with its escapes.
+    /// Returns the value as escaped text, shortened to fit into a message.
     pub fn short(&self) -> String {
         shortened(&self.to_string())
     }

@@ -12,7 +12,8 @@ use super::{
     zones,
 };
 
-/// The steps of one search near a suspect operation. Only a search with a larger budget is followed by one.
+/// The step budget of one search near a suspect operation. Such a search runs only if the main
+/// search had a larger budget than this.
 const NEAR_SEARCH_STEPS: u64 = 20_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -100,7 +101,8 @@ fn decide_relevant(
     }
 }
 
-/// Tries each initial value. A violation is complete at the return where the last of them fails.
+/// Tries each candidate for the initial value. If all candidates fail, the violation is reported at
+/// the latest return at which one of them fails.
 fn decide_any_initial(
     kind: &ObjectEncoding,
     ops: &[EncodedOperation],
@@ -182,7 +184,8 @@ fn search<M: StateMachine>(
                 return report;
             };
             let is_shown = if let ObjectEncoding::Counter { numbers, initial } = kind {
-                // Every addition bears on a read of a counter, so a few operations show nothing.
+                // Every addition affects a read of a counter, so a search among a few operations
+                // cannot prove a violation.
                 CounterState::new(numbers, *initial, ops).is_out_of_bounds(ops, stuck as usize)
             } else {
                 let is_violated = |kept: &[u32]| {
@@ -222,13 +225,15 @@ fn search<M: StateMachine>(
     report
 }
 
-/// The most operations before the suspect one that a search near it looks at.
+/// The maximum number of operations before the suspect operation that `search_near` examines.
 const MAX_WINDOW: usize = 4_096;
-/// The most operations that it adds because they bear on the suspect one.
+/// The maximum number of operations that are added to such a search because they may explain the
+/// suspect operation's result.
 const MAX_SUSPECTS: usize = 8;
 
-/// Looks for the violation near `culprit`: among the operations that bear on what it returned, and a growing window of
-/// those before it. Returns the first set for which `is_violated` is true.
+/// Looks for a violation near `culprit`. The search covers the operations that may explain the
+/// result of `culprit`, and a growing window of the operations before `culprit`. Returns the first
+/// set of operations for which `is_violated` is true.
 pub(super) fn search_near(
     kind: &ObjectEncoding,
     ops: &[EncodedOperation],
@@ -272,8 +277,8 @@ pub(super) fn known_at_return(ops: &[EncodedOperation], culprit: u32) -> Vec<u32
     kept
 }
 
-/// Returns the operations that may explain the result of `culprit`: it saw their value, or it lacks
-/// their effect.
+/// Returns the operations that may explain the result of `culprit`, because that result contains
+/// their value or lacks their effect.
 fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
     let EncodedOperation {
         action: due,

@@ -1,5 +1,6 @@
-//! Objects that may begin with any value. Only few values are worth trying: if an order exists, its first answer tells the
-//! initial value, once the changes before that answer are undone.
+//! Finds candidates for the initial value of an object that may begin with any value. Only a few
+//! values are worth trying. If a valid order exists, undoing the changes before its first answer
+//! turns that answer into the initial value.
 //!
 //! ```text
 //! register, set   the first answer itself
@@ -17,7 +18,7 @@ use super::{
 /// An initial value to try.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum InitialCandidate {
-    /// The model's own, for orders in which no answer depends on the beginning.
+    /// The model's default value, for orders in which no answer depends on the initial value.
     Default,
     /// The result of a read, minus the changes before it. `undone` is a number of bytes for a text,
     /// and an amount for a counter.
@@ -93,7 +94,7 @@ pub(super) fn initial_candidates(
                 Some(_) | None => Err(ExhaustedResource::Memory),
             }
         };
-        // The operations that may come before it, and whether they must.
+        // The operations that may come before this read, each with a flag that is true if it must.
         let before = ops.iter().enumerate().filter_map(|(other, op)| {
             let is_ordered = group(other) == group(index);
             (!(is_ordered && first.precedes(op)))
@@ -127,7 +128,8 @@ pub(super) fn initial_candidates(
     Ok(candidates)
 }
 
-/// Every sum of all amounts that must count and any of the others.
+/// Returns every possible sum of the amounts. An amount whose flag is true is part of every sum,
+/// and the others are optional.
 fn sums(
     amounts: impl Iterator<Item = (i64, bool)>,
     spend: &mut impl FnMut(usize) -> Result<(), ExhaustedResource>,
@@ -141,7 +143,7 @@ fn sums(
     Ok(sums)
 }
 
-/// The length of every end of `text` that consists of `tails`.
+/// Returns the length of every suffix of `text` that is a concatenation of strings from `tails`.
 fn tail_lengths(
     text: &str,
     tails: &BTreeSet<&str>,

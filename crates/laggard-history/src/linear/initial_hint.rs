@@ -8,7 +8,7 @@ use super::{
 };
 use crate::history::{History, HistoryValue, InitialState, ObjectHistory, Operation};
 
-/// The steps of one attempt, and more for each operation.
+/// The step budget of one attempt. `STEPS_PER_OPERATION` is added for each operation.
 const TRY_STEPS: u64 = 300_000;
 const STEPS_PER_OPERATION: u64 = 8;
 

@@ -1,6 +1,7 @@
-//! Judges all objects of a history, in rounds with a growing budget: easy objects are decided early, however hard the
-//! others are, and the first round that finds a violation is the last. Each object's result in a round depends on that
-//! object alone, so the number of threads changes nothing.
+//! Judges all objects of a history in rounds with a growing budget, so that easy objects are
+//! decided early, however hard the others are. The first round that finds a violation is the last.
+//! Each object's result in a round depends on that object alone, so the number of threads does not
+//! affect the verdicts.
 //!
 //! [`OverallVerdict`] sums up all objects, in the words that every report uses.
 
@@ -23,11 +24,12 @@ use crate::{
     threads,
 };
 
-/// The steps of the first round (more for a long history), and the factor from one round to the next.
+/// The step budget of the first round, to which `STEPS_PER_OPERATION` is added for each operation.
+/// `GROWTH` is the factor from one round to the next.
 const FIRST_STEPS: u64 = 50_000;
 const STEPS_PER_OPERATION: u64 = 8;
 const GROWTH: u64 = 8;
-/// How many violated objects, the first ones, get a witness each.
+/// Only this many violated objects get a witness, starting with the first.
 const MAX_WITNESSES: usize = 8;
 
 /// How many objects are searched at the same time. Affects only the duration.
@@ -54,7 +56,8 @@ pub enum ObjectVerdict {
 pub enum ConsistencyCheck {
     /// The order respects real time. Each key is checked separately.
     Linearizable,
-    /// The order respects that of each process. All keys are checked together.
+    /// The order respects the order of each process's own operations. All keys are checked
+    /// together.
     Sequential,
 }
 
@@ -216,7 +219,7 @@ fn build_witness(
 pub enum OverallVerdict {
     /// Every object that was read has an order.
     Holds,
-    /// Some object has none.
+    /// At least one object has no valid order.
     Violated,
     /// A search spent its budget, or nothing was ever read.
     Unknown,
@@ -228,7 +231,7 @@ impl OverallVerdict {
         self.into()
     }
 
-    /// As a sentence.
+    /// Returns the verdict as a sentence.
     fn to_text(self, consistency: ConsistencyCheck) -> String {
         let what = match consistency {
             ConsistencyCheck::Linearizable => "linearizable",
@@ -299,7 +302,7 @@ impl HistoryVerdict {
             .count()
     }
 
-    /// The overall verdict and the number of keys for each, in one sentence.
+    /// Returns one sentence with the overall verdict and the number of keys that have each verdict.
     pub fn sentence(&self, history: &History) -> String {
         use OverallVerdict::{Holds, Unknown, Violated};
         let what = self.overall().to_text(self.consistency);

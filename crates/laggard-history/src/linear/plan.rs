@@ -1,5 +1,6 @@
-//! The tables that a search needs of a problem: the order of the returns, the operations that are open at each of them,
-//! their slots in the window, and the operations of unknown outcome that are available by then.
+//! The tables that a search precomputes: the order of the returns, the operations that are open at
+//! each return, their slots in the window, and the operations of unknown outcome that are available
+//! by then.
 //!
 //! ```text
 //!            a |-------|               due: a, b, c       (by return)
@@ -8,9 +9,10 @@
 //!              u |- - - - - - -        unknown: may be used from its invocation on, never due
 //! ```
 //!
-//! There are as many slots as operations that are ever open at once: the window is as wide as the concurrency, however
-//! long the history. Operations of unknown outcome have no slot. Equal ones are interchangeable: they form a class, and
-//! the earliest is used first.
+//! The window has one slot for each operation that is open at the same time, so its width depends
+//! on the concurrency and not on the length of the history. Operations of unknown outcome have no
+//! slot. Equal operations of unknown outcome are interchangeable, so they form a class, whose
+//! earliest member is used first.
 
 use std::{cmp::Reverse, collections::BinaryHeap};
 
@@ -25,7 +27,8 @@ pub(super) struct SearchPlan<'a> {
     pub(super) due: Vec<u32>,
     /// The same, by invocation.
     pub(super) by_invocation: Vec<u32>,
-    /// For each of `due`: how many of `by_invocation` were invoked by its return.
+    /// For each operation in `due`, the number of operations in `by_invocation` that were invoked
+    /// by the time it returned.
     pub(super) invoked_counts: Vec<u32>,
     /// For each operation: its index in `due`.
     pub(super) deadline: Vec<u32>,
@@ -36,11 +39,13 @@ pub(super) struct SearchPlan<'a> {
     pub(super) classes: Vec<EncodedAction>,
     /// The class of each operation of unknown outcome, by invocation.
     pub(super) unknown_classes: Vec<u32>,
-    /// For each of `due`: how many of `unknown_classes` were invoked by its return.
+    /// For each operation in `due`, the number of entries in `unknown_classes` that were invoked by
+    /// the time it returned.
     pub(super) unknown_counts: Vec<u32>,
-    /// For each of `due` and the end: the first read at or after it.
+    /// For each position in `due`, including the end, the first read at or after that position.
     pub(super) next_read: Vec<u32>,
-    /// For each of `due`: how many operations that can erase something were invoked by its return, with any outcome.
+    /// For each operation in `due`, the number of erasing operations, with any outcome, that were
+    /// invoked by the time it returned.
     pub(super) eraser_counts: Vec<u32>,
 }
 
@@ -49,7 +54,7 @@ fn to_u32(n: usize) -> u32 {
 }
 
 impl<'a> SearchPlan<'a> {
-    /// `can_erase` is the state machine's.
+    /// Builds the tables for `ops`. `can_erase` is the state machine's function of the same name.
     pub(super) fn new(ops: &'a [EncodedOperation], can_erase: fn(EncodedAction) -> bool) -> Self {
         let returned = |op: u32| ops[op as usize].returned.unwrap_or(u64::MAX);
         let invoked = |op: u32| ops[op as usize].invoked;

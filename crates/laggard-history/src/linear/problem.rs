@@ -17,19 +17,21 @@ pub(super) struct EncodedOperation {
     pub(super) returned: Option<u64>,
 }
 
-/// The values that the numbers stand for, as far as this kind of object needs them, and the initial one.
+/// The kind of an object, with its initial value and the tables that map numbers back to values,
+/// where this kind needs them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum ObjectEncoding {
     /// Reads and writes name values.
     Register { initial: u32 },
     /// All actions name texts.
     Text { texts: Vec<String>, initial: u32 },
-    /// A read names one of `reads`, which list members in order; `Add` and `Remove` name members.
+    /// The number in a read is an index into `reads`, whose entries are sorted lists of members.
+    /// The number in `Add` or `Remove` stands for a member.
     Set {
         reads: Vec<Vec<u32>>,
         initial: Vec<u32>,
     },
-    /// A read names one of `numbers`, and so does `Add`.
+    /// The number in a read or in `Add` is an index into `numbers`.
     Counter { numbers: Vec<i64>, initial: i128 },
     /// The same object, but with any initial value in place of its own.
     AnyInitial(Box<Self>),
@@ -111,7 +113,7 @@ impl<T: Ord + Clone> Interner<T> {
 }
 
 impl EncodedHistory {
-    /// The operations on `object`, each under its own index.
+    /// Encodes the operations on `object`. Each operation keeps its index.
     pub(super) fn new(object: &ObjectHistory, model: ObjectModel, initial: &InitialState) -> Self {
         let Some(initial) = initial.known() else {
             let Self { kind, ops } = Self::new(object, model, &model.initial().into());

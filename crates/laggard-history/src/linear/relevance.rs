@@ -1,11 +1,13 @@
-//! Finds operations of unknown outcome that no answer can depend on: a search may ignore them. One is left out only if
-//! every order that contains it stays an order without it.
+//! Finds operations of unknown outcome that no answer can depend on, so that a search may ignore
+//! them. An operation is left out only if every valid order that contains it stays valid without
+//! it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::problem::{EncodedAction, EncodedOperation, ObjectEncoding};
 
-/// The most bytes of text that are compared; above that every operation on a text stays.
+/// The maximum number of bytes of text to compare. Above this limit, every operation on a text is
+/// kept.
 const MAX_COMPARED: usize = 1 << 22;
 
 /// For each operation: true if the search needs it.
@@ -110,7 +112,8 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
     }
 }
 
-/// The addition of a member that no read returned is not needed; nor is the removal of one that every read returned.
+/// Marks the operations on a set that the search needs. It needs neither the addition of a member
+/// that no read returned, nor the removal of a member that every read returned.
 fn mark_set(ops: &[EncodedOperation], reads: &[Vec<u32>], initial: &[u32], stays: &mut [bool]) {
     let returned = ops.iter().filter(|op| op.returned.is_some());
     let observed: Vec<&[u32]> = returned

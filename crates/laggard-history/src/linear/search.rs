@@ -1,6 +1,7 @@
-//! A search for one order of the operations that respects real time and explains every answer: the algorithm of Wing and
-//! Gong (1993) with Lowe's memory of visited states (2017). It passes the returns one after another. An operation is
-//! ordered no later than its return; any that is open by then may come before it.
+//! A search for one order of the operations that respects real time and explains every answer. This
+//! is the algorithm of Wing and Gong (1993) with Lowe's memory of visited states (2017). The search
+//! passes the returns one after another. An operation is ordered no later than its return, and any
+//! operation that is open by then may come before it.
 //!
 //! Three rules shorten the search without changing its answer:
 //! - a read that returns the right value now is ordered now, for it changes nothing;
@@ -20,9 +21,10 @@ use crate::backtracking::ExhaustedResource;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LinearizationResult {
-    /// An order.
+    /// A valid order exists.
     Order,
-    /// No order, not even for what had happened when this operation returned (maybe earlier).
+    /// No valid order exists, even for the part of the history up to the return of the operation
+    /// `due`. The violation may be complete earlier.
     NoOrder { due: u32 },
     /// The search spent its budget first.
     Exhausted(ExhaustedResource),
@@ -34,7 +36,8 @@ enum UndoEntry {
     Slot(u32),
     /// The read in this slot was ordered; the machine did not change.
     Read(u32),
-    /// One of this class took effect; `used` is the set of used operations before.
+    /// An operation of this class took effect. `used` is the set of used operations before this
+    /// change.
     Class { class: u32, used: u32 },
     /// The next return was passed.
     Passed,
@@ -64,7 +67,8 @@ pub(super) struct LinearizationSearch<'a, M> {
     done: Vec<u64>,
     /// Slots with an open read that is not ordered yet, a bit each.
     reads: Vec<u64>,
-    /// For each class, how many were invoked by now and how many of them took effect.
+    /// For each class, how many of its operations have been invoked so far, and how many of those
+    /// took effect.
     available: Vec<u32>,
     taken: Vec<u32>,
     used: u32,
@@ -143,7 +147,8 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             + self.choices.capacity() * size_of::<SearchChoice>()
     }
 
-    /// How many returns some order passed, and the latest that an order failed at (no earlier).
+    /// Returns the largest number of returns that any order passed, and the latest return at which
+    /// an order failed. The second number is never below the first.
     pub(super) fn return_bounds(&self) -> (usize, usize) {
         (self.max_passed, self.failing_return.max(self.max_passed))
     }
@@ -273,8 +278,8 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         flip(&mut self.done, slot);
     }
 
-    /// False if the next read to return can no longer return its value. Certain only while nothing that erases can come
-    /// before it.
+    /// Returns false if the read that returns next can no longer get its recorded value. This can
+    /// be decided only while no erasing operation can come before that read.
     fn is_next_read_possible(&mut self) -> bool {
         let mut index = self.plan.next_read[self.next];
         while index != NONE {
@@ -355,7 +360,8 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
                     .rev()
                     .map(|op| SearchChoice::Slot(self.plan.slot[*op as usize])),
             );
-            // Operations that help come after those that do not, and those of known outcome after the others.
+            // Operations that help are sorted after those that do not, and operations of known
+            // outcome after the others. The search tries the last one first.
             self.choices[start..].sort_by_key(|choice| match *choice {
                 SearchChoice::Class(class) => (
                     self.machine.helps(self.plan.classes[class as usize], act),

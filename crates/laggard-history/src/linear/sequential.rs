@@ -1,6 +1,7 @@
-//! Sequential consistency (Lamport, 1979): is there one order of all operations that keeps each process's own and
-//! explains every answer? Real time between processes does not count. This does not compose, so all objects are judged
-//! together. A search for one order of everything may take long, so quick checks come first:
+//! Checks sequential consistency (Lamport, 1979), which holds if one order of all operations keeps
+//! the order within each process and explains every answer. Real time between processes does not
+//! count. This property cannot be checked object by object, so all objects are judged together. A
+//! search for one order of everything may take long, so quick checks come first:
 //!
 //! ```text
 //! linearizable                                        ⟹  holds

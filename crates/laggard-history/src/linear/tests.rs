@@ -38,7 +38,7 @@ fn first(kind: &ObjectEncoding) -> Held {
     }
 }
 
-/// The object with each value that it may begin with, as far as small histories can tell them apart.
+/// Returns a copy of the object for each initial value that small histories can tell apart.
 fn with_every_initial(kind: &ObjectEncoding) -> Vec<ObjectEncoding> {
     use ObjectEncoding::{AnyInitial, Counter, Register, Set, Text};
     let AnyInitial(kind) = kind else {
@@ -46,7 +46,7 @@ fn with_every_initial(kind: &ObjectEncoding) -> Vec<ObjectEncoding> {
     };
     match &**kind {
         Register { .. } => (0..8).map(|initial| Register { initial }).collect(),
-        // Every beginning of one of the texts is among them.
+        // The list `texts` includes every prefix of each of its texts.
         Text { texts, .. } => (0..)
             .zip(texts)
             .map(|(initial, _)| Text {
@@ -117,8 +117,9 @@ fn after(kind: &ObjectEncoding, held: &Held, act: EncodedAction) -> Option<Held>
     }
 }
 
-/// The definition: some of the unknown outcomes happened, and there is an order of those and of all known ones that
-/// keeps real time and explains every answer.
+/// Checks linearizability by its definition. It holds if the known operations and some subset of
+/// the operations of unknown outcome have an order that respects real time and explains every
+/// answer.
 fn by_definition(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> bool {
     let kinds = with_every_initial(kind);
     let unknown: Vec<usize> = (0..ops.len())

@@ -1,6 +1,8 @@
-//! The states that a search has visited: the next return, the window, the object's state, and the set of used operations
-//! of unknown outcome. A state is skipped if the search was there before with a subset of those used: everything that is
-//! possible now was possible then. The hash function is fixed and only finds candidates; they are compared in full.
+//! The states that a search has visited. A state consists of the next return, the window, the
+//! object's state, and the set of used operations of unknown outcome. The search skips a state if
+//! it has visited the same state with a subset of those used operations, because everything that is
+//! possible now was possible then. The hash function is fixed and only finds candidates, which are
+//! then compared in full.
 
 use std::collections::BTreeMap;
 
@@ -9,11 +11,13 @@ const NONE: u32 = u32::MAX;
 /// A hash table of states.
 #[derive(Debug)]
 pub(super) struct VisitedStates {
-    /// Words of one key: next return and state, then the window.
+    /// The number of words in one key, which holds the next return and the object's state, followed
+    /// by the window.
     key_words: usize,
-    /// Open addressing over entries, a power of two long.
+    /// An open-addressing table that refers to `entries`. Its length is a power of two.
     table: Vec<u32>,
-    /// Entries of `key_words + 1`: the key, then the used set and the next entry with the same key.
+    /// Each entry has `key_words + 1` words. The last word follows the key, and holds the set of
+    /// used operations and the next entry with the same key.
     entries: Vec<u64>,
     count: u32,
     keys: u32,

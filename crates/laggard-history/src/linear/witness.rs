@@ -1,11 +1,13 @@
 //! Finds the fewest operations that show a violation, and explains them.
 //!
-//! An operation that is left out is forgotten, not undone: a read was never seen, and a write may have happened at any
-//! moment of the history, or never. So the rest has no order in any case. Each operation of the witness is
-//! needed: without any one of them there is an order.
+//! An operation that is left out is forgotten, not undone. A forgotten read was never seen, and a
+//! forgotten write may have happened at any moment of the history, or never. The witness therefore
+//! has no valid order, whatever the other operations did. Each of its operations is needed, because
+//! a valid order exists without any one of them.
 //!
-//! The explanation also names a failed operation if its value was read all the same. Such an operation did not happen; it
-//! is named if the witness has an order once it may have happened.
+//! The explanation also names a failed operation whose value was read nevertheless. Such an
+//! operation should not have happened. It is named if assuming that it may have happened gives the
+//! witness a valid order.
 
 use super::{
     Budget,
@@ -19,10 +21,12 @@ use crate::history::{
     History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, shortened,
 };
 
-/// The steps of one attempt to leave operations out, and of all attempts.
+/// The step budget of one attempt to leave operations out. The next constant limits all attempts
+/// together.
 const TRY_STEPS: u64 = 300_000;
 const TOTAL_TRY_STEPS: u64 = 5_000_000;
-/// A longer history of a counter is its own witness: to try it without some additions costs too much.
+/// A counter's history with more operations than this is not shrunk, because checking it without
+/// some of its additions costs too much.
 const MAX_COUNTER_OPERATIONS: usize = 200;
 
 /// Tells if every operation of a witness is needed.
@@ -126,7 +130,7 @@ pub(super) fn minimize(
 /// How many failed operations are tried, the latest first, and the steps for each.
 const MAX_TRIED: usize = 8;
 const STEPS: u64 = 20_000;
-/// None is tried in a history with more changes than this.
+/// No failed operation is tried if the history has more changes than this.
 const MAX_CHANGES: usize = 20_000;
 
 /// Explains a witness, and names the failed operation that would make it possible, if there is one.
@@ -333,7 +337,8 @@ impl Violation<'_> {
         }
     }
 
-    /// A hint if a number was read as a text, or in another notation than it was written.
+    /// Returns a hint if a number was read as a text, or in a different notation from the one in
+    /// which it was written.
     fn number_format_hint(&self) -> Option<String> {
         let brought =
             self.object
@@ -425,7 +430,7 @@ fn kind(value: &HistoryValue) -> String {
     format!("the {kind} {}", value.short())
 }
 
-/// True if the operation can remove what others brought.
+/// Returns true if the operation can remove the effect of other operations.
 fn can_erase(operation: &Operation) -> bool {
     matches!(
         operation.action,

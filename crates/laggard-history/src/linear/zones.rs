@@ -1,9 +1,10 @@
 //! Registers in which no value is written twice: intervals alone decide linearizability, in O(n log n).
 //!
-//! The write of a value and the reads of it form a cluster, whose operations stand together in any order. One cluster must
-//! come before another if one of its operations returned before one of the other's was invoked. Two clusters that must
-//! each come before the other are a violation. Without such a pair, and without a read that returned before its write was
-//! invoked, there is an order (Gibbons and Korach, "Testing Shared Memories", 1997, §4).
+//! The write of a value and the reads of that value form a cluster, whose operations are adjacent
+//! in every valid order. Cluster A must come before cluster B if an operation of A returned before
+//! an operation of B was invoked. Two clusters that must each come before the other are a
+//! violation. A valid order exists if there is no such pair and no read returned before its write
+//! was invoked (Gibbons and Korach, "Testing Shared Memories", 1997, §4).
 
 use super::problem::{EncodedAction, EncodedOperation};
 
@@ -48,8 +49,8 @@ pub(super) fn is_linearizable(initial: u32, ops: &[EncodedOperation]) -> bool {
     has_order(initial, ops, u64::MAX)
 }
 
-/// The operation that completes the first contradiction by its return: everything before it has an order.
-/// Requires [`applies`], and that there is no order of the whole.
+/// Returns the operation whose return completes the first contradiction. Everything before that
+/// return has a valid order. Requires [`applies`], and that the whole history has no valid order.
 pub(super) fn first_contradiction(initial: u32, ops: &[EncodedOperation]) -> u32 {
     let mut due: Vec<u32> = (0..).take(ops.len()).collect();
     due.retain(|op| ops[*op as usize].returned.is_some());
@@ -98,7 +99,7 @@ fn zones(initial: u32, ops: &[EncodedOperation], now: u64) -> Vec<ValueZone> {
         ..EMPTY
     };
     for op in ops.iter().filter(|op| op.invoked <= now) {
-        // Times are shifted by one, so that the initial value was there before all.
+        // Times are shifted by one, so that the initial value precedes every operation.
         let invoked = op.invoked.saturating_add(1);
         let returned = op
             .returned

@@ -1,6 +1,7 @@
-//! k-atomicity of one key: is there an order of the operations, true to real time, in which every read returns one of
-//! the last k writes (Aiyer, Alvisi, Bazzi 2005; Golab, Li, Shah 2011)? With k = 1 that is linearizability. The search
-//! tries one write after another; a read comes as soon as it may.
+//! Checks one key for k-atomicity, which holds if an order of the operations respects real time and
+//! lets every read return one of the last k writes (Aiyer, Alvisi, Bazzi 2005; Golab, Li, Shah
+//! 2011). With k = 1 this is linearizability. The search tries one write after another, and places
+//! each read as early as possible.
 
 use std::{
     cmp::Reverse,
@@ -10,7 +11,8 @@ use std::{
 use super::register_history::{RegisterAction, RegisterOperation};
 use crate::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
-/// Writes are known by their index in `calls`, and the value at the beginning by the index after the last.
+/// The beginning of an order. A write is identified by its index in `calls`, and the initial value
+/// by the index after the last.
 struct AtomicityPrefix<'a> {
     calls: &'a [RegisterOperation],
     by_invocation: Vec<usize>,
@@ -88,8 +90,8 @@ impl AtomicityPrefix<'_> {
         }
     }
 
-    /// The wanted operations that may come next: none of those still to come precedes them, in real time or in their
-    /// session.
+    /// Returns the operations that satisfy `is_wanted` and may come next, because no remaining
+    /// operation precedes them in real time or in their session.
     fn candidates(&self, is_wanted: impl Fn(usize) -> bool) -> Vec<usize> {
         let to_come = || {
             self.by_invocation[self.done_prefix..]
@@ -137,7 +139,7 @@ impl OrderPrefix for AtomicityPrefix<'_> {
         }
     }
 
-    /// Writes that may come next, the first to return last.
+    /// Returns the writes that may come next. The write that returned first is last in the list.
     fn choices(&mut self, _: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         let done = |call: &&usize| self.done[**call];
         let beyond = self.by_invocation[self.done_prefix..]

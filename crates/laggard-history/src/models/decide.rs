@@ -1,5 +1,6 @@
-//! A verdict on one model, at worst by a search for one order of operations that keeps a relation and explains every
-//! read. A write comes only once no read still needs the value that it replaces.
+//! Decides one model, if necessary by searching for an order of operations that respects a relation
+//! and explains every read. The search places a write only when no read still needs the value that
+//! the write replaces.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -15,10 +16,12 @@ use crate::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, sea
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ConsistencyModel {
-    /// For each session an order of all writes and its own reads that keeps every session's order.
+    /// Each session has an order of all writes and its own reads that respects the order within
+    /// every session.
     #[strum(serialize = "PRAM")]
     Pram,
-    /// The same, and each write also comes after everything that its writer had read, directly or through others.
+    /// Like PRAM, but each write also comes after everything that its writer had read, directly or
+    /// indirectly.
     Causal,
     /// One order of everything that keeps every session's order.
     Sequential,
@@ -74,7 +77,8 @@ fn find_orders(
         let mut relation = common.clone();
         relation.add_reads_from(calls, &own)?;
         relation.saturate(calls, &own)?;
-        // Without a cycle, reads one after another have an order. Concurrent reads may still have none.
+        // If there is no cycle, reads that do not overlap always have a valid order. Concurrent
+        // reads may still lack one.
         if own
             .windows(2)
             .all(|pair| calls[pair[0]].precedes_in_session(&calls[pair[1]]))
@@ -113,7 +117,8 @@ struct RelationPrefix<'a> {
     total: usize,
     /// For each key: the write that a read would return now.
     current_writes: Vec<Option<u32>>,
-    /// How many reads are still to come of each write, then of each key's value at the beginning.
+    /// The number of reads still to come for each write, followed by the same number for each key's
+    /// initial value.
     pending_reads: Vec<u32>,
     seen: BTreeSet<(Vec<u64>, Vec<Option<u32>>)>,
     /// The operations in their order, each with the write that its key showed before.
@@ -190,7 +195,8 @@ impl OrderPrefix for RelationPrefix<'_> {
         }
     }
 
-    /// Writes that replace a value which no read still needs, the first to be invoked last.
+    /// Returns the writes that replace a value which no read still needs. The write that was
+    /// invoked first is last in the list.
     fn choices(&mut self, _: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         if !self
             .seen

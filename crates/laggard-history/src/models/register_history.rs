@@ -1,8 +1,8 @@
-//! Operations on registers, each read with the write that it read from; and the relation of those that must come before
-//! others, closed under transitivity as it grows.
+//! Operations on registers, in which each read names the write that it read from. A relation
+//! records which operations must come before others, and stays transitively closed as it grows.
 //!
-//! What the relation forces if reads are to make sense: in every order, between a write and a read of it no other
-//! write of the same key takes effect.
+//! In every valid order, no other write of the same key takes effect between a write and a read of
+//! that write. This gives two rules for the relation:
 //!
 //! ```text
 //! r reads from s, and w is another write of that key:
@@ -10,11 +10,13 @@
 //!     s before w   ⟹   r before w
 //! ```
 //!
-//! For the reads of one process, one after another, closing under these rules finds every violation (Bouajjani et
-//! al. 2017: what they call happened-before of an operation); for other sets of reads it finds most.
+//! For the non-overlapping reads of one process, the closure under these rules finds every
+//! violation. Bouajjani et al. (2017) call it the happened-before relation of an operation. For
+//! other sets of reads the closure finds most violations.
 //!
-//! [`RegisterHistory::evidence`] finds the fewest operations that show a violation: first the shortest beginning of the history that does,
-//! then smaller and smaller parts of it, until each operation is needed.
+//! [`RegisterHistory::evidence`] finds the fewest operations that show a violation. It starts with
+//! the shortest prefix of the history that shows the violation, and then removes operations until
+//! each remaining one is needed.
 
 /// A read or a write of a register, with numbers for sessions and keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,7 +32,8 @@ pub struct RegisterOperation {
     pub invoked: u64,
     /// `None`: the outcome is unknown. A write may then take effect at any later time, or never; a read tells nothing.
     pub returned: Option<u64>,
-    /// It is concurrent with the operations of other sessions that returned at most this long before its invocation.
+    /// The operation counts as concurrent with operations of other sessions that returned at most
+    /// this long before its invocation.
     pub slack: u64,
     /// Within the slack, two writes of one session have an order only if they have the same writer.
     pub writer: u32,
@@ -45,8 +48,8 @@ pub enum RegisterAction {
     Read(Option<u32>),
 }
 
-/// Operations that can be judged: every read returned and reads from one of them, and every write of unknown outcome
-/// was read.
+/// Operations that are ready to be checked. Every read has returned, and any write that it read
+/// from is in the list. Every write of unknown outcome was read.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RegisterHistory {
     /// The operations. Reads refer to indices in this list.
@@ -61,8 +64,8 @@ impl RegisterOperation {
         self.action == RegisterAction::Write
     }
 
-    /// Returns the invocation time minus the slack. The operation follows all that returned before
-    /// then.
+    /// Returns the invocation time minus the slack. The operation comes after every operation that
+    /// returned before this time.
     pub fn earliest(&self) -> u64 {
         self.invoked - self.slack
     }
@@ -144,7 +147,8 @@ impl RegisterHistory {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PartialOrder {
     words: usize,
-    /// For each element, a bit for each one after it; and for each one before it.
+    /// For each element, a bit set of the elements after it. `predecessors` has the elements before
+    /// it.
     successors: Vec<u64>,
     predecessors: Vec<u64>,
 }
@@ -176,7 +180,8 @@ impl PartialOrder {
         &self.predecessors[self.row(thing)]
     }
 
-    /// Puts `a` before `b`, with everything that follows from it. False if that was known.
+    /// Puts `a` before `b`, and adds all pairs that follow by transitivity. Returns false if `a`
+    /// was already before `b`.
     pub(super) fn add(&mut self, a: usize, b: usize) -> Result<bool, Cycle> {
         if a == b || self.is_ordered(b, a) {
             return Err(Cycle);
@@ -276,7 +281,8 @@ pub(super) fn set_bits(words: &[u64]) -> impl Iterator<Item = usize> {
     })
 }
 
-/// Each session's order, as far as it is one.
+/// Returns the order within each session. It is partial, because the operations of a session may
+/// overlap.
 pub(super) fn session_order(calls: &[RegisterOperation]) -> Result<PartialOrder, Cycle> {
     let mut relation = PartialOrder::new(calls.len());
     let mut by_invocation: Vec<usize> = (0..calls.len()).collect();

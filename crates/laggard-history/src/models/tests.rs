@@ -10,15 +10,15 @@ use crate::{backtracking::OrderSearchResult, dice::Dice};
 
 const PLENTY: u64 = 1_000_000;
 
-/// What orders must keep.
+/// The constraints that a valid order must respect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kept {
     Model(ConsistencyModel),
     RealTime,
 }
 
-/// The definition: some of the unknown outcomes happened, and there are orders of those and of all known calls that
-/// explain every read.
+/// Checks a model by its definition. It holds if the known operations and some subset of the
+/// operations of unknown outcome have orders that explain every read.
 fn by_definition(calls: &[RegisterOperation], kept: Kept) -> bool {
     let unknown: Vec<usize> = (0..calls.len())
         .filter(|n| calls[*n].returned.is_none())

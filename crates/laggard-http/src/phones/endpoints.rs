@@ -166,7 +166,8 @@ pub(crate) struct OperationRequest {
     /// The value to write; without it the request reads.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = MAX_VALUE_LENGTH)))]
     write: Option<String>,
-    /// Means the participant's own key. In a story every write does.
+    /// Whether the request is for the participant's own key. While a script plays, every write goes
+    /// to that key.
     #[serde(default)]
     own: bool,
 }

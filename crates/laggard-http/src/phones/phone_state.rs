@@ -69,7 +69,8 @@ struct QuestionJson<'a> {
     vote: Option<usize>,
     /// The number of votes for each answer; `null` while the vote is open.
     votes: Option<Vec<u32>>,
-    /// Whether the vote has ended and the lesson gives the answer in another way than by a read.
+    /// Whether the vote has ended and the lesson reveals the answer by some means other than a
+    /// read.
     untold: bool,
     /// The right answer, once it is known.
     outcome: Option<Cow<'a, str>>,

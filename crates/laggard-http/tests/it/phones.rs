@@ -327,8 +327,8 @@ fn ok(body: &str) -> Answer {
     (200, body.to_owned())
 }
 
-/// A state from before the vote can reach a phone after the response to its vote, so a newer state
-/// must follow.
+/// A state from before the vote can reach a phone after the response to its vote, so the stream
+/// must send a newer state after the vote.
 #[test]
 fn the_stream_of_a_phone_repeats_its_own_vote_and_no_other() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);

@@ -1,5 +1,6 @@
-//! Extends a chart step by step. A second simulation repeats the branch up to its end, so the
-//! chart does not depend on the playhead, and a frame pays only for the steps since the last one.
+//! Extends a chart step by step. A second simulation, the *follower*, repeats the branch up to its
+//! end. The chart therefore does not depend on the playhead, and each frame computes only the steps
+//! since the previous frame.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,9 +19,11 @@ use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, Wi
 const MAX_STEPS: u64 = 300_000;
 /// The same limit for [`Detail::Samples`].
 const MAX_STEPS_WHEN_SAMPLING: u64 = 2_000;
-/// A skipped period is too short to be seen if the run is this many times longer.
+/// A skipped period is too short to be visible in the chart if the run is at least this many times
+/// as long.
 const COLUMNS: u64 = 256;
-/// The number of recent versions that messages may name.
+/// The number of recent versions that the follower keeps, so that it can look up the version in a
+/// message.
 const MAX_VERSIONS: usize = 1_024;
 
 /// How closely the chart follows the run.
@@ -77,7 +80,7 @@ struct Flight {
     kind: MessageKind,
     sent: RunPosition,
     due: SimTime,
-    /// The version that it carries, if that is one of the chart's key.
+    /// The version that the message carries, if it belongs to the chart's key.
     version: Option<Arc<Version>>,
 }
 
@@ -118,7 +121,8 @@ impl Follower {
         }
     }
 
-    /// Returns true if this follower charts `key`, and its steps so far are those of `timeline`.
+    /// Returns true if this follower charts `key`, and has so far performed the same steps as
+    /// `timeline`.
     fn is_on(&self, timeline: &Timeline, key: KeyId) -> bool {
         let shared_log = timeline.log().get(..self.cursor);
         self.key == key

@@ -34,8 +34,8 @@ pub struct KeyChart {
     pub events: VecDeque<ChartEvent>,
     /// The periods in which something happened, sorted and disjoint. Each includes its end.
     pub busy: Vec<Range<SimTime>>,
-    /// A period in nanoseconds. Of the holdings that begin in the same period, only the last is
-    /// kept.
+    /// The length of a period, in nanoseconds. If several holdings begin in the same period, only
+    /// the last is kept.
     resolution: u64,
 }
 
@@ -240,7 +240,7 @@ impl KeyChart {
         }
     }
 
-    /// Joins the busy periods across the shorter half of the pauses between them.
+    /// Merges neighbouring busy periods by removing the shortest 50% of the pauses between them.
     fn close_short_pauses(&mut self) {
         let pauses = self
             .busy

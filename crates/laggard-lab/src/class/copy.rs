@@ -180,8 +180,8 @@ impl OwnKeyCluster {
         let new = run.log().iter().skip(self.followed_commands);
         for logged in new.filter(|logged| changes_cluster(&logged.command)) {
             self.pass_time_until(logged.at.at);
-            // A refusal is harmless. After a failover of its own, this cluster may have another
-            // primary.
+            // A refusal is harmless. It can happen because this cluster may have a different
+            // primary after its own failover.
             let _ = self
                 .timeline
                 .apply(logged.command.clone(), CommandSource::Program);

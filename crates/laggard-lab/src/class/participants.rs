@@ -158,7 +158,7 @@ pub enum AnswerState {
     Pending,
     /// The run's answer, in the words of the choices.
     Known(Arc<str>),
-    /// The lesson answers in another way than by a read.
+    /// The lesson reveals the answer by some means other than a read.
     Unspecified,
 }
 

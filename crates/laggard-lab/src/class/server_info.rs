@@ -25,7 +25,7 @@ pub enum ClockMode {
     OnRequest,
 }
 
-/// The codes of which a request from the network needs one.
+/// The access codes. A request from the network needs one of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccessCodes {
     /// The short, public code that lets a class read and write.

@@ -13,7 +13,7 @@ use crate::sentences::command_error_text;
 #[derive(Debug)]
 pub(crate) struct CommandReplay {
     pub(crate) run: Timeline,
-    /// The number of commands that `run` had before it received the first one of the main run.
+    /// The number of commands that `run` had before it received the first command of the main run.
     own_commands: usize,
     /// The position at which the waits before the first repeated command begin.
     beginning: RunPosition,
@@ -146,8 +146,9 @@ impl CommandReplay {
             }
         }
 
-        // The operation belongs to the workload, which is the same in every run. Only the operations
-        // of commands fall elsewhere, so subtract those of the main run and add those of this run.
+        // The operation belongs to the workload, which is the same in every run. Only the
+        // operations that commands submit get different ids. So subtract the main run's earlier
+        // submits from the id, and add this run's earlier submits.
         let mut own = OperationId(op.0 - earlier_submits);
         for logged in self.run.log() {
             if is_submit(logged) && logged.op <= own {
@@ -342,7 +343,7 @@ impl CommandReplay {
     /// within it. Otherwise it performs all steps that are due.
     pub(crate) fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
         let given = self.run.log().len();
-        // Skipped and refused commands are no steps of the other run.
+        // Skipped and refused commands do not count as steps of the other run.
         let same_step = (to.step + given as u64).saturating_sub(count as u64);
         let here = self.run.position();
         let before = SimTime(to.at.0.saturating_sub(1));
@@ -364,7 +365,8 @@ impl CommandReplay {
             is_same_run = self.run.position().step <= same_step;
         }
 
-        // Different runs can reach the same step number by chance, so the commands of this instant come first.
+        // Different runs can reach the same step number by chance, so do not stop before all
+        // commands of this instant have been applied.
         while self.run.next_at().is_some_and(|next| next <= to.at)
             && (self.run.applied_commands() < given
                 || !(is_same_run && self.run.position().step >= same_step))

@@ -20,13 +20,13 @@ use laggard_sim::{
 #[derive(Debug, Clone)]
 pub(crate) struct TimedCommand {
     pub(crate) original: LoggedCommand,
-    /// What the script waited for since the command before this one, in order.
+    /// What the script waited for between the previous command and this one, in order.
     pub(crate) waits: Vec<ScriptWait>,
-    /// The minimum time since the previous command, or since its answer if the first wait is for
-    /// that. It includes the time that the user spent between two prompts.
+    /// The minimum time since the previous command, or since that command's answer if the first
+    /// wait is for the answer. It includes the time that the user spent between two prompts.
     pub(crate) gap: SimDuration,
     pub(crate) not_before: SimTime,
-    /// The index of the script step that follows the last one which has given a command.
+    /// The index of the script step after the last step that has given a command.
     pub(crate) next_step: usize,
     /// The message that the command refers to, if known. With another seed that message has another
     /// id.
@@ -35,10 +35,10 @@ pub(crate) struct TimedCommand {
 
 #[derive(Debug, Clone)]
 pub(crate) enum ScriptWait {
-    /// The answer to this client.
+    /// A wait for the answer to this client's operation.
     Answer(ClientId),
     Pause(SimDuration),
-    /// A condition, with the limit of the wait.
+    /// A wait until a condition holds, with a time limit.
     Until(Condition, SimDuration),
 }
 
@@ -79,7 +79,8 @@ impl TimedCommand {
 
         let previous = previous.map(|previous| &previous.original);
         let mut since = previous.map_or(SimTime::ZERO, |previous| previous.at.at);
-        // A command of the user may have come in the middle of the waits.
+        // Repeat the script's waits only if the previous command came from the script, because a
+        // command of the user may have come in the middle of them.
         if previous.is_none_or(|previous| before.is_some_and(|step| has_given(step, previous))) {
             let is_read =
                 before.is_some_and(|step| matches!(step.action, StepAction::Request { .. }));
@@ -97,7 +98,7 @@ impl TimedCommand {
 
         if !matches!(steps[index].timing, StepTiming::At(time) if time == logged.at.at) {
             let gap = logged.at.at.since(since);
-            // The time that the script waited for the client is no part of the gap.
+            // The time that the script waited for the client does not count towards the gap.
             let paused = paused_time(steps)
                 .filter(|paused| *paused < gap && follows_answer(main_run, logged));
             timed.gap = paused.unwrap_or(gap);
@@ -149,8 +150,8 @@ fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
             _ => {}
         }
     }
-    // Conditions are checked only after events, so one about the time would be missed. The gap
-    // covers it.
+    // Conditions are checked only after events, so a condition on the time would be missed. The gap
+    // covers such a wait.
     waits.retain(
         |wait| !matches!(wait, ScriptWait::Until(condition, _) if waits_for_time(condition)),
     );

@@ -1,4 +1,4 @@
-//! Finds the first operation whose client gets another answer in the other run of a comparison.
+//! Finds the first operation whose client gets a different answer in the other run of a comparison.
 
 use std::ops::Range;
 
@@ -12,7 +12,7 @@ use crate::sentences::capitalize;
 pub(super) struct DifferenceWatch {
     /// The playhead and the generation of the main run at the last check.
     last_look: Option<(RunPosition, u64)>,
-    /// The number of operations, from the first on, that both runs have answered alike.
+    /// The number of operations at the start of both runs that have the same answers.
     alike: usize,
     differs: bool,
 }

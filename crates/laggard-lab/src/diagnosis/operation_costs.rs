@@ -12,7 +12,7 @@ use crate::sentences::ChangeCost;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OperationCosts {
     slowest: SlowestOperations,
-    /// `None` after a promotion.
+    /// The number of reads that the primary answered, or `None` if the run had a promotion.
     reads_at_primary: Option<u64>,
     pub(super) lost_writes: u64,
 }

@@ -47,7 +47,8 @@ impl ChangedReplay {
         })
     }
 
-    /// Ready with the result, or with `None` if the run is too long to tell.
+    /// Continues the replay. Returns `Ready` with the result when it has ended, or `Ready(None)` if
+    /// the run is too long to tell.
     pub(super) fn advance(
         &mut self,
         target: &PreventionTarget,

@@ -22,8 +22,8 @@ use crate::comparison::{command_replay::CommandReplay, command_timing::TimedComm
 
 /// The first moment lies at most this many steps before the anomaly.
 const MAX_WINDOW: u64 = 10_000;
-/// A trial may take more steps than the original run: as many as the window has, and at least this
-/// many.
+/// A trial may exceed the steps of the original run by the length of the window, or by this many
+/// steps if that is more.
 const MIN_EXTRA_STEPS: u64 = 1_000;
 /// The runs of one moment take about this many steps in total.
 const MOMENT_STEPS: u64 = 200_000;
@@ -43,12 +43,14 @@ pub struct RecurrenceSurvey {
     pattern: AnomalyPattern,
     /// A copy of the original run. Its playhead is moved to each moment in turn.
     original: CommandReplay,
-    /// The moments that every survey tries, last first. `None` is the one before the run began.
+    /// The moments that every survey tries, the latest first. `None` is the moment before the run
+    /// began.
     first_moments: Vec<Option<u64>>,
     /// The anomalies up to this number came too early to count.
     earlier_anomalies: u64,
     last_step: u64,
-    /// The commands between the first moment and the anomaly, and the number of those before.
+    /// The commands between the first moment and the anomaly. `earlier_commands` counts the
+    /// commands before them.
     commands: Vec<TimedCommand>,
     earlier_commands: usize,
     /// The commands before this index have been given the details of the message they refer to.
@@ -211,7 +213,7 @@ impl RecurrenceSurvey {
         let original = &mut self.original.run;
         let step = moment.step.unwrap_or(0);
         let has_begun = moment.finished > 0 || moment.trial.is_some();
-        // With a time of zero, the clock stops at the time of the step.
+        // The time can be zero, because the seek then stops the clock at the time of the step.
         let position = RunPosition {
             step,
             at: SimTime::ZERO,

@@ -15,8 +15,8 @@ use crate::{
     snapshot::events::shows_in_answer,
 };
 
-/// Recognizes an anomaly of the original run in another run. It compares the kind, and either the
-/// operation that showed the anomaly or the one that made the write.
+/// Recognizes an anomaly of the original run in another run. It compares the anomaly's kind, and
+/// either the operation that showed the anomaly or the operation that made the affected write.
 #[derive(Debug)]
 pub(super) struct AnomalyPattern {
     pub(super) anomaly: Anomaly,
@@ -70,7 +70,8 @@ impl AnomalyPattern {
             .find(|other| self.matches(other, self.op, original))
     }
 
-    /// `op` is the id of the pattern's operation in `run`.
+    /// Returns true if the anomaly `other` matches this pattern. `op` is the id of the pattern's
+    /// operation in `run`.
     fn matches(&self, other: &Anomaly, op: Option<OperationId>, run: &Timeline) -> bool {
         let operation = || op.and_then(|op| run.history().operation(op));
         other.kind == self.anomaly.kind
@@ -83,7 +84,7 @@ impl AnomalyPattern {
 }
 
 impl RecurrenceTrial {
-    /// The first `checked` anomalies of the run do not count.
+    /// Creates a trial that ignores the first `checked` anomalies of the run.
     pub(super) fn new(replay: CommandReplay, checked: u64) -> Self {
         Self {
             replay,

@@ -24,7 +24,7 @@ pub enum DiagnosisSubject {
     Replica(NodeId, KeyId),
     /// An anomaly that the checker has found.
     Anomaly(Arc<Anomaly>),
-    /// A write that replaced another one, which its client had not read.
+    /// A write that replaced an earlier write which its client had not read.
     Overwrite(BlindOverwrite),
 }
 
@@ -136,7 +136,7 @@ pub(super) enum RepairGoal {
 }
 
 impl RepairGoal {
-    /// `None` if all replicas agree already.
+    /// Returns the goal that all replicas converge, or `None` if they agree already.
     pub(super) fn convergence(simulation: &Simulation) -> Option<Self> {
         simulation.key_ids().find_map(|key| {
             let state = |node| simulation.held(node, key).digest();
@@ -217,11 +217,13 @@ impl MissingWrites {
         let held = simulation.held(self.node, self.key);
         let conflicts = simulation.settings().conflict_resolution(self.key);
         let has_arrived = |write: &WriteId| match ledger.record(self.key, *write) {
-            // The ledger stops following a write that all replicas had before N was raised.
+            // The ledger stops tracking a write that all replicas had before the replication factor
+            // was raised, so check the replica's state too.
             Some(record) => {
                 record.reflected(self.node).is_some() || held.reflects(&record.version, conflicts)
             }
-            // The ledger forgets a write that every replica has, but also one that was lost.
+            // The ledger forgets a write once every replica has it, but it also forgets a lost
+            // write.
             None => !is_lost(write),
         };
         ledger.staleness(self.key, held, simulation).is_none()
@@ -244,7 +246,7 @@ impl RepairAttempt {
     pub(super) fn new(here: &SimulationFork, mut commands: Vec<Command>) -> Option<Self> {
         let mut copy = here.clone();
         if copy.simulation.workload_running() {
-            // A later write of the workload is no repair.
+            // Stop the workload, because one of its later writes would look like a repair.
             copy.apply(&Command::Workload(WorkloadSwitch::Stop));
         }
         let waits_only = commands.is_empty();
@@ -265,7 +267,8 @@ impl RepairAttempt {
         })
     }
 
-    /// Ready with the time until the goal was reached, or with `None` if the commands do not help.
+    /// Continues the attempt. When it has ended, returns `Ready` with the time that it took to
+    /// reach the goal, or `Ready(None)` if the commands do not help.
     pub(super) fn advance(
         &mut self,
         goal: &RepairGoal,

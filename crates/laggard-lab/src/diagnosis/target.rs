@@ -22,7 +22,8 @@ use crate::{
     snapshot::freshness::find_conflicts,
 };
 
-/// The time after the anomaly in which an answer must come, or a loss must show.
+/// The time after the anomaly within which an answer must arrive, or a lost write must become
+/// apparent.
 pub(super) const TIME_LIMIT: SimDuration = SimDuration::secs(120);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,7 +39,7 @@ pub(super) enum TargetKind {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct TargetOperation {
     pub(super) op: OperationId,
-    /// True if a change that makes it fail does not count as a prevention.
+    /// True if a change that makes this operation fail does not count as a prevention.
     pub(super) must_succeed: bool,
 }
 
@@ -199,8 +200,8 @@ impl PreventionTarget {
         Some(target)
     }
 
-    /// Returns the target's time in another run: as long after the last command as in the original
-    /// run.
+    /// Returns the target's time in another run, which follows the last command by the same
+    /// interval as in the original run.
     pub(super) fn moment_in(&self, other: &CommandReplay) -> SimTime {
         let last = other.repeated.last();
         last.map_or(self.at.at, |last| {

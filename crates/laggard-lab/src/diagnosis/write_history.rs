@@ -20,7 +20,8 @@ pub struct WriteHistory {
     pub version: Arc<Version>,
     /// The findings, in the order in which they are printed.
     pub findings: Vec<WriteFinding>,
-    /// The subject for experiments: a replica that still misses the write, or the write that replaced it unseen.
+    /// The subject for experiments. It is either a replica that still lacks the write, or a write
+    /// that replaced it without having read it.
     pub subject: Option<DiagnosisSubject>,
 }
 
@@ -85,7 +86,8 @@ struct WriteObserver {
 
 impl WriteHistory {
     /// Returns the write that made the version `name`, up to the playhead. If the ledger has
-    /// forgotten it, the run is played again; `None` if its beginning is forgotten, too.
+    /// forgotten the write, the run is replayed. Returns `None` if the timeline has also dropped
+    /// the start of the run.
     pub fn write_named(timeline: &Timeline, name: VersionName) -> Option<WriteId> {
         let ledger = timeline.ledger();
         let records = ledger.records(name.key).map(|record| &*record.version);
@@ -407,7 +409,8 @@ impl WriteObserver {
             .map(|(ending, places)| WriteFinding::Ended(ending, places))
     }
 
-    /// The first write that replaced this one, if it came from another client that had not read this one.
+    /// Returns the first write that replaced the observed write, if it came from another client
+    /// that had not read the observed write.
     fn blind_overwrite(&self, own: &AcceptedWrite) -> Option<UnseenReplacement> {
         let (replacing, at) = self
             .endings
@@ -479,7 +482,7 @@ impl WriteObserver {
         findings
     }
 
-    /// The first replica that is stale for lack of this write.
+    /// Returns the first replica that is stale because it lacks this write.
     fn stale_replica(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
         let simulation = timeline.simulation();
         let key = self.version.key;

@@ -152,7 +152,8 @@ impl Snapshot {
         ))
     }
 
-    /// Returns the steps of two writes of one key, with their timestamps if those decide.
+    /// Returns the steps that describe two writes of one key, with their timestamps if the
+    /// timestamps decide the winner.
     fn rival_steps(&self, first: &RunOperation, second: &RunOperation) -> Option<[CauseStep; 2]> {
         let earlier = first.accepted.as_ref()?;
         let later = second.accepted.as_ref()?;

@@ -76,7 +76,7 @@ pub enum EventCategory {
     Healed,
     /// A setting, a role or a client's connection changed, or the user interfered with a message.
     Knob,
-    /// The new status of a replica, or what another believes it to be.
+    /// A replica's status changed, or another replica's belief about that status changed.
     #[serde(untagged)]
     Stands(NodeStatus),
 }
@@ -222,7 +222,7 @@ impl Narrator<'_> {
         })
     }
 
-    /// Returns the replica of an event, or the one that gave an answer.
+    /// Returns the replica at which an event happened, or the replica that gave an answer.
     fn place(self, event: &EventKind) -> Option<NodeId> {
         match event {
             Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.node),

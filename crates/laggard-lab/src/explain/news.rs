@@ -29,13 +29,13 @@ const BUSY_OPERATIONS: usize = 12;
 const BUSY_WINDOW: SimDuration = SimDuration::secs(2);
 /// The caption of a busy run stays for this time, and longer if the clock runs fast.
 const BUSY_PERIOD: SimDuration = SimDuration::secs(1);
-/// A fault leads the caption of a busy run for this time.
+/// The caption of a busy run begins with a fault for this long after the fault.
 const FAULT_NEWS_TIME: SimDuration = SimDuration::secs(3);
 /// The limit for each search backwards, which keeps a caption cheap.
 const MAX_LOOKBACK: usize = 64;
-/// Heartbeats are facts too, so the search for a promotion goes further.
+/// The limit for the search for a promotion. It is higher because heartbeats are facts too.
 const MAX_FACTS: usize = 4_096;
-/// With more copies than this, a caption counts replicas and does not name one.
+/// If a key has more copies than this, a caption counts the replicas instead of naming one.
 const MAX_NAMED_COPIES: usize = 9;
 
 #[derive(Clone, Copy)]
@@ -347,7 +347,8 @@ impl Snapshot {
         };
 
         let copy = match self.copy_state(version, stale.replica) {
-            // The replica had the write, so the answer came from elsewhere or had left before.
+            // The replica already had the write, so the answer came from another replica or was
+            // sent before the write arrived.
             CopyState::CaughtUp(Some(at)) if at < answered_at && answered.is_empty() => {
                 if relation == MissedWrite::ReadBefore {
                     return None;

@@ -16,7 +16,8 @@ use crate::{diagnosis::DiagnosisSubject, snapshot::freshness::find_conflicts};
 pub struct ToldRead {
     /// The read operation.
     pub op: OperationId,
-    /// The replica that answered. Routing and redirection may lead away from the client's own.
+    /// The replica that answered. After routing or redirection, it may differ from the client's own
+    /// replica.
     pub node: NodeId,
     /// The key that was read.
     pub key: KeyId,
@@ -39,8 +40,8 @@ impl ToldRead {
         })
     }
 
-    /// The newest command if it is a read that ended at this instant. A stale read of the script counts until the next
-    /// command, because the script does not stop for it.
+    /// Returns the newest command if it is a read that ended at this instant. A stale read made by
+    /// the script qualifies until the next command, because the script does not stop for it.
     pub(crate) fn newest(timeline: &Timeline) -> Option<Self> {
         let logged = timeline.log()[..timeline.applied_commands()].last()?;
         timeline
@@ -81,8 +82,9 @@ impl ToldRead {
     }
 }
 
-/// Returns the anomaly to explain when the user names no subject: that of the reported read, or
-/// else the latest one. Returns `None` if a conflict or a read that the script judged is newer.
+/// Returns the anomaly to explain when the user names no subject. This is the anomaly of the
+/// reported read, or else the latest anomaly. Returns `None` if a conflict or a read that the
+/// script judged is newer.
 pub(crate) fn anomaly_to_explain(
     timeline: &Timeline,
     told: Option<ToldRead>,
@@ -99,7 +101,8 @@ pub(crate) fn anomaly_to_explain(
     let latest = in_step
         .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
         .unwrap_or(last);
-    // A lost write is the reason why a fresh read returns another value than the class expected.
+    // Keep a lost write of the same key, because it explains why a fresh read returned a value that
+    // the class did not expect.
     if let Some(read) = told
         && read.is_judged
         && (latest.kind != AnomalyKind::LostWrite || latest.key != read.key)
@@ -117,7 +120,8 @@ pub(crate) fn anomaly_to_explain(
     (!has_newer_conflict).then(|| root_cause(timeline, latest))
 }
 
-/// Returns the loss of the write that an anomaly missed, if that write was lost before; else the anomaly itself.
+/// Returns the earlier loss of the write that an anomaly missed, if there is such a loss. Otherwise
+/// returns the anomaly itself.
 fn root_cause(timeline: &Timeline, anomaly: &Arc<Anomaly>) -> Arc<Anomaly> {
     let anomalies = timeline.ledger().anomalies();
     let is_its_loss = |other: &&Arc<Anomaly>| {

@@ -286,7 +286,7 @@ impl Snapshot {
         None
     }
 
-    /// Returns the write for which the replicas dropped a lost one.
+    /// Returns the write that the replicas kept in place of the `lost` one.
     pub(crate) fn winner_over(&self, lost: &Version) -> Option<&RunOperation> {
         let (winner, ..) = self.run.ledger().record(lost.key, lost.id)?.dropped_for?;
         self.writing_operation(winner)

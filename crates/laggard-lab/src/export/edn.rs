@@ -1,6 +1,7 @@
-//! EDN, one map a line, as Jepsen writes histories and Knossos reads them: `{:index 0, :time 0, :process 0,
-//! :type :invoke, :f :write, :value ["cart" "tea"]}`. Times are nanoseconds of the run. Each fault is two operations of
-//! the nemesis, its beginning and its end, at the same instant.
+//! Writes EDN with one map on each line, as Jepsen writes histories and Knossos reads them:
+//! `{:index 0, :time 0, :process 0, :type :invoke, :f :write, :value ["cart" "tea"]}`. Times are
+//! nanoseconds of the run. Each fault becomes two operations of the nemesis at the same instant,
+//! one for its beginning and one for its end.
 
 use std::fmt::Write as _;
 

@@ -19,7 +19,8 @@ use super::{
 };
 use crate::sentences::outcome_name;
 
-/// The number rises whenever a field changes its meaning or is removed.
+/// The name and version of the format. The version rises whenever a field changes its meaning or is
+/// removed.
 const SCHEMA: &str = "laggard-history/2";
 
 /// Returns the export of `history`. With a `key`, it has only the operations on that key.

@@ -57,7 +57,7 @@ pub enum AnswerDetails {
         /// The number of replicas that the client asked for.
         wanted: u16,
     },
-    /// The coordinator believed too few replicas alive.
+    /// The coordinator believed that too few replicas were alive.
     Unavailable {
         /// The number of replicas that must answer.
         required: u16,
@@ -138,7 +138,8 @@ pub fn vector_json(vector: &VersionVector, names: &DisplayNames) -> BTreeMap<Str
 
 /// Returns a stored value as a number, a string or a list of elements.
 ///
-/// A tombstone is `null`. So is an update, which each format writes in its own way.
+/// A tombstone becomes `null`. An update also becomes `null`, because each format writes updates in
+/// its own way.
 pub fn value_json(value: &data::Value) -> serde_json::Value {
     match value {
         data::Value::Text(text) => (**text).into(),

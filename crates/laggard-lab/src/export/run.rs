@@ -89,7 +89,7 @@ impl ExportedRun {
         }))
     }
 
-    /// `run` passes every fact to the recorder.
+    /// Calls `run` with a callback that records every fact, and returns the recorded run.
     fn record(
         scenario: &Arc<Scenario>,
         format: ExportFormat,

@@ -260,7 +260,8 @@ impl ShivizLog {
         }
     }
 
-    /// Adds the answer at the client, and at its replica if that sent it.
+    /// Adds an event for the answer at the client, and one at its replica if the replica sent the
+    /// answer.
     fn record_answer(&mut self, op: OperationId, outcome: &OperationOutcome) {
         let Some(ask) = self.pending.get(&op) else {
             return;
@@ -297,8 +298,9 @@ impl ShivizLog {
                 asked,
             ));
         }
-        // The text needs two words before a value that may be a set: ShiViz's default expression, which applies to a pasted
-        // file, takes `word {…}` for a host with its clock.
+        // The value may be a set, so the text needs two words before it. Otherwise ShiViz's default
+        // expression, which applies to a pasted file, would mistake `word {…}` for a host with its
+        // clock.
         self.add_event(client, &format!("receives the answer: {text}"), after);
         self.pending.remove(&op);
     }

@@ -20,7 +20,7 @@ pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
     }
 }
 
-/// Each actor by its name, with its counter.
+/// Returns the name and the counter of each actor in `vector`.
 pub(super) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Vec<(String, u32)> {
     vector
         .entries()

@@ -28,7 +28,8 @@ use super::{
 };
 use crate::sentences::{fault_text, short_duration};
 
-/// Returns why the won `run` reached its goal, without a capital letter or a full stop.
+/// Returns why `run`, which must have been won, reached its goal. The text has no initial capital
+/// letter and no full stop.
 pub(super) fn breach_text(run: &GameRun) -> Option<String> {
     let mut goal = Vec::new();
     collect_met_conditions(&run.level.reached, &run.timeline, &mut goal);
@@ -104,7 +105,8 @@ impl Breach<'_> {
         })
     }
 
-    /// Explains a goal that asks for a standby that has stopped for good.
+    /// Explains a goal that asks for a replica to lack a value, if that replica is a standby whose
+    /// replication has failed.
     fn missing_value(&self) -> Option<String> {
         let (node, value) = self.goal.iter().find_map(|condition| match condition {
             Condition::Replica {
@@ -309,7 +311,8 @@ impl Breach<'_> {
         ))
     }
 
-    /// Explains a goal that asks for a value at a replica, by the write that brought it there.
+    /// Explains a goal that asks for a value at a replica, by describing the write that brought the
+    /// value there.
     fn late_write(&self) -> Option<String> {
         self.goal.iter().find_map(|condition| match condition {
             Condition::Replica {

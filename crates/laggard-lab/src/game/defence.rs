@@ -104,7 +104,7 @@ fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEv
     }
 }
 
-/// The [`prices`] of a cure without any move.
+/// Returns the [`prices`] of a cure in a game in which the player makes no move.
 pub(super) fn calm_prices(start: &GameRun, cured: &GameRun) -> Vec<String> {
     prices(
         &GamePosition::end(start.clone()).run,

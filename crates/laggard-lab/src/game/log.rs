@@ -54,7 +54,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
         .filter(|fact| !is_detail(fact, timeline))
     {
         steps.push(fact.at.step);
-        // A sender repeats a message that a partition stops.
+        // A sender retries a message that a partition drops, so list the drop only once.
         let is_repeated = |line: &LogLine| {
             let is_drop = |line: &&LogLine| line.kind == LogKind::Event(EventCategory::Died);
             lines
@@ -106,12 +106,13 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
         });
     }
 
-    // A stable sort: anomalies, sentences and moves follow the events of their step.
+    // The sort is stable, so anomalies, sentences and moves stay after the events of their step.
     lines.shared_sort_by_key(|line| line.at.step);
     lines
 }
 
-/// True for the inner work of a protocol, and for the fact of a move, which has a line of its own.
+/// Returns true for the internal events of a protocol, and for the fact that a move causes, because
+/// the move has its own line.
 fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
     match &fact.kind {
         EventKind::Dropped {

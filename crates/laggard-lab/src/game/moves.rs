@@ -7,7 +7,8 @@ use laggard_sim::{
     scenario::{GameLevel, MoveKind, MoveRule},
 };
 
-/// A rule of the level, applied to its replicas.
+/// A move that the player can make, which is one of the level's rules applied to particular
+/// replicas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GameMove {
     /// The index in the level's rules.

@@ -19,7 +19,7 @@ use super::{
 pub struct GamePage<'a> {
     /// The heading of the page.
     pub title: String,
-    /// Beside the title: the moves left, or the levels solved.
+    /// The text beside the title, which gives the number of moves left or of levels solved.
     pub status: String,
     /// The paragraphs below the title.
     pub text: Vec<(TextTone, String)>,
@@ -27,7 +27,7 @@ pub struct GamePage<'a> {
     pub run: Option<&'a GameRun>,
     /// An earlier moment of the run that is shown in place of its end.
     held: Option<&'a Timeline>,
-    /// The message that arrives if the player lets it.
+    /// The message that arrives next unless the player intervenes.
     pub upcoming_message: Option<MessageId>,
     /// The paragraphs above the question, such as the result or a hint.
     pub outcome: Vec<(TextTone, String)>,
@@ -397,7 +397,7 @@ impl GameSession {
     }
 }
 
-/// Appends to `sentence` the fact that keeps the goal from holding.
+/// Appends to `sentence` the fact that prevents the goal from being reached.
 fn with_obstacle(sentence: &str, run: &GameRun) -> String {
     if run.is_cut_off() {
         return with_full_stop(sentence);

@@ -21,7 +21,7 @@ pub struct GamePosition {
 #[derive(Debug, Clone)]
 pub(super) struct OpenTurn {
     pub(super) upcoming: UpcomingEvent,
-    /// Never empty.
+    /// The moves that are possible at this turn. The list is never empty.
     pub(super) offers: Vec<GameMove>,
     /// The run just after the event.
     pub(super) after: Box<GameRun>,
@@ -88,7 +88,7 @@ impl GamePosition {
         }
     }
 
-    /// The position after a move; the same one if the move is not on offer.
+    /// Returns the position after a move, or the unchanged position if the move is not offered.
     #[must_use]
     pub fn play(&self, game_move: GameMove) -> Self {
         let Some(turn) = self
@@ -120,8 +120,8 @@ impl GamePosition {
             && self.run.timeline.meets(&self.run.level.reached)
     }
 
-    /// Returns the run at the moment when the game was won: after the last move, and from there on
-    /// the goal holds to the end. Returns `None` unless the game is won.
+    /// Returns the run at the moment when the game was won. This is the earliest moment after the
+    /// last move from which the goal holds until the end. Returns `None` unless the game is won.
     pub(super) fn winning_moment(&self) -> Option<Timeline> {
         if !self.is_won() {
             return None;

@@ -178,7 +178,8 @@ impl GameRun {
         })
     }
 
-    /// If the last command changed the status of a replica, the end of an earlier move must not undo that.
+    /// If the last command changed the status of a replica, cancels the scheduled end of any
+    /// earlier fault of that replica, which would undo the change.
     fn forget_overtaken_ending(&mut self) {
         if let Some(Command::Fault(_, node)) =
             self.timeline.log().last().map(|logged| &logged.command)

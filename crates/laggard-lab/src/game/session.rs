@@ -56,7 +56,8 @@ pub(super) enum GameStage {
     Briefing,
     /// At a turn, or at the end of the script.
     Playing,
-    /// After a win, or after a proof that no win exists. A proof has the number of games searched.
+    /// The stage after a win, or after a proof that no win exists. For a proof, the field is the
+    /// number of games searched.
     Debrief(Option<u64>),
     CureMenu,
     CureResult(Box<CureTrial>),
@@ -69,10 +70,11 @@ pub(super) struct CureTrial {
     pub(super) end: GamePosition,
     /// The moment at which the attack wins in spite of the cure.
     pub(super) winning_moment: Option<Timeline>,
-    /// The prices without any move, and under the attack.
+    /// The cure's costs in a game without any move. `attack_prices` has its costs under the attack.
     pub(super) calm_prices: Vec<String>,
     pub(super) attack_prices: Vec<String>,
-    /// All attacks against the cure; `None` if the player's own still wins.
+    /// The search for all attacks against the cure, or `None` if the player's own attack still
+    /// wins.
     pub(super) search: Option<LevelSearch>,
 }
 

@@ -7,7 +7,7 @@ use laggard_sim::{
     scenario::TurnKind,
 };
 
-/// What happens next if the player lets it.
+/// The event that happens next unless the player intervenes.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct UpcomingEvent {
     pub(super) kind: TurnKind,
@@ -43,7 +43,8 @@ impl UpcomingEvent {
         }
     }
 
-    /// The event behind the facts of one step; `None` for background work and for a message that does not arrive.
+    /// Returns the event that caused the facts of one step. Returns `None` for background work and
+    /// for a message that does not arrive.
     pub(super) fn of_facts<'a>(
         facts: impl Iterator<Item = &'a Fact>,
         history: &RunHistory,

@@ -276,7 +276,8 @@ fn span_text(span: SimDuration) -> String {
     }
 }
 
-/// A fact of the run that keeps `goal` from holding; `None` if no single one does.
+/// Describes a fact of the run that prevents `goal` from holding. Returns `None` if no single fact
+/// does.
 pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<String> {
     let Verdict::Violated(evidence) = timeline.judge(goal) else {
         return None;

@@ -43,7 +43,8 @@ struct Success {
     commands: usize,
 }
 
-/// Whether waiting reaches the goal, in one generation of the timeline.
+/// Records whether waiting alone reaches the goal. The result is valid for one generation of the
+/// timeline.
 #[derive(Debug, Clone, Copy)]
 struct Outlook {
     generation: u64,
@@ -122,7 +123,8 @@ impl GoalAttempt {
         }
     }
 
-    /// False if the user has used all actions without reaching the goal. After the goal of a lesson the run is free.
+    /// Returns false if the user has used all actions without reaching the goal. Once the goal of a
+    /// lesson is reached, every command is allowed.
     pub(crate) fn allows_command(&self, timeline: &Timeline) -> bool {
         self.reached.is_some() || timeline.applied_commands() < self.goal.actions
     }

@@ -28,7 +28,7 @@ const NO_STEPS: &str = "this file has no steps; list them under `script`";
 /// Why a submission does not pass.
 #[derive(Debug)]
 pub(super) struct SubmissionProblem {
-    /// In the submission, from 1.
+    /// The line of the problem in the submission, counted from 1.
     pub(super) line: Option<usize>,
     pub(super) text: String,
 }
@@ -58,7 +58,7 @@ pub(super) struct SubmissionReader {
 
 struct SubmissionFile {
     document: DocumentTree,
-    /// The root, if the file is a bare list.
+    /// The path of the script in the file. It is the root if the file is a bare list.
     script: DocumentPath,
 }
 
@@ -179,7 +179,8 @@ impl SubmissionReader {
                 let text = match (has(&self.document), has(&file.document)) {
                     (true, true) => format!("`{changed}` differs from the challenge"),
                     (true, false) => format!("`{changed}` of the challenge is missing"),
-                    // Loading the challenge has replaced the file name by the file's figures.
+                    // When the challenge was loaded, the file name was replaced by the latencies in
+                    // that file.
                     (false, _) if changed.keys().last() == Some("measured") => {
                         "latencies from a file cannot be compared with the challenge's; hand in only the `script`".into()
                     }

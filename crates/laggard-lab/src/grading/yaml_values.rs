@@ -37,7 +37,8 @@ pub(super) fn shape<'a>(document: &'a DocumentTree, path: &DocumentPath) -> Opti
     })
 }
 
-/// Appends the value at `path` on one line. `None` if `text` outgrows a preset: aliases can repeat a long value very often.
+/// Appends the value at `path` to `text`, on one line. Returns `None` if `text` exceeds the size
+/// limit of a preset, which can happen because aliases can repeat a long value many times.
 pub(super) fn append_value(
     text: &mut String,
     document: &DocumentTree,

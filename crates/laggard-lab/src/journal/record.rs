@@ -30,7 +30,7 @@ pub(super) enum JournalRecord {
     /// The first line.
     Start(JournalHeader),
     Command(LoggedCommand),
-    /// After an undo or a new branch, only this number of the commands so far remain.
+    /// Keeps only this many of the commands so far, after an undo or a new branch.
     Keep(usize),
     /// The position that the run has reached.
     End(RunPosition),

@@ -40,8 +40,8 @@ pub struct JournalWriter {
     run: u64,
     /// `None` until the run has something worth keeping.
     journal: Option<RunJournal>,
-    /// The journal of the run before a reload. It is removed once the current run is on disk, or
-    /// else an hour of editing would push all other sessions out of the folder.
+    /// The journal of the run before a reload. It is removed once the current run is on disk,
+    /// because otherwise an hour of editing would push all other sessions out of the folder.
     superseded: Option<JournalFile>,
     /// The journal that the laboratory is replaying.
     resuming: Option<(Arc<SavedRun>, JournalFile)>,

@@ -26,8 +26,8 @@ use crate::{
 pub struct ExternalCall {
     /// The client. It joins the cluster if no client has its name.
     pub client: ClientSpec,
-    /// The clients of the participant who calls. A client of the same name that belongs to someone
-    /// else leaves.
+    /// The clients of the calling participant. If a client of the same name belongs to someone
+    /// else, that client leaves the cluster.
     pub participant: Option<Arc<ParticipantClients>>,
     /// The replica to contact, or `None` to follow the client's routing.
     pub at: Option<NodeId>,
@@ -51,7 +51,7 @@ pub enum CallerKind {
     /// The presenter, or a program with the same rights.
     Presenter,
     /// A participant, or anybody else with the join code. These calls are refused while a script
-    /// keeps phones to their own keys.
+    /// restricts phones to their own keys.
     Class,
 }
 

@@ -30,7 +30,7 @@ const LEAD_IN: SimDuration = SimDuration::secs(1);
 
 impl PerformedStep {
     /// Returns true if this step lies after the playhead. Step numbers differ between branches, so
-    /// only the time is compared there.
+    /// for a step from another branch only the time is compared.
     fn is_ahead(&self, timeline: &Timeline) -> bool {
         let here = timeline.position();
         if self.generation == timeline.generation() {
@@ -56,8 +56,8 @@ impl Laboratory {
         self.refresh_script_view();
     }
 
-    /// Counts the steps that the playhead has passed while playing, except those at its exact
-    /// position.
+    /// Counts the performed steps that the playhead has passed while playing. Steps exactly at the
+    /// playhead are not counted.
     pub(super) fn skip_passed_steps(&mut self) {
         let here = self.timeline.position();
         let ahead = self.performed_steps.iter().skip(self.steps_before_playhead);
@@ -254,8 +254,8 @@ impl Laboratory {
 
     /// Returns true if the script may go on at once.
     fn perform_one_step(&mut self) -> bool {
-        // If the step is already in progress, it has started the clock. Keep the state from before
-        // that.
+        // A step that is already in progress has started the clock itself, so keep the clock state
+        // from before the step began.
         let clock_before = self
             .awaited_by_script()
             .map(|run_until| run_until.clock_after);
@@ -297,7 +297,8 @@ impl Laboratory {
         }
     }
 
-    /// Returns true if another step has begun.
+    /// Moves the script's focus to the step that began last. Returns true if that step was not in
+    /// focus before.
     fn follow_step_focus(&mut self) -> bool {
         let shown = self.script.focus.as_ref().map(|focus| focus.step);
         let Some(begun) = self.runner.begun().filter(|step| shown != Some(*step)) else {

@@ -14,8 +14,8 @@ impl Laboratory {
         }
     }
 
-    /// Starts the curve of the explained anomaly, or else of the last one. An existing curve is
-    /// ended instead, unless another anomaly is being explained.
+    /// Starts the recurrence curve of the explained anomaly, or else of the last anomaly. If a
+    /// curve is already shown, ends it instead, unless another anomaly is being explained.
     pub(super) fn toggle_recurrence_survey(&mut self) {
         let explained = self.diagnoses.explained_anomaly(&self.timeline);
         if let Some(survey) = self.survey.take()

@@ -84,7 +84,7 @@ impl Laboratory {
         }
     }
 
-    /// Returns the performed steps up to the first one whose command is on another branch.
+    /// Returns the performed steps up to the first step whose command is on another branch.
     fn steps_on_branch(&self) -> &[PerformedStep] {
         let lines: BTreeSet<usize> = self.timeline.log().iter().filter_map(script_line).collect();
         let is_on_branch = |performed: &&PerformedStep| {
@@ -96,7 +96,7 @@ impl Laboratory {
 
     /// Returns the waypoints for replaying a saved session, whose script runs as a whole.
     fn session_waypoints(&self, new: &Scenario) -> Vec<Waypoint> {
-        // If the user gave a command in the past, it has cut off the rest of the session.
+        // If the user gave a command in the past, that command has cut off the rest of the session.
         let is_cut = self.scenario.is_saved_session() && !self.timeline.branches().is_empty();
         let script_end = if is_cut {
             self.timeline
@@ -337,8 +337,8 @@ impl Laboratory {
         let Some(awaited) = old.awaited_by_script() else {
             return self.set_clock(old.clock);
         };
-        // The script was advancing to the next prompt. If the step is shorter now, it may have
-        // arrived.
+        // The script was advancing to the next prompt. If the edit has shortened the step, the
+        // script may have reached that prompt already.
         let is_step_done = self.runner.next() >= script_end;
         self.set_clock(awaited.clock_after);
         if is_step_done && self.script_view().said.is_some() {
@@ -374,7 +374,8 @@ impl Laboratory {
 
 /// Adjusts the positions of the waypoints so that they ascend, without moving the playhead back.
 ///
-/// After an undo, the recorded positions of steps count events that no longer happen.
+/// This is needed after an undo, because the recorded positions of steps then include events that
+/// no longer happen.
 fn restore_order(waypoints: &mut [Waypoint], playhead_index: usize) {
     let playhead = waypoints[playhead_index].at;
     for waypoint in &mut waypoints[..playhead_index] {

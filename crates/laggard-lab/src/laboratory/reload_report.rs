@@ -7,6 +7,7 @@ use crate::sentences::ReloadProblem;
 pub struct ReloadReport {
     /// The problems. There are none if all claims hold and all of the user's commands were repeated.
     pub problems: Vec<ReloadProblem>,
-    /// The number of the old run, if the new run has all of the user's commands from it.
+    /// The number that identifies the old run, if the new run has repeated all of the user's
+    /// commands.
     pub(crate) superseded_run: Option<u64>,
 }

@@ -161,8 +161,8 @@ impl Laboratory {
         lags
     }
 
-    /// Stops the clock where the two runs first differ in a client's answer. A script chooses its own
-    /// stops, and a fast-forward makes none.
+    /// Stops the clock where the two runs first differ in a client's answer. The clock does not
+    /// stop for a script, which chooses its own stops, or during a fast-forward.
     fn stop_at_first_difference(&mut self) {
         let Some(comparison) = &mut self.comparison else {
             return;
@@ -269,7 +269,7 @@ impl Laboratory {
         }
     }
 
-    /// Returns the name of a command, with that of its client if there are several clients.
+    /// Returns the name of a command, with the name of its client if there are several clients.
     fn command_text(&self, command: &Command) -> String {
         let clients = self.timeline.simulation().clients();
         let client = match command {

@@ -40,10 +40,11 @@ pub enum LaboratoryRequest {
     CancelReplay,
     /// Lets this much time pass, as fast as possible, and stops the clock there.
     Wait(SimDuration),
-    /// Plays until the condition holds, then pauses. The key is the one on the screen, which the
-    /// description of the condition need not name.
+    /// Plays until the condition holds, then pauses. The `KeyId` is the key on the screen, which
+    /// the description of the condition can omit.
     RunUntil(Condition, KeyId),
-    /// Like [`Self::RunUntil`], but afterwards the clock is as the user last set it.
+    /// Like [`Self::RunUntil`], but afterwards the clock returns to the state that the user last
+    /// chose.
     RunThrough(Condition),
     /// Plays until the event comes, then stops the clock.
     RunTo(AwaitedEvent),

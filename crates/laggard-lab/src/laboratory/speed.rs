@@ -29,7 +29,7 @@ impl Speed {
         Self((self.0 - 1).max(-MAX_INDEX))
     }
 
-    /// Returns the ratio as its parts of virtual time and wall time.
+    /// Returns the ratio as a pair of virtual time and wall time.
     fn parts(self) -> (u32, u32) {
         let factor = FACTORS[usize::from(self.0.unsigned_abs())];
         if self.0 < 0 { (1, factor) } else { (factor, 1) }

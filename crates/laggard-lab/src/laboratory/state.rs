@@ -20,7 +20,8 @@ use crate::{
     diagnosis::RecurrenceSurvey, snapshot::cache::SnapshotCache,
 };
 
-/// What the first stale read does to the clock. Unless it is ignored, a lost write stops the clock too.
+/// What the first stale read does to the clock. With any action but `Ignore`, a lost write stops
+/// the clock too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StaleReadAction {
     /// Like `Pause`, but the clock also stops after the user's first write, so that there is time
@@ -112,7 +113,7 @@ pub(super) enum ReplaySource {
     /// repeated.
     Session(Option<String>),
     Journal(JournalReplay),
-    /// The present run with a changed preset.
+    /// A replay of the current run with a changed preset.
     #[cfg(feature = "reload")]
     Reload(Box<super::reload::ReloadPlan>),
 }
@@ -150,8 +151,8 @@ pub struct Laboratory {
 
     // The clock.
     pub(super) clock: ClockState,
-    /// The state that the user chose last. A stale read or the script can stop the clock without
-    /// changing this.
+    /// The clock state that the user chose last. A stale read or the script can stop the clock
+    /// without changing this.
     pub(super) chosen_clock: ClockState,
     pub(super) speed: Speed,
     /// True if the driver must map its wall clock to virtual time again.

@@ -13,8 +13,8 @@ use super::state::{Laboratory, PerformedStep};
 use crate::ToldRead;
 
 impl Laboratory {
-    /// Returns the read that the script has just judged, or else the one that has just ended. There
-    /// is none during a question, which is about a future read.
+    /// Returns the read that the script has just judged, or else the read that has just ended.
+    /// Returns `None` during a question, because a question is about a future read.
     pub(super) fn told_read(&self) -> Option<ToldRead> {
         let commands = &self.timeline.log()[..self.timeline.applied_commands()];
         let is_by_script = commands

@@ -16,7 +16,7 @@ use crate::{
     sentences::{ANOMALY_SEARCH_LIMIT, condition_text},
 };
 
-/// A step to the next visible event gives up after this many steps.
+/// The search for the next visible event gives up after this many simulation steps.
 const MAX_STEPS_TO_VISIBLE: u64 = 20_000;
 
 impl Laboratory {
@@ -226,7 +226,7 @@ impl Laboratory {
         }
     }
 
-    /// Returns whether the awaited event has happened, or `None` while that is still open.
+    /// Returns whether the awaited event has happened, or `None` while that is still undecided.
     fn awaited_result(&self) -> Option<bool> {
         self.run_until
             .as_ref()
@@ -399,7 +399,8 @@ impl Laboratory {
         self.notify(why);
     }
 
-    /// Performs the steps due by `until`, at most `steps` of them. Returns true if that limit ended it.
+    /// Performs at most `steps` of the steps that are due by `until`. Returns true if it stopped
+    /// because of the limit `steps`.
     pub(super) fn run_due_steps(&mut self, until: SimTime, steps: usize) -> bool {
         if self.replay.is_some() {
             return self.advance_replay(steps);
@@ -422,8 +423,8 @@ impl Laboratory {
         true
     }
 
-    /// Performs the next step if it is due. Otherwise time passes until `due`, or only until the
-    /// awaited moment, because the actor may wake late and that must not lengthen a script's
+    /// Performs the next step if it is due. Otherwise lets time pass until `due`, but not beyond
+    /// the awaited moment. The actor may wake late, and that must not lengthen a script's
     /// durations.
     fn step(&mut self, due: SimTime) -> bool {
         match &self.run_until {

@@ -8,9 +8,9 @@ use serde_yaml::{Mapping, Value as Yaml};
 
 use super::error::SearchError;
 
-/// In the order in which a found preset has them.
+/// The sections that a search keeps, in the order in which they appear in a found preset.
 const KEPT_SECTIONS: [&str; 5] = ["system", "cluster", "network", "clients", "data"];
-/// A longer map or list takes several lines.
+/// A map or list that is wider than this is written on several lines.
 const LINE_WIDTH: usize = 100;
 
 /// Returns the preset without its script, lesson, workload and expectations.
@@ -40,13 +40,14 @@ pub(super) fn parse(text: &str) -> Result<Scenario, SearchError> {
     })
 }
 
-/// The [`KEPT_SECTIONS`] of a preset, as it wrote them.
+/// The [`KEPT_SECTIONS`] of a preset, as its author wrote them.
 #[derive(Debug, Clone)]
 pub(super) struct PresetSections(Mapping);
 
 impl PresetSections {
     pub(super) fn of(scenario: &Scenario) -> Result<Self, SearchError> {
-        // This resolves anchors, and quotes what another reader of YAML would take for a number.
+        // Rewriting the preset resolves its anchors, and quotes strings that another YAML parser
+        // would mistake for numbers.
         let plain = scenario
             .with_changes(&[])
             .map_err(|error| SearchError::invalid_preset(&error))?;
@@ -55,7 +56,8 @@ impl PresetSections {
             .map_err(|error| SearchError::invalid_preset(&error))
     }
 
-    /// Adds a second client if there is only one. It has the levels, guarantees and route of the first.
+    /// Adds a second client if there is only one. The new client has the same levels, guarantees
+    /// and route as the first.
     pub(super) fn with_two_clients(&self, scenario: &Scenario) -> Self {
         let [only] = &scenario.clients[..] else {
             return self.clone();

@@ -36,7 +36,8 @@ impl FaultKind {
     }
 }
 
-/// A search prefers mild faults. A careless promotion or a lost disk breaks almost any cluster, so they explain least.
+/// How severe a fault is. A search prefers mild faults, because a careless promotion or a lost disk
+/// breaks almost any cluster and therefore explains little.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum FaultSeverity {
     NoFault,

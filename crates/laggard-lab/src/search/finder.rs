@@ -1,4 +1,5 @@
-//! Plays random schedules on all threads. The run with the lowest number wins, so threads never change the result.
+//! Plays random schedules on all threads. The successful run with the lowest number wins, so the
+//! number of threads never changes the result.
 
 use std::{
     num::NonZeroUsize,
@@ -27,9 +28,10 @@ use super::{
     schedule::{PlayResult, Schedule},
 };
 
-/// The first runs have no faults: this many, or a quarter of all if that is less.
+/// The number of runs without faults at the start of a search. It is reduced to a quarter of all
+/// runs if that is less.
 const RUNS_WITHOUT_FAULTS: u64 = 1_000;
-/// The runs of a further search for a simpler script.
+/// The number of runs in each further search for a simpler script.
 const SIMPLIFYING_RUNS: u64 = 5_000;
 /// The number of commands in a schedule. The goal is checked after each step, so a schedule also
 /// covers its prefixes.
@@ -77,9 +79,9 @@ pub struct FoundPreset {
     pub text: String,
     /// The commands and pauses, each as its line of YAML without the dash.
     pub steps: Vec<String>,
-    /// The number of steps that are no pauses.
+    /// The number of steps that are not pauses.
     pub commands: usize,
-    /// What went wrong; the script says it at its end.
+    /// A sentence that says what went wrong. The script shows it at its end.
     pub sentence: String,
 }
 
@@ -97,7 +99,7 @@ pub struct ScriptSearch {
 
 /// The runs of one search, and the limits of their schedules.
 struct SearchRound {
-    /// Gives each round other schedules.
+    /// The number of the round, which makes each round draw different schedules.
     number: u64,
     runs: u64,
     faults: Vec<FaultKind>,

@@ -14,8 +14,8 @@ use super::{
 use crate::saved::as_step;
 
 impl ScriptSearch {
-    /// Writes `schedule` as a preset. The added client and unused keys are left out if the run shows
-    /// the same without them.
+    /// Writes `schedule` as a preset. The added client and unused keys are left out if the run has
+    /// the same result without them.
     pub(super) fn write_preset(&self, schedule: &Schedule) -> Result<FoundPreset, SearchError> {
         let PlayResult::Reached(_, reached) = schedule.play(&self.cluster, &self.goal) else {
             return Err(SearchError::NotReproduced);

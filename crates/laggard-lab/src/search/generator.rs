@@ -25,11 +25,12 @@ use super::{
 };
 use crate::distinct::distinct;
 
-/// No schedule has more commands.
+/// The maximum number of commands in a schedule.
 pub(super) const MAX_COMMANDS: usize = 10;
 /// One schedule uses at most this many replicas, and this many clients.
 const MAX_ACTORS: usize = 4;
-/// One more than [`MAX_COMMANDS`], since one may be the initial value.
+/// The values for writes. There is one more than [`MAX_COMMANDS`], because one of them may be the
+/// key's initial value.
 const COLOURS: [&str; 11] = [
     "green", "red", "yellow", "purple", "orange", "teal", "pink", "brown", "grey", "white", "black",
 ];
@@ -38,7 +39,7 @@ const SKEWS: [SimDuration; 3] = [
     SimDuration::secs(10),
     SimDuration::secs(60),
 ];
-/// A pause is a time scale of the cluster times one of these.
+/// The length of a pause is one of these percentages of a typical duration in the cluster.
 const PAUSE_PERCENTS: [u32; 6] = [25, 60, 110, 150, 220, 450];
 
 /// The parts of a cluster that schedules are made of.
@@ -50,13 +51,14 @@ pub(super) struct ScheduleGenerator {
     keys: Vec<KeyId>,
     /// The replicas of these keys.
     owners: Vec<NodeId>,
-    /// The time that a write takes to a replica: latencies and apply delays.
+    /// The times that a write takes to reach a replica, which are latencies and apply delays.
     short_times: Vec<SimDuration>,
-    /// The time until something gives up or repairs: timeouts, failovers, gossip.
+    /// The times after which something gives up or is repaired, such as timeouts, failover delays
+    /// and gossip intervals.
     long_times: Vec<SimDuration>,
 }
 
-/// One schedule while it is drawn.
+/// A schedule that is being drawn at random.
 struct ScheduleDraft<'a> {
     generator: &'a ScheduleGenerator,
     random: RandomStream,
@@ -66,7 +68,8 @@ struct ScheduleDraft<'a> {
     faults: Vec<FaultKind>,
     /// The replica that most faults hit.
     victim: NodeId,
-    /// In percent: the share of reads among operations, and of deletes among writes.
+    /// The percentage of operations that are reads. `deletes` is the percentage of writes that are
+    /// deletes.
     reads: u64,
     deletes: u64,
     writes: usize,
@@ -131,7 +134,8 @@ impl ScheduleGenerator {
             .unwrap_or(Value::Number(0))
     }
 
-    /// Pauses as long as a client usually waits for an answer: a round trip, or the timeout.
+    /// Returns the two durations for which a client usually waits for an answer, which are a round
+    /// trip and the timeout.
     pub(super) fn waits(&self) -> [SimDuration; 2] {
         [
             self.short_times[0].scaled(200),
@@ -190,7 +194,7 @@ impl ScheduleGenerator {
                 steps.push(draft.pause(&self.short_times));
             }
         }
-        // Timeouts, lost writes and failovers come to light after the last command.
+        // Timeouts, lost writes and failovers may appear only after the last command.
         if draft.chance(20) {
             steps.push(draft.pause(&self.long_times));
         }
@@ -280,7 +284,8 @@ impl<'a> ScheduleDraft<'a> {
         } else {
             self.write(key)
         };
-        // A named replica would bypass the balancer or the sticky session that the preset asks about.
+        // Naming a replica would bypass the load balancer or the sticky session that the preset is
+        // meant to test.
         let route = self.generator.cluster.clients[client.index()]
             .policy
             .effective_route();

@@ -51,7 +51,8 @@ struct NamedGoal {
     yaml: Option<String>,
 }
 
-/// The keys, clients and values that a condition names: scripts must use them to meet it.
+/// The keys, clients and values that a condition names. A script must use them to meet the
+/// condition.
 #[derive(Debug, Default)]
 pub(super) struct GoalSubjects {
     pub(super) keys: Vec<KeyId>,

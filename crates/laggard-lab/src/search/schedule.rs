@@ -11,7 +11,8 @@ use laggard_sim::{
 
 use super::{fault_kind::FaultSeverity, goal::SearchGoal};
 
-/// A run ends after this many steps of the simulation: a long pause of a large cluster is full of idle gossip.
+/// A run ends after this many simulation steps. The limit is needed because a large cluster fills a
+/// long pause with idle gossip.
 const MAX_RUN_STEPS: u64 = 20_000;
 
 #[derive(Debug, Clone, PartialEq)]
@@ -28,7 +29,7 @@ pub(super) struct Schedule {
 
 #[derive(Debug)]
 pub(super) enum PlayResult {
-    /// The goal holds after this many steps, where the timeline stands.
+    /// The goal holds after this many steps of the schedule. The timeline is at that point.
     Reached(usize, Box<Timeline>),
     Missed,
     /// The run needed more than [`MAX_RUN_STEPS`].
@@ -74,7 +75,8 @@ impl Schedule {
     }
 }
 
-/// As in a script, an operation waits for its client's previous answer, and a read for its own.
+/// Performs one step. As in a script, an operation first waits for its client's previous answer,
+/// and a read then waits for its own answer.
 fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResult> {
     let answer = |client, timeline: &mut Timeline| {
         reach(
@@ -110,7 +112,7 @@ fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResul
     }
 }
 
-/// The key of a write if timestamps decide between its versions.
+/// Returns the key of a write command, if timestamps decide between the versions of that key.
 pub(super) fn stamped_key(command: &Command, cluster: &Scenario) -> Option<KeyId> {
     let Command::Submit(ClientOperation {
         key,

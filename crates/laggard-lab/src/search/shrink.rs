@@ -17,7 +17,7 @@ use super::{
     },
 };
 
-/// A schedule without one of its steps is also tried with this many other seeds.
+/// After a step has been removed, the shorter schedule is also tried with this many other seeds.
 const OTHER_SEEDS: u64 = 8;
 
 /// The complexity of a schedule. Fields are compared in order. Every accepted change lowers the
@@ -38,7 +38,7 @@ struct ScheduleCost {
 }
 
 impl ScriptSearch {
-    /// `schedule` must reach the goal, and so does the result.
+    /// Returns a simplified schedule that still reaches the goal. `schedule` must reach the goal.
     pub(super) fn shrink(&self, mut schedule: Schedule) -> Schedule {
         loop {
             let cost = self.cost(&schedule);
@@ -195,7 +195,8 @@ impl ScriptSearch {
         }
     }
 
-    /// The writes get the generator's values in order, without gaps.
+    /// Returns the steps with the values of their writes replaced by the generator's values, in
+    /// order and without gaps.
     fn with_usual_values(&self, steps: &[ScheduleStep]) -> Vec<ScheduleStep> {
         let mut steps = steps.to_vec();
         let mut writes = 0;

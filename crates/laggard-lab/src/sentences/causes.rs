@@ -1,5 +1,5 @@
-//! The plain cause of an anomaly in at most three dated steps, and the names and prices of the
-//! changes that would have prevented it.
+//! The cause of an anomaly in plain words, as at most three steps with their times. This module
+//! also gives the names and costs of the changes that would have prevented the anomaly.
 
 use laggard_run::check::{AnomalyKind, pluralize};
 use laggard_sim::{SimDuration, SimTime, action::NodeFault, scenario::PresetChange};
@@ -160,8 +160,8 @@ impl CauseStep {
         )
     }
 
-    /// Returns the step of one of two writes in a conflict. `unseen` is the earlier write, if this
-    /// one was made without it.
+    /// Returns the step that describes one of two conflicting writes. `unseen` is the earlier
+    /// write, if this write was made without knowledge of it.
     pub fn rival_write(
         at: SimTime,
         write: &WriteWords,
@@ -350,7 +350,7 @@ pub struct LongerWaits {
     pub read: Option<SimDuration>,
 }
 
-/// Returns the description of a change without its last, explaining clause.
+/// Returns the description of a change without its final explanatory clause.
 fn change_name(change: &PresetChange) -> String {
     let description = change.description.as_str();
     if let Some((guarantee, client)) = description.split_once(" guaranteed for ") {
@@ -387,7 +387,8 @@ pub fn change_title(change: &PresetChange) -> String {
     }
 }
 
-/// Returns what a change that prevented the anomaly cost in the run with that change.
+/// Describes the cost of a change that prevented the anomaly, as measured in the run with that
+/// change.
 pub fn price_text(change: &PresetChange, cost: ChangeCost, waits: LongerWaits) -> String {
     let mut parts = Vec::new();
     if cost.failed > 0 {

@@ -1,4 +1,4 @@
-//! What a script or a person waits for, and a step of a script in a few words.
+//! Short descriptions of script steps, and of the conditions that a script or the user waits for.
 
 use laggard_sim::{
     ClientId, DisplayNames, KeyId, RunPosition,

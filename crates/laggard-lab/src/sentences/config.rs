@@ -1,4 +1,4 @@
-//! What a user changed while a run went on: a setting, a link, a clock, a client.
+//! Describes the changes that a user makes during a run to a setting, a link, a clock or a client.
 
 use laggard_sim::{
     DisplayNames, NodeId,

@@ -70,7 +70,7 @@ pub enum OverwriteReason {
         /// Whether the two timestamps are equal.
         equal_stamps: bool,
     },
-    /// The dropped write was made after its writer had seen the other one.
+    /// The dropped write was made after its writer had seen the write that was kept.
     Later {
         /// Whether the two timestamps are equal.
         equal_stamps: bool,
@@ -576,7 +576,8 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
     }
 }
 
-/// Returns what happened to a replica, to follow its name. `count` is the number of lost hints or of waiting messages.
+/// Returns what happened to a replica, as words that follow its name in a sentence. `count` is the
+/// number of lost hints or of waiting messages.
 fn node_fault_text(fault: NodeFault, count: u32) -> String {
     match (fault, count) {
         (NodeFault::Crash, 0) => "crashed".into(),

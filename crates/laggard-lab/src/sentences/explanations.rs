@@ -163,7 +163,7 @@ pub fn missing_write_text(
     )
 }
 
-/// Returns the sentence for a read that was no anomaly. `event` is its line in the event list.
+/// Returns the sentence for a read that was not an anomaly. `event` is its line in the event list.
 pub fn read_text(event: &str, at: SimTime) -> String {
     format!("At {at} {event}.")
 }
@@ -214,7 +214,8 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
     commands.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-/// The price of a change of the preset. Only SQL databases have more than `failed`.
+/// The cost of a change of the preset. The fields other than `failed` are measured only for SQL
+/// databases.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ChangeCost {
     /// Additional operations that would have failed.
@@ -331,7 +332,7 @@ pub enum DeliveryEffect {
     AllAgree,
     /// This client would receive its answer.
     Answers(String),
-    /// It would be kept as a hint for a replica that cannot be reached.
+    /// The message's write would be kept as a hint for a replica that cannot be reached.
     KeptFor(NodeId),
     /// The message would be dropped, because its receiver is down.
     FindsDown(NodeId),

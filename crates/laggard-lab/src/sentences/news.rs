@@ -25,7 +25,7 @@ pub struct Headline {
     pub rest: String,
 }
 
-/// A replica that lacks a write, and where its copy is.
+/// A replica that lacks a write, with the state of the message that carries the write to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Laggard {
     /// The name of the replica.
@@ -116,7 +116,7 @@ pub enum News {
         value: String,
         /// The replicas that answered.
         answered: Vec<String>,
-        /// Those of them that had also confirmed the write.
+        /// The answering replicas that had also confirmed the write.
         overlap: Vec<String>,
     },
     /// A read missed a write.
@@ -598,7 +598,7 @@ fn operation_noun(is_read: bool) -> &'static str {
     if is_read { "read" } else { "write" }
 }
 
-/// Returns `all three hold`, with `noun` behind the number.
+/// Returns words such as `all three hold`, with `noun` after the number.
 fn all_hold(copies: usize, noun: &str) -> String {
     match copies {
         0 | 1 => "the only copy holds".into(),
@@ -607,7 +607,7 @@ fn all_hold(copies: usize, noun: &str) -> String {
     }
 }
 
-/// Returns the caption of the fog of war.
+/// Returns the caption for the fog of war, a view that shows only what `observer` knows.
 pub fn fog_headline(observer: &str) -> Headline {
     Headline {
         lead: format!("You see only what {observer} can know."),

@@ -1,4 +1,4 @@
-//! A partition by its number, its name and its sides.
+//! Describes a partition by its number, its name and its sides.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Why a key does nothing.
+//! The messages that say why a key press had no effect.
 
 use laggard_sim::{CommandError, action::NodeStatus};
 use thiserror::Error;
@@ -108,7 +108,7 @@ pub enum Refusal {
     UnknownKey { key: char, help: String },
     #[error("there is no earlier session: nothing to resume")]
     NothingToResume,
-    /// The text for a mistake in a typed line, or for an error of the system.
+    /// A ready-made message about a mistake in a typed line, or about an error of the system.
     #[error("{0}")]
     Other(String),
 }

@@ -48,7 +48,8 @@ pub enum SkipReason {
     /// The command heals a partition that does not exist.
     #[error("this run does not have that partition")]
     NoSuchPartition,
-    /// The command names a message or a version by its number, which may now mean another one.
+    /// The command names a message or a version by its number, which may refer to a different one
+    /// in the new run.
     #[error("this run differs before that moment")]
     OtherRun,
     /// The lesson's goal limits the number of actions.

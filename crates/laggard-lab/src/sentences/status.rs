@@ -24,7 +24,8 @@ pub enum StatusMessage {
     Resumed(SimTime),
     #[error("the changed preset has played again up to {0}")]
     Reloaded(SimTime),
-    /// The text names the command and its client, as in the next two variants.
+    /// A command was undone. Here and in the next two variants, the text names the command and its
+    /// client.
     #[error("undone: {0}")]
     Undone(String),
     #[error("undone, and the old future kept as a branch (:branches): {0}")]

@@ -1,5 +1,5 @@
-//! Words about one write that captions and explanations share: what it wrote, where its copy is,
-//! and why it is lost.
+//! Phrases that captions and explanations share. They say what a write wrote, where its copy is,
+//! and why the write is lost.
 
 use laggard_sim::{DropReason, SimDuration, SimTime};
 
@@ -69,7 +69,7 @@ impl WriteWords {
     }
 }
 
-/// Where the copy of a write for one replica is.
+/// The state of the copy of a write that is meant for one replica.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CopyState {
     /// It is in flight, and arrives after this time.
@@ -86,7 +86,7 @@ pub enum CopyState {
     ReceiverDown,
     /// The replica is frozen.
     ReceiverFrozen,
-    /// A standby has it in its log.
+    /// A standby has the write in its log, but has not applied it yet.
     NotApplied,
     /// It has arrived, and waits for a write on which it depends.
     HeldBack,
@@ -94,7 +94,7 @@ pub enum CopyState {
     Overridden,
     /// The replica has the write. The time is that of its arrival, if the run remembers it.
     CaughtUp(Option<SimTime>),
-    /// The replica lacks it, and no more is known.
+    /// The replica lacks the write, and nothing more is known.
     Missing,
 }
 
@@ -163,10 +163,11 @@ impl ConflictRule {
     }
 }
 
-/// What decided that an acknowledged write is lost.
+/// The reason why an acknowledged write is lost.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LossCause {
-    /// A concurrent write has a timestamp that is later by `lead`. Logical clocks have no lead.
+    /// A concurrent write has a timestamp that is later by `lead`. With logical clocks, `lead` is
+    /// `None`.
     LaterTimestamp {
         /// The difference between the timestamps.
         lead: Option<SimDuration>,
@@ -177,9 +178,10 @@ pub enum LossCause {
     EqualTimestamps(String),
     /// A deletion with an equal timestamp won the tie.
     DeletionWins,
-    /// The replicas kept this value in its place.
+    /// The replicas kept this value instead of the write.
     Replaced(String),
-    /// The log of the leader, which has this role, does not contain it.
+    /// The leader's log does not contain the write. The field is the protocol's word for its
+    /// leader.
     RolledBack(&'static str),
     /// The write was a deletion, and its tombstone was purged too early.
     TombstonePurged,

@@ -13,7 +13,7 @@ use super::{
     text::{brief, list_text, version_text},
 };
 
-/// The number of replicas that a sentence names. It only counts the others.
+/// The maximum number of replicas that a sentence names. Further replicas are only counted.
 const MAX_LISTED: usize = 3;
 
 /// One thing that happened to a write, or that holds for it now.
@@ -30,7 +30,7 @@ pub enum WriteFinding {
         /// The time at which the replica accepted it.
         at: SimTime,
     },
-    /// The writer's answer.
+    /// The answer that the writer received.
     Answer {
         /// The writer.
         client: ClientId,
@@ -52,7 +52,7 @@ pub enum WriteFinding {
         /// The number of later reads that returned the write too.
         later_reads: u64,
     },
-    /// These replicas gave it up at these times, for the same reason.
+    /// These replicas stopped holding the write at these times, all for the same reason.
     Ended(WriteEnding, Vec<(NodeId, SimTime)>),
     /// Another client replaced the write without having read it.
     Unseen {
@@ -74,7 +74,7 @@ pub enum WriteFinding {
         /// The concurrent write.
         sibling: Arc<Version>,
     },
-    /// These replicas keep it behind a winner.
+    /// These replicas keep the write, but show a concurrent winner instead.
     Hidden(Vec<NodeId>),
     /// These replicas have applied it to their counter or set.
     Merged(Vec<NodeId>),
@@ -84,12 +84,12 @@ pub enum WriteFinding {
     HeldNowhere,
 }
 
-/// Why a replica does not hold a write that it had, or that reached it.
+/// Why a replica no longer holds a write, or did not store the write when it arrived.
 #[derive(Debug, Clone, PartialEq)]
 pub enum WriteEnding {
     /// This version replaced it.
     ReplacedBy(Arc<Version>),
-    /// It arrived, and the replica kept this version.
+    /// The write arrived, but the replica kept this version instead.
     LostTo(Arc<Version>),
     /// The replica discarded it in a resync, a rollback or a crash.
     Discarded(DiscardReason),

@@ -70,7 +70,8 @@ pub(crate) fn shows_in_answer(kind: AnomalyKind) -> bool {
     }
 }
 
-/// Returns the lines for the anomalies of a step, except those that the line of an answer mentions.
+/// Returns the event lines for the anomalies of a step, except the anomalies that the line of an
+/// operation's answer already mentions.
 pub(crate) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
     let has_own_line = |anomaly: &&Arc<Anomaly>| !shows_in_answer(anomaly.kind);
     let line = |anomaly: &Arc<Anomaly>| {

@@ -29,7 +29,8 @@ pub enum ReplicaFreshness<'a> {
     Stale(&'a Staleness),
     /// The replica and another one hold concurrent writes.
     InConflict,
-    /// The class is asked for the value of this replica, so the screen does not show it.
+    /// The class is being asked to predict the value of this replica, so the screen does not show
+    /// the value.
     Hidden,
 }
 
@@ -62,7 +63,8 @@ pub(crate) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
         .collect()
 }
 
-/// A replica holds the write `here`, another replica the concurrent write `there`.
+/// A conflict in which a replica holds the write `here`, and another replica holds the concurrent
+/// write `there`.
 #[derive(Debug, Clone)]
 pub(crate) struct VersionConflict {
     pub(crate) here: Arc<Version>,
@@ -104,8 +106,8 @@ pub(crate) fn conflicts_in(
     };
 
     let owners: Vec<NodeId> = simulation.owners(key).collect();
-    // A thousand replicas make half a million pairs, but usually hold only two or three states. One
-    // replica for each state is enough to tell whether there is any conflict.
+    // A thousand replicas make half a million pairs, but usually hold only two or three distinct
+    // states. Comparing one replica for each state is enough to tell whether there is any conflict.
     let mut states: Vec<NodeId> = Vec::new();
     for node in &owners {
         if !states

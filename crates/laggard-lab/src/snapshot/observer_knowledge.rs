@@ -51,7 +51,7 @@ pub enum ReportKind {
 pub struct ObserverKnowledge {
     /// The knowledge about each replica. An observing replica's own entry is empty.
     pub replicas: Vec<LastKnownState>,
-    /// False in a long run, whose early messages and answers are forgotten.
+    /// False in a long run, because its early messages and answers are no longer recorded.
     pub is_complete: bool,
 }
 
@@ -111,7 +111,8 @@ fn replica_knows(simulation: &Simulation, by: NodeId, focus: KeyId) -> Vec<LastK
     simulation.node_ids().map(known).collect()
 }
 
-/// Returns what a client has learned from the answers to its own operations, except forgotten ones.
+/// Returns what a client has learned from the answers to its own operations, as far as they are
+/// still recorded.
 fn client_knows(timeline: &Timeline, client: ClientId, focus: KeyId) -> Vec<LastKnownState> {
     let mut all = vec![LastKnownState::default(); timeline.simulation().scenario().replicas.len()];
     let operations = timeline.history().operations.iter();

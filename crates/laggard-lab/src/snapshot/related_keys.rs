@@ -6,10 +6,12 @@ use laggard_sim::{KeyId, OperationOutcome};
 /// The number of recent operations in which a write relates two keys.
 const RECENT_OPERATIONS: usize = 8;
 
-/// Returns a key whose order of arrival matters together with `key`.
+/// Returns another key for which it matters whether its writes arrive before or after the writes of
+/// `key`.
 ///
-/// Two keys are related while a recent write of one followed its client's operation on the other,
-/// and that operation's version had not reached all replicas. The write may then overtake it.
+/// Two keys are related if a client recently read or wrote one key, and then wrote the other key
+/// before the first key's version had reached all replicas. The later write may then overtake that
+/// version.
 pub(crate) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
     let simulation = timeline.simulation();
     if simulation.scenario().workload.is_some() || !simulation.settings().protocol.has_no_leader() {

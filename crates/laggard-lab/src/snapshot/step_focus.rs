@@ -8,7 +8,8 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario, ScriptStep, StepAction},
 };
 
-/// What the screen turns to when a step begins. Afterwards the user may look elsewhere.
+/// What the screen focuses on when a step of the script begins. Afterwards the user may change the
+/// focus.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StepFocus {
     /// The index of the step.
@@ -31,8 +32,9 @@ impl StepFocus {
     /// - A question focuses on the next operation, or on the last one if a `judge` step follows.
     /// - A sentence focuses on the key of the last operation, or of the first if there was none.
     ///
-    /// Other steps change nothing. A key in a step's claim or awaited condition has priority. The
-    /// first prompt after a `compare` step shows that comparison.
+    /// Steps other than operations, questions and sentences have no focus of their own. A key that
+    /// the step's claim or awaited condition names has priority. The first prompt after a `compare`
+    /// step shows that comparison.
     pub fn of(scenario: &Scenario, step: usize) -> Self {
         let script = &scenario.script;
         let Some(this) = script.get(step) else {
@@ -128,8 +130,8 @@ fn request(scenario: &Scenario, step: &ScriptStep) -> Option<(KeyId, (ClientId, 
 }
 
 /// Finds the step that answers the question before step `after`, and returns its index, its
-/// operation and its expected values. It is the first operation with an expected answer, or else
-/// the one that directly follows the question.
+/// operation and its expected values. The answering step is the first operation with an expected
+/// answer, or else the operation that directly follows the question.
 pub(crate) fn answering_step(
     script: &[ScriptStep],
     after: usize,

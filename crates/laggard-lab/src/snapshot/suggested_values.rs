@@ -1,4 +1,4 @@
-//! Suggests values to write, first from the preset's script and then more of the same kind. If a
+//! Suggests values to write: first the values in the preset's script, and then similar ones. If a
 //! key holds JSON objects, a new word is put into such an object, because nobody wants to type
 //! `{"favorite_color":"green"}` on a phone.
 
@@ -19,8 +19,8 @@ const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];
 const OTHER_COLOURS: [&str; 4] = ["yellow", "purple", "orange", "teal"];
 const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"];
 
-/// Returns the first suggestion that is neither held by a replica nor an initial value. For numbers
-/// it is one more than the largest.
+/// Returns the first suggested value that no replica holds and that is not an initial value. If the
+/// key holds numbers, returns one more than the largest number.
 pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     let shown = shown(snapshot, key);
     let similar_values = similar_values(&shown);

@@ -16,8 +16,9 @@ pub enum TimePrecision {
 }
 
 impl TimePrecision {
-    /// Returns the precision for times in ascending or descending order. It is milliseconds if a
-    /// time differs from its neighbor or from zero only in the third decimal.
+    /// Returns the precision for `times`, which must be in ascending or descending order. The
+    /// precision is milliseconds if a time differs from its neighbor or from zero only in the third
+    /// decimal.
     pub fn of(times: impl IntoIterator<Item = SimTime>) -> Self {
         let mut before = SimTime::ZERO;
         let is_close = |one: SimTime, other: SimTime| {

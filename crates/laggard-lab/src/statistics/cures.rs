@@ -13,7 +13,7 @@ use super::{figure::Figure, pooled_figures::FigureEstimates};
 /// The figures of a preset without a change and with each change.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CureRanking {
-    /// The number of runs behind each line.
+    /// The number of runs from which each row of figures was computed.
     pub runs: u64,
     /// The figures of the unchanged preset.
     pub as_it_is: FigureEstimates,
@@ -36,7 +36,8 @@ pub struct RankedCure {
 /// statistically significant difference.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
 pub enum CureEffect {
-    /// No anomaly is left, anomalies or errors have become fewer, and errors have not become more.
+    /// No anomaly is left, there are fewer anomalies or fewer errors than before, and the number of
+    /// errors has not risen.
     #[strum(serialize = "No anomaly left, the fastest first")]
     Cures,
     /// There are fewer anomalies, but some remain.
@@ -45,7 +46,7 @@ pub enum CureEffect {
     /// There are fewer anomalies, but more operations fail.
     #[strum(serialize = "Fewer anomalies, but more errors")]
     FewerAnomaliesMoreErrors,
-    /// The share of one kind of anomaly rises.
+    /// There are fewer anomalies in total, but the share of one kind of anomaly rises.
     #[strum(serialize = "Less of one anomaly, more of another")]
     TradesAnomalies,
     /// Fewer operations fail, but the anomalies remain.
@@ -75,7 +76,7 @@ impl CureEffect {
                 .zip(after.get(*figure))
                 .is_some_and(|(a, b)| a.is_clearly_below(b))
         };
-        // A cluster that answers nothing has no anomalies.
+        // A cluster that answers nothing has no anomalies, which must not count as a gain.
         if !has_fewer_anomalies && !has_fewer_errors || after.successes == 0 {
             Self::NoGain
         } else if Figure::DEVIATIONS.iter().any(rises) {
@@ -159,7 +160,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     changes.extend(right_clocks(scenario, commands()));
     let sticky = "sticky sessions: one replica for each client";
     changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
-    // A SQL database has its own setting for this: `wait_for_own_write`.
+    // A SQL database has its own setting for session guarantees: `wait_for_own_write`.
     if scenario.settings.sql().is_none() {
         let guarantees = [
             SessionGuarantee::ReadYourWrites,
@@ -197,7 +198,7 @@ pub fn right_clocks<'a>(
     is_wrong.then(|| PresetChange::new("clocks=right", "correct clocks"))
 }
 
-/// True if the requests of the client go to changing replicas.
+/// True if the client's requests do not always go to the same replica.
 pub fn is_spread(client: &ClientSpec) -> bool {
     matches!(
         client.policy.route,
@@ -205,7 +206,8 @@ pub fn is_spread(client: &ClientSpec) -> bool {
     )
 }
 
-/// The same settings for each client that `needs` them; `None` if no client does.
+/// Returns a change that gives the same settings to each client that `needs` them, or `None` if no
+/// client does.
 fn for_clients(
     scenario: &Scenario,
     needs: impl Fn(&ClientSpec) -> bool,

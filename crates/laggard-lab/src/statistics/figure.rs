@@ -142,7 +142,8 @@ impl Figure {
             .chain(prices)
     }
 
-    /// The counts behind [`Self::ANOMALIES`], and those behind the errors.
+    /// Returns two lists: the counts from which [`Self::ANOMALIES`] are computed, and the counts of
+    /// errors.
     pub(super) fn harmful_counts() -> [Vec<RunCount>; 2] {
         let count = |figure: &Self| match figure.formula {
             Share(count, _) | ShareOfRuns(count) => Some(count),
@@ -187,7 +188,7 @@ impl Figure {
 }
 
 impl IntervalEstimate {
-    /// True if the difference is larger than its own margin.
+    /// True if this estimate is below `other` by more than the margin of error of their difference.
     pub(super) fn is_clearly_below(self, other: Self) -> bool {
         other.value - self.value > libm::hypot(self.high - self.value, other.high - other.value)
     }

@@ -11,7 +11,7 @@ pub struct LatencyFit {
     /// The system that was measured.
     pub about: &'static str,
     write: ParetoExponential,
-    /// Acknowledgements, reads and their answers.
+    /// The delays of acknowledgements, of reads, and of the answers to reads.
     others: ParetoExponential,
     distance: SimDuration,
 }

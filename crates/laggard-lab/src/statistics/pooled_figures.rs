@@ -1,9 +1,10 @@
 //! Adds up runs, and estimates each figure with an interval.
 //!
-//! The operations of one run depend on each other, so they are no independent samples. The runs are dealt into 16 batches,
-//! and the spread between the batches gives the interval (the method of random groups; Wolter, "Introduction to Variance
-//! Estimation", chapter 2). For a percentile, the interval of the share of operations below it is mapped back to times
-//! (Woodruff, JASA 1952).
+//! The operations of one run depend on each other, so they are not independent samples. The runs
+//! are therefore divided into 16 batches, and the spread between the batches gives the interval
+//! (the method of random groups; Wolter, "Introduction to Variance Estimation", chapter 2). For a
+//! percentile, the interval is computed for the share of faster operations, and is then converted
+//! to latencies (Woodruff, JASA 1952).
 
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ const STUDENT_T: [f64; BATCHES + 1] = [
 /// A sum for each batch.
 type BatchSums = [u64; BATCHES];
 
-/// For each time, how many operations took it.
+/// For each latency, the number of operations in each batch that took this long.
 type PooledLatencies = BTreeMap<SimDuration, BatchSums>;
 
 /// The sums of the figures of many runs.
@@ -33,7 +34,8 @@ type PooledLatencies = BTreeMap<SimDuration, BatchSums>;
 pub struct PooledFigures {
     runs: BatchSums,
     counts: [BatchSums; RunCount::ALL.len()],
-    /// By count: the runs in which it is not zero, and the seed of the first one.
+    /// For each `RunCount`, the number of runs in which it is not zero, and the seed of the first
+    /// such run.
     affected: [(BatchSums, Option<Seed>); RunCount::ALL.len()],
     reads: PooledLatencies,
     writes: PooledLatencies,
@@ -44,19 +46,20 @@ pub struct PooledFigures {
 pub struct AffectedRuns {
     /// The number of such runs.
     pub runs: u64,
-    /// The seed of the first one.
+    /// The seed of the first such run.
     pub first: Seed,
 }
 
 /// The estimates of all figures for one setting, which make one row of a table.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FigureEstimates {
-    /// Without the figures that have no value, such as the latency of reads where no read succeeded.
+    /// The estimate of each figure. Figures without a value are left out, such as the latency of
+    /// reads if no read succeeded.
     estimates: Vec<(Figure, IntervalEstimate)>,
     /// The number of successful operations, and their mean latency.
     pub(super) successes: u64,
     pub(super) mean_latency: SimDuration,
-    /// The mean numbers in a run, of all kinds together.
+    /// The mean number of anomalies per run, of all kinds together.
     pub(super) anomalies: IntervalEstimate,
     pub(super) errors: IntervalEstimate,
 }
@@ -73,8 +76,8 @@ impl FigureEstimates {
 }
 
 impl PooledFigures {
-    /// Adds a run. Runs are dealt to the batches in turn, so their order affects the intervals. Add
-    /// them in order of their seeds.
+    /// Adds a run. Runs are assigned to the batches in turn, so their order affects the intervals.
+    /// Add them in order of their seeds.
     pub fn add(&mut self, seed: Seed, run: &RunFigures) {
         let batch = usize::try_from(self.runs() % BATCHES as u64).unwrap_or(0);
         let add =
@@ -156,7 +159,7 @@ impl PooledFigures {
         }
     }
 
-    /// `None` if the whole is zero.
+    /// Estimates `part` divided by `whole`. Returns `None` if `whole` is zero.
     fn ratio(&self, part: &BatchSums, whole: &BatchSums) -> Option<IntervalEstimate> {
         let parts = total(part);
         let wholes = total(whole);
@@ -164,7 +167,7 @@ impl PooledFigures {
             return None;
         }
         let batches = self.runs.iter().filter(|runs| **runs > 0).count();
-        // The products are exact, so runs that are all alike have an interval without width.
+        // The products are exact, so the interval has zero width if all runs are alike.
         let residual = |(part, whole): (&u64, &u64)| {
             let [own, expected] =
                 [(*part, wholes), (*whole, parts)].map(|(a, b)| u128::from(a) * u128::from(b));
@@ -200,8 +203,8 @@ impl PooledFigures {
         };
         let rank = real(u128::from(total(&all)) * u128::from(percent)) / 100.0;
         let took = at_rank(rank)?;
-        // Many operations may take exactly this long, so the shares below it and up to it need
-        // separate margins.
+        // Many operations may take exactly `took`, so the share that is faster and the share that
+        // is at most this slow need separate margins.
         let margin = |faster: BatchSums| {
             self.ratio(&faster, &all)
                 .map(|share| (share.high - share.value) * real(total(&all)))
@@ -245,7 +248,9 @@ mod tests {
             .expect("a figure")
     }
 
-    /// Each run has ten reads. With a chance of 20 % all are stale. They share one latency: exponential, with a mean of 10 ms.
+    /// Returns the estimates for runs of ten reads each. With a chance of 20 %, all reads of a run
+    /// are stale. The reads of a run share one latency, which is exponentially distributed with a
+    /// mean of 10 ms.
     fn experiment(number: u64) -> FigureEstimates {
         let mut pooled = PooledFigures::default();
         for seed in 0..1_000 {

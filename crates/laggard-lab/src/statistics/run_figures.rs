@@ -18,7 +18,8 @@ macro_rules! run_counts {
             /// All counts, in the order of their columns.
             pub const ALL: [Self; [$($name),*].len()] = [$(Self::$count),*];
 
-            /// The name of its column in CSV and JSON lines, and its meaning.
+            /// Returns the name of this count's column in CSV and JSON lines, and the meaning of
+            /// the column.
             pub const fn column(self) -> (&'static str, &'static str) {
                 match self { $(Self::$count => ($name, $meaning)),* }
             }

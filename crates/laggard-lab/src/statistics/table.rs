@@ -47,7 +47,8 @@ impl FigureTable {
         self.heading[0].width()
     }
 
-    /// Sentences that say what the percentages count, where their heading does not.
+    /// Returns sentences that say what the percentages count, for the columns whose headings do not
+    /// say it.
     pub fn legend(&self) -> impl Iterator<Item = String> {
         ["operations", "runs"].into_iter().filter_map(|base| {
             let columns = self

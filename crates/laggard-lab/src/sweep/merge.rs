@@ -15,7 +15,8 @@ use super::{
     shard_file::{MAX_LINE, ShardName},
 };
 
-/// The bytes that all shards together may buffer, and the least for one.
+/// The number of bytes that the readers of all shards may buffer together. Each reader gets at
+/// least `MIN_BUFFER`.
 const ALL_BUFFERS: u64 = 4 << 20;
 const MIN_BUFFER: u64 = 2 << 10;
 
@@ -25,7 +26,7 @@ pub enum MergeError {
     /// A file or folder cannot be read.
     #[error("{} cannot be read: {}", .0.display(), .1)]
     Unreadable(PathBuf, io::Error),
-    /// The name of a file is not that of a shard.
+    /// The name of this file is not a valid shard name.
     #[error("{} is not a shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
     NoShard(PathBuf),
     /// No complete shard was found.
@@ -71,9 +72,9 @@ struct ShardReader {
     /// The position in the file after the buffer.
     offset: u64,
     buffer: Vec<u8>,
-    /// The bytes of the buffer that are read.
+    /// The number of bytes in the buffer that have already been read.
     consumed: usize,
-    /// The number of the last line that was asked for, from 1.
+    /// The number of the line that was last requested, counted from 1.
     line: u64,
 }
 
@@ -189,7 +190,7 @@ impl ShardReader {
         MergeError::Damaged(self.path.clone(), self.line)
     }
 
-    /// `None` at the end of the file.
+    /// Reads the next row, or returns `None` at the end of the file.
     fn next_row(&mut self) -> Result<Option<(SweepRow, VariantSettings)>, MergeError> {
         self.line += 1;
         loop {
@@ -213,7 +214,7 @@ impl ShardReader {
         }
     }
 
-    /// Returns the number of new bytes.
+    /// Reads more of the file into the buffer, and returns the number of new bytes.
     fn fill(&mut self) -> io::Result<usize> {
         self.buffer.drain(..std::mem::take(&mut self.consumed));
         let mut file = File::open(&self.path)?;
@@ -243,7 +244,7 @@ fn shards_at(path: &Path) -> Result<Vec<(ShardName, PathBuf)>, MergeError> {
     }
 }
 
-/// Rising numbers as `3,7,12-15`.
+/// Formats ascending numbers as a list of ranges, such as `3,7,12-15`.
 fn list_ranges(numbers: &[u64]) -> String {
     let range = |run: &[u64]| match run {
         [first, .., last] => format!("{first}-{last}"),

@@ -8,11 +8,12 @@ use laggard_sim::{Seed, scenario::Scenario};
 
 use super::row::{SweepRow, VariantSettings};
 
-/// Spreadsheets and pandas round larger numbers.
+/// The largest allowed seed. Spreadsheets and pandas round larger numbers.
 const MAX_SEED: u64 = 999_999_999_999_999;
 const MAX_SHARDS: u64 = 10_000;
 
-/// A thread plays about this many steps before it hands over its results, and at most [`MAX_BLOCK`] runs.
+/// A thread hands over its results after about this many steps, or after [`MAX_BLOCK`] runs if that
+/// comes first.
 const BLOCK_STEPS: u64 = 20_000;
 const MAX_BLOCK: u64 = 64;
 
@@ -28,7 +29,7 @@ pub struct SeedRange {
     pub last: u64,
 }
 
-/// The seeds with `seed % count == index`.
+/// One shard of a sweep, which plays the seeds with `seed % count == index`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShardIndex {
     /// The number of this shard, less than `count`.
@@ -211,7 +212,8 @@ impl SweepPlan {
         (Seed(seed), usize::try_from(number % variants).unwrap_or(0))
     }
 
-    /// Tells sweeps apart by presets, settings, seeds and the version of the program (FNV-1a).
+    /// Returns an FNV-1a hash that identifies the sweep by its presets, settings and seeds, and by
+    /// the version of the program.
     pub(super) fn digest(&self) -> u64 {
         let mut hasher = FnvHasher::default();
         let mut add = |text: &str| {

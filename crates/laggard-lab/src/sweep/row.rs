@@ -70,7 +70,7 @@ pub fn columns() -> impl Iterator<Item = (&'static str, &'static str)> {
 }
 
 impl VariantSettings {
-    /// Each as `PATH=VALUE`.
+    /// Returns each setting as `PATH=VALUE`.
     pub fn changes(&self) -> Vec<String> {
         self.0
             .iter()
@@ -177,8 +177,8 @@ fn write_millis(text: &mut String, time: SimDuration, whole_ending: &str) {
     };
 }
 
-/// Reads a line of JSON, with its line feed. `None` unless [`RowFormat::write`] writes exactly this line. The variant
-/// of the row is left at 0.
+/// Parses a line of JSON, including its line feed. Returns `None` unless [`RowFormat::write`] would
+/// write exactly this line. The variant of the row is left at 0.
 pub(super) fn parse_row(line: &[u8]) -> Option<(SweepRow, VariantSettings)> {
     let line = str::from_utf8(line).ok()?;
     let (head, tail) = line.strip_prefix("{\"seed\":")?.rsplit_once(",\"reads\"")?;

@@ -195,7 +195,8 @@ fn remove_parts(complete: &Path) {
     }
 }
 
-/// A part that cannot be read counts as empty: its runs are played again.
+/// Returns the longest valid part that an earlier attempt has written. A part that cannot be read
+/// counts as empty, so its runs are played again.
 fn longest_part(plan: &SweepPlan, complete: &Path) -> io::Result<Option<ValidPart>> {
     let sized = |path: PathBuf| Some((fs::metadata(&path).ok()?.len(), path));
     let mut parts: Vec<(u64, PathBuf)> = parts(complete)?.into_iter().filter_map(sized).collect();

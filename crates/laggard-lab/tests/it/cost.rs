@@ -31,7 +31,7 @@ fn a_message_allocates_no_more_than_it_did() {
     let scenario = laggard_preset::parse("w1", text.as_bytes()).expect("W1 is a valid preset");
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let mut run_to = |messages: u64| {
-        // Each message is one step, and so is each write, which causes eight messages.
+        // Each message takes one step. Each write also takes one step, and causes eight messages.
         while timeline.position().step < messages + messages / 8 {
             timeline.step_within(SimTime(u64::MAX));
         }

@@ -88,8 +88,8 @@
 //!                      randomness::no_message_of_a_stream_or_an_election_moves_…
 //! ```
 //!
-//! **Observers.** An observer who sees longer intervals of the operations may miss a violation, but
-//! never sees a false one.
+//! **Observers.** An observer to whom each operation appears to last longer than it does may miss a
+//! violation, but never sees a false one.
 //!
 //! ```text
 //! it holds             linearizable::a_violation_in_a_wider_view_…

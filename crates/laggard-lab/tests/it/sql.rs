@@ -13,12 +13,13 @@ mod support;
 
 /// The numbered rules of one system.
 struct RuleSet {
-    /// The beginning of the names of its tests.
+    /// The prefix of the names of this system's tests.
     test_prefix: &'static str,
-    /// Its name in `docs/systems.md`.
+    /// The name of the system in `docs/systems.md`.
     name: &'static str,
     last_rule: u32,
-    /// The last rule about read replicas. The simulation does not model the later ones.
+    /// The number of the last rule about read replicas. The simulation does not model the later
+    /// rules.
     last_modelled_rule: u32,
 }
 

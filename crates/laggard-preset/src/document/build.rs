@@ -19,7 +19,7 @@ struct OpenCollection {
     /// The collection so far. Its range ends with its latest value, because a collection in block
     /// style has no closing bracket.
     node: DocumentNode,
-    /// The parser's id of its anchor, or 0 if it has none.
+    /// The parser's id for the collection's anchor, or 0 if it has no anchor.
     anchor: usize,
     /// The key that is waiting for its value. Always `None` in a list.
     key: Option<PendingKey>,
@@ -36,7 +36,8 @@ type ParseError = Box<DocumentError>;
 #[derive(Default)]
 struct DocumentBuilder {
     source: SourceFile,
-    /// The byte offset of each character. `None` for ASCII text, where both counts are equal.
+    /// The byte offset of each character. `None` for ASCII text, where character indices and byte
+    /// offsets are equal.
     offsets: Option<Vec<usize>>,
     nodes: Vec<DocumentNode>,
     /// The node of each anchor, once its value has ended.
@@ -478,7 +479,8 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
         text: text.to_owned(),
     };
 
-    // `text` ends before the first invalid byte, so this finds the earliest fault of either kind.
+    // `text` ends before the first invalid UTF-8 byte, so a forbidden character is found only if it
+    // comes before that byte. The earliest fault is therefore reported.
     let forbidden = text.char_indices().find(|(_, c)| is_forbidden(*c));
     let (at, message) = if let Some((at, character)) = forbidden {
         let code = u32::from(character);

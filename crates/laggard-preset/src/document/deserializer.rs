@@ -34,7 +34,8 @@ impl DocumentTree {
 
     /// Deserializes the value under the top-level `key`, merged with the same value of `defaults`.
     ///
-    /// A map takes over each key that it lacks, unless it has a key that `is_alternative` to it.
+    /// A map takes each key that it lacks from the defaults, unless `is_alternative` says that one
+    /// of the map's own keys replaces that key.
     pub(crate) fn read_with_defaults<T: Default + for<'de> Deserialize<'de>>(
         &self,
         key: &str,

@@ -34,7 +34,7 @@ pub struct DocumentTree {
     pub(super) implied_by: ByteRange,
 }
 
-/// A value. An alias shares the node of its anchor.
+/// A value in the document. An alias shares the node of its anchor.
 #[derive(Debug)]
 pub(super) struct DocumentNode {
     pub(super) content: NodeContent,
@@ -80,7 +80,7 @@ pub(crate) struct LocatedValue {
     pub(super) node: usize,
     /// The position of the value. For an alias, this is the position of the alias itself.
     pub(super) range: ByteRange,
-    /// The position of its key, or of the value itself if it is not in a map.
+    /// The position of the value's key, or of the value itself if it is not in a map.
     pub(super) key: ByteRange,
 }
 

@@ -15,18 +15,20 @@ use super::{either::either, settings::ConsistencyLevelConfig};
 pub struct ClientConfig {
     /// The name of the client. No other client or replica may have it.
     pub name: String,
-    /// The replica it talks to. Default: the first.
+    /// The replica that the client talks to. Default: the first replica.
     pub at: Option<String>,
-    /// How many replicas must take part in its reads and writes. Default: as in the replication.
+    /// How many replicas must take part in the client's reads and writes. Default: as set under
+    /// `cluster.replication`.
     pub level: Option<ConsistencyLevelConfig>,
-    /// How long it waits for an answer. Default: as in the replication.
+    /// How long the client waits for an answer. Default: as set under `cluster.replication`.
     pub timeout: Option<SimDuration>,
     /// The session guarantees of the client. Default: nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub guarantees: Vec<SessionGuarantee>,
-    /// By what it gets its guarantees. Default: `token`.
+    /// The mechanism that provides the client's guarantees. Default: `token`.
     pub by: Option<SessionMechanism>,
-    /// What becomes of its operation at a replica that would break a guarantee. Default: `fail`.
+    /// What happens to the client's operation if its replica cannot provide a guarantee. Default:
+    /// `fail`.
     pub when_unable: Option<GuaranteeFallback>,
     /// Which replica receives the operations that do not name one. Default: `fixed`, or `sticky`
     /// with `by: sticky`.
@@ -41,9 +43,11 @@ pub struct WorkloadConfig {
     pub rate: Option<Rate>,
     /// The share of operations that are reads. Default: 50%.
     pub reads: Option<Probability>,
-    /// How many keys they touch (`k1`, `k2`, …), or which. Default: every key that the preset names.
+    /// The keys that the operations use: a number of keys (`k1`, `k2`, …), or a list of names.
+    /// Default: every key that the preset names.
     pub keys: Option<WorkloadKeys>,
-    /// How unevenly keys are picked: the exponent of a Zipf distribution, 0 for evenly; no unit. Default: 0.
+    /// How unevenly keys are picked, as the exponent of a Zipf distribution (no unit). With 0, all
+    /// keys are equally likely. Default: 0.
     pub skew: Option<f64>,
     /// When the workload ends: a time after the start, or a number of operations. Default: when the
     /// script stops it, or 10s after the script has ended.

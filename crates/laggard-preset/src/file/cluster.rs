@@ -14,9 +14,11 @@ use crate::protocol::ReplicationConfig;
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClusterConfig {
-    /// How many replicas, or their names, or a map for each. Default: 3, named `a`, `b`, `c`.
+    /// The number of replicas, or a list that has a name or a map for each replica. Default: 3,
+    /// named `a`, `b`, `c`.
     ///
-    /// There may be 1 to 1,000. If only their number is given, up to 26 are named by letters, more are `n1`, `n2`, ….
+    /// There may be 1 to 1,000 replicas. If only their number is given, they are named by letters,
+    /// or `n1`, `n2`, … if there are more than 26.
     pub replicas: Option<ReplicasConfig>,
     /// The protocol between the replicas. Default: leaderless.
     pub replication: Option<ReplicationConfig>,
@@ -25,12 +27,13 @@ pub struct ClusterConfig {
     /// The clock that timestamps writes: `physical`, `hlc`, `lamport`, or `hlc` with a bound.
     /// Default: `physical`.
     pub clocks: Option<ClockKindConfig>,
-    /// How the replicas distinguish the versions of a key. Default: each has a dot of its own, and nothing is truncated.
+    /// How the replicas distinguish the versions of a key. Default: dotted version vectors that are
+    /// never truncated.
     pub versions: Option<VersionVectorConfig>,
 }
 
 either! {
-    /// How many replicas, or a list of their names, or of a map for each.
+    /// The number of replicas, or a list that has a name or a map for each replica.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ReplicasConfig {
         /// This many replicas, with default names.
@@ -57,7 +60,7 @@ either! {
 pub struct ReplicaConfig {
     /// The name of the replica. No other replica or client may have it.
     pub name: String,
-    /// Its location; replicas with the same zone share a data centre. Default: none.
+    /// The location of the replica. Replicas with the same zone share a data centre. Default: none.
     pub zone: Option<String>,
     /// The skew and drift of the replica's clock. Default: the clock is exact.
     pub clock: Option<ClockSkew>,
@@ -67,7 +70,7 @@ pub struct ReplicaConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClockSkew {
-    /// How far ahead it is at the start; negative if behind. Default: 0.
+    /// How far the clock is ahead at the start; negative if it is behind. Default: 0.
     pub skew: Option<SignedDuration>,
     /// How much faster than true time the clock runs, in ppm; negative if it is slower. Default: 0.
     pub drift: Option<ClockDrift>,
@@ -97,10 +100,10 @@ pub struct BoundedClockConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct HybridClockConfig {
-    /// A replica drops a value that arrives with a stamp further ahead of its own clock than this,
-    /// silently. A replica whose clock was once further ahead stays isolated when the clock is
-    /// corrected: its stamps never go back, so the others drop what it writes until their clocks
-    /// have caught up. Counters and sets do not use stamps. For clocks without this bound, write
-    /// `clocks: hlc`.
+    /// A replica silently drops an arriving value whose timestamp is ahead of the replica's own
+    /// clock by more than this. A replica whose clock was once too far ahead stays isolated even
+    /// after the clock is corrected, because its timestamps never go back. The other replicas drop
+    /// its writes until their clocks have caught up. Counters and sets do not use timestamps. For
+    /// clocks without this bound, write `clocks: hlc`.
     pub max_drift: SimDuration,
 }

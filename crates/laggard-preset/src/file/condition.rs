@@ -32,7 +32,7 @@ pub enum ConvergenceState {
     Settled,
     /// All replicas of every key hold the same.
     Converged,
-    /// Some replicas of a key hold different things.
+    /// Some replicas of a key hold different values.
     Diverged,
 }
 
@@ -43,31 +43,37 @@ pub struct ConditionFields {
     /// All replicas of every key hold the same.
     pub converged: Option<ConvergenceDeadline>,
 
-    /// What one replica holds; with `key` and one of `holds`, `lacks`, `siblings`.
+    /// The replica whose data is checked. Requires `key` and one of `holds`, `lacks` and
+    /// `siblings`.
     pub replica: Option<String>,
-    /// The key to check. Stands beside `replica`.
+    /// The key to check. Used together with `replica`.
     pub key: Option<String>,
-    /// The replica holds exactly this (a list: these siblings); `null` for no value.
+    /// The replica holds exactly this value. A list means these siblings, and `null` means no
+    /// value.
     #[serde(default, deserialize_with = "present")]
     pub holds: Option<ExpectedValues>,
     /// The replica does not hold this, not even as a sibling.
     #[serde(default, deserialize_with = "present")]
     pub lacks: Option<ExpectedValues>,
-    /// The replica holds exactly these values, written at the same time, in any order; or this number of values.
+    /// The replica holds exactly these concurrently written values, in any order. A number instead
+    /// says how many values it holds.
     pub siblings: Option<ExpectedSiblings>,
 
-    /// This replica is up and takes itself for the primary.
+    /// This replica is up and considers itself the primary.
     pub primary: Option<String>,
 
-    /// What a read returned, `last` for the latest one; with one of `returns`, `stale`, `outcome`, `took`.
+    /// The read to check: `last` for the latest one. Requires one of `returns`, `stale`, `outcome`
+    /// and `took`.
     pub read: Option<LastKeyword>,
-    /// The read returned exactly this (a list: these siblings); `null` for no value.
+    /// The read returned exactly this value. A list means these siblings, and `null` means no
+    /// value.
     #[serde(default, deserialize_with = "present")]
     pub returns: Option<ExpectedValues>,
     /// Whether the read missed an acknowledged write, or by how many versions.
     pub stale: Option<ExpectedStaleness>,
 
-    /// How a write ended, `last` for the latest one that has finished; with one of `outcome`, `took`.
+    /// The write to check: `last` for the latest one that has finished. Requires `outcome` or
+    /// `took`.
     pub write: Option<LastKeyword>,
     /// How the read or write ended for its client.
     pub outcome: Option<ExpectedOutcome>,
@@ -83,9 +89,9 @@ pub struct ConditionFields {
     pub stale_reads: Option<ExactOrBounds<u64>>,
     /// How many acknowledged writes were silently overwritten by a concurrent write.
     pub lost_writes: Option<ExactOrBounds<u64>>,
-    /// How many operations were refused: an error came, and nothing was done.
+    /// How many operations were refused, so that they returned an error and had no effect.
     pub refused: Option<ExactOrBounds<u64>>,
-    /// How many operations timed out: nobody knows whether they were done.
+    /// How many operations timed out, so that their clients do not know whether they took effect.
     pub timed_out: Option<ExactOrBounds<u64>>,
     /// The share of operations answered without an error. A single share is a minimum.
     pub available: Option<ExactOrBounds<Probability>>,
@@ -94,11 +100,12 @@ pub struct ConditionFields {
     /// How long the run has lasted. A single duration is a minimum.
     pub elapsed: Option<ExactOrBounds<SimDuration>>,
 
-    /// No session violated this guarantee, whether or not it asked for it.
+    /// No session violated this guarantee, whether or not the session asked for it.
     pub upholds: Option<SessionGuarantee>,
     /// A session violated this guarantee.
     pub violated: Option<SessionGuarantee>,
-    /// The client of the session or of the operation. Stands beside `upholds`, `violated`, `outcome` or `took`. Default: any.
+    /// The client of the session or of the operation. Used together with `upholds`, `violated`,
+    /// `outcome` or `took`. Default: any client.
     pub by: Option<String>,
 
     /// All of these are true.
@@ -113,12 +120,14 @@ pub struct ConditionFields {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConvergenceDeadline {
-    /// How long after the last write, heal, restart or thaw, whichever came last. Default: any time.
+    /// The deadline, counted from the last write, heal, restart or thaw, whichever came last.
+    /// Default: no deadline.
     pub within: Option<SimDuration>,
 }
 
 either! {
-    /// A list of values, or how many: a number, or bounds such as `{at_least: 2}`.
+    /// A list of values, or the number of values, which is either exact or has bounds such as
+    /// `{at_least: 2}`.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ExpectedSiblings {
@@ -139,7 +148,8 @@ pub enum LastKeyword {
 }
 
 either! {
-    /// true, false, or by how many versions, such as `{versions: {at_most: 2}}`.
+    /// Whether a read was stale (true or false), or by how many versions, such as `{versions:
+    /// {at_most: 2}}`.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ExpectedStaleness {
@@ -154,12 +164,13 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct VersionLag {
-    /// How many acknowledged versions newer than the one returned there were.
+    /// The number of acknowledged versions that were newer than the version which the read
+    /// returned.
     pub versions: ExactOrBounds<u64>,
 }
 
-/// How long writes take until every replica of their key reflects them; at least one of these. A
-/// single duration is a maximum.
+/// How long writes take until every replica of their key reflects them. At least one of these
+/// settings is required. A single duration is a maximum.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(extend("minProperties" = 1)))]

@@ -17,9 +17,9 @@ pub(crate) enum ValueByKind<N, T, L, M> {
 
 /// Defines an enum with one variant for each form, and implements `Deserialize` and `JsonSchema`.
 ///
-/// Each variant lists the kinds of YAML value that it is read from. Together they must cover all
-/// four kinds, although validation has already rejected those that are not allowed. The doc comment
-/// of the enum becomes its description in the schema.
+/// Each variant lists the kinds of YAML value that it is read from. Together the variants must
+/// cover all four kinds, although validation has already rejected the kinds that are not allowed.
+/// The doc comment of the enum becomes its description in the schema.
 macro_rules! either {
     (
         $(#[doc = $doc:literal])+ #[derive $derives:tt] $(#[serde $serde:tt])?

@@ -8,7 +8,7 @@ use super::{condition::ConditionConfig, step::StepConfig};
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lesson {
-    /// How many minutes it takes in a class.
+    /// How many minutes the lesson takes in a class.
     pub minutes: u32,
     /// What students can predict after the lesson. The text completes "you can predict".
     pub predict: String,

@@ -17,7 +17,8 @@ pub struct NetworkConfig {
     pub duplicate: Option<Probability>,
     /// Whether a message may overtake an earlier one on the same link. Default: true.
     pub reorder: Option<bool>,
-    /// Links that differ from the rest; of several settings for one link, the last counts. Default: none.
+    /// Links whose settings differ from the rest of the network. If several entries set the same
+    /// thing for one link, the last entry counts. Default: none.
     #[serde(default)]
     pub links: Vec<LinkConfig>,
 }
@@ -26,11 +27,11 @@ pub struct NetworkConfig {
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkConfig {
-    /// The two replicas or zones at its ends, for both ways.
+    /// The two replicas or zones at the ends of the link, for both directions.
     pub between: Option<[String; 2]>,
-    /// The replica or zone that sends, for one way.
+    /// The replica or zone that sends, for one direction only.
     pub from: Option<String>,
-    /// The replica or zone that receives, for one way.
+    /// The replica or zone that receives, for one direction only.
     pub to: Option<String>,
     /// How long a message takes, one way. Default: as in the network.
     pub latency: Option<LatencyConfig>,
@@ -54,21 +55,21 @@ either! {
     }
 }
 
-/// A distribution of delays: exactly one of these.
+/// A distribution of delays. Exactly one of these settings is required.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DistributionConfig {
     /// Always this long.
     pub fixed: Option<SimDuration>,
-    /// Anything between two durations, each as likely.
+    /// A uniform distribution, in which all delays between two durations are equally likely.
     pub uniform: Option<Uniform>,
-    /// Mostly short, sometimes long: exponential.
+    /// An exponential distribution, in which most delays are short and some are long.
     pub exponential: Option<Exponential>,
-    /// A bell around a mean; never below zero.
+    /// A normal distribution around a mean. Delays are never below zero.
     pub normal: Option<Normal>,
-    /// A bell on a logarithmic scale: a long tail of slow messages.
+    /// A lognormal distribution, which has a long tail of slow messages.
     pub lognormal: Option<Lognormal>,
-    /// At least the scale, with a heavy tail.
+    /// A Pareto distribution, which has a heavy tail. No delay is shorter than `scale`.
     pub pareto: Option<Pareto>,
     /// One of several distributions, picked anew for every message.
     pub mixture: Option<Vec<MixtureComponent>>,
@@ -78,7 +79,7 @@ pub struct DistributionConfig {
     pub measured: Option<MeasuredLatency>,
 }
 
-/// Anything between two durations.
+/// Uniformly distributed delays between two durations.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Uniform {
@@ -110,7 +111,7 @@ pub struct Normal {
 #[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lognormal {
-    /// Half of the messages take less.
+    /// The median delay. Half of the messages take less time.
     pub median: SimDuration,
     /// The standard deviation of the natural logarithm; no unit.
     pub sigma: f64,
@@ -122,7 +123,8 @@ pub struct Lognormal {
 pub struct Pareto {
     /// The shortest delay.
     pub scale: SimDuration,
-    /// The tail index, above zero: the smaller, the heavier the tail; no unit.
+    /// The tail index, which must be above zero and has no unit. A smaller index gives a heavier
+    /// tail.
     pub shape: f64,
 }
 
@@ -130,19 +132,21 @@ pub struct Pareto {
 #[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MixtureComponent {
-    /// The share of messages it decides; the weights of a mixture sum up to 100%.
+    /// The share of messages that get their delay from this distribution. The weights of a mixture
+    /// add up to 100%.
     pub weight: Probability,
     /// The delay of those messages.
     pub of: LatencyConfig,
 }
 
-/// Measured delays: exactly one of these.
+/// Measured delays. Exactly one of these settings is required.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EmpiricalDistribution {
-    /// Delays as measured; each is as likely.
+    /// The measured delays. Each is equally likely.
     pub samples: Option<Vec<SimDuration>>,
-    /// Points of the distribution, rising; straight lines between them.
+    /// Points of the distribution, in ascending order. Delays between two points are interpolated
+    /// linearly.
     pub quantiles: Option<Vec<Quantile>>,
 }
 
@@ -150,23 +154,26 @@ pub struct EmpiricalDistribution {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Quantile {
-    /// This share of messages …
+    /// The share of messages that take at most the time `is`.
     pub at: Probability,
-    /// … takes at most this long.
+    /// The time within which the share `at` of messages arrives.
     pub is: SimDuration,
 }
 
-/// A file of latencies. The command line replaces it by its quantiles; a link and the web page open no file.
+/// A file of latencies. The command line replaces it by its quantiles. A preset in a URL or on the
+/// web page cannot open a file.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MeasuredLatency {
-    /// The path of the file, from the folder of the preset.
+    /// The path of the file, relative to the folder of the preset.
     pub file: String,
-    /// The unit of its numbers, if the file does not name it. Default: as the file says.
+    /// The unit of the numbers in the file, if the file does not name it. Default: the unit that
+    /// the file names.
     pub unit: Option<LatencyUnit>,
     /// The name of a series, or a part of the name, if the file has several. Default: the only one.
     pub series: Option<String>,
-    /// The share of a measured time that one way takes; 100% if the file holds no round trips. Default: 50%.
+    /// The share of a measured time that counts as the one-way delay. Write 100% if the times in
+    /// the file are not round trips. Default: 50%.
     pub share: Option<Probability>,
 }
 

@@ -9,8 +9,9 @@ use serde::Deserialize;
 
 use super::{condition::ConditionConfig, either::either, step::StepConfig};
 
-/// A goal and the means to reach it. With `allow` it is a level: the player disturbs the `script`. With `actions` it is a
-/// challenge: students hand in scripts of their own.
+/// A goal and the means to reach it. With `allow`, the preset is a level, in which the player
+/// disturbs the `script`. With `actions`, it is a challenge, for which students hand in scripts of
+/// their own.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlayConfig {
@@ -20,26 +21,29 @@ pub struct PlayConfig {
     pub reached: ConditionConfig,
     /// The largest number of moves in a level, or of commands in a submission.
     pub moves: u32,
-    /// Shown one after the other to players who ask. Default: none.
+    /// Hints that are shown one at a time to players who ask. Default: none.
     #[serde(default)]
     pub hints: Vec<String>,
     /// The moves of a level.
     pub allow: Option<Vec<MoveConfig>>,
     /// The moments at which the player may move. Default: `[story, data]`.
     pub turns: Option<Vec<TurnKind>>,
-    /// The least number of moves that wins, or `never`. `check` searches all ways and confirms it.
+    /// The least number of moves that wins, or `never`. `check` confirms it by searching all
+    /// sequences of moves.
     pub least: Option<LeastMoves>,
-    /// What was lost and why. It must be true for every way to win.
+    /// An explanation of what was lost and why. It must be true for every way to win.
     pub debrief: Option<String>,
     /// The guarantee that the system does not give. The text completes "This system never
     /// promised". Default: none is named.
     pub never_promised: Option<String>,
     /// The report of the real outage on which the level is based. Default: none.
     pub source: Option<String>,
-    /// The settings that the player may try after winning. One must stop each winning attack. Default: none.
+    /// The settings that the player may try after winning. Each winning attack must be stopped by
+    /// at least one of them. Default: none.
     #[serde(default)]
     pub cures: Vec<CureConfig>,
-    /// The actions of steps that a submission may use, such as `[write, read, isolate]`. It may always wait.
+    /// The kinds of step that a submission may use, such as `[write, read, isolate]`. A submission
+    /// may always wait.
     pub actions: Option<Vec<String>>,
     /// Steps that solve the challenge. `check` plays them; no screen shows them. Default: none, and nothing is checked.
     pub solution: Option<Vec<StepConfig>>,
@@ -63,14 +67,18 @@ pub struct MoveFields {
     /// The move.
     #[serde(rename = "do")]
     pub kind: MoveKind,
-    /// The replicas that it may hit; for `cut`, both ends of the link are among them. Default: all.
+    /// The replicas that the move may affect. For `cut`, both ends of the link must be among them.
+    /// Default: all.
     pub at: Option<Vec<String>>,
-    /// After this time a `partition` or `cut` heals, a replica restarts or thaws. Default: it lasts.
+    /// After this time, a `partition` or `cut` heals, or a replica restarts or thaws. Default: the
+    /// fault does not end.
     #[serde(rename = "for")]
     pub duration: Option<SimDuration>,
-    /// The amount of `delay`, `slow` and `clock`; a clock may go back. Default: 5s.
+    /// The amount of time for the moves `delay`, `slow` and `clock`. For `clock` it may be
+    /// negative. Default: 5s.
     pub by: Option<SignedDuration>,
-    /// The words on the screen; `{}` stands for the replica. Default: the program's own.
+    /// The text for this move on the screen, in which `{}` stands for the replica. Default: a
+    /// built-in text.
     pub say: Option<String>,
 }
 

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{either::either, network::LatencyConfig};
 
-/// Settings that can change while everything runs; the others stay.
+/// Settings that can change during a run. Settings that are left out keep their values.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(extend("minProperties" = 1)))]
@@ -28,11 +28,13 @@ pub struct SettingsStep {
     pub duplicate: Option<Probability>,
     /// Whether a message may overtake an earlier one.
     pub reorder: Option<bool>,
-    /// How long messages take that are sent from now on, in percent of the latency of their links, up to 10000.
+    /// The delay of messages that are sent from now on, in percent of the latency of their links,
+    /// up to 10000.
     pub latency_percent: Option<u64>,
-    /// How long a request may take before it times out, where its client has no timeout of its own.
+    /// How long a request may take before it times out, unless its client has a timeout of its own.
     pub timeout: Option<SimDuration>,
-    /// How many replicas hold each key: a number, `all`, or a number for each zone, as the replication has it.
+    /// How many replicas hold each key: a number, `all`, or a number for each zone if
+    /// `cluster.replication` uses that form.
     pub n: Option<ReplicationFactorConfig>,
     /// How many replicas must store a write before it is acknowledged.
     pub write: Option<ConsistencyLevelConfig>,
@@ -40,24 +42,25 @@ pub struct SettingsStep {
     pub read: Option<ConsistencyLevelConfig>,
     /// Whether replicas compare and exchange what they hold.
     pub anti_entropy: Option<AntiEntropyConfig>,
-    /// Whether writes are kept from now on for replicas that cannot take them. Replicas still hand over the writes that
-    /// they keep already.
+    /// Whether replicas store hints from now on, which are writes kept for unreachable replicas.
+    /// Hints that are already stored are still delivered.
     pub hints: Option<HintsConfig>,
-    /// The client that gets new guarantees, `by`, `when_unable`, route or place (`at`).
+    /// The client whose `guarantees`, `by`, `when_unable`, `route` or `at` changes.
     pub client: Option<String>,
-    /// What its session promises it from now on; `[]` for nothing.
+    /// The client's session guarantees from now on; `[]` for none.
     pub guarantees: Option<Vec<SessionGuarantee>>,
-    /// By what it gets its guarantees.
+    /// The mechanism that provides the client's guarantees.
     pub by: Option<SessionMechanism>,
-    /// What becomes of its operation at a replica that would break a guarantee.
+    /// What happens to the client's operation if its replica cannot provide a guarantee.
     pub when_unable: Option<GuaranteeFallback>,
-    /// Which replica its operations go to, where they name none.
+    /// Which replica receives the client's operations that do not name one.
     pub route: Option<RoutingPolicy>,
-    /// Its replica from now on.
+    /// The replica that the client talks to from now on.
     pub at: Option<String>,
-    /// Under a primary: how many good replicas it needs to take a write.
+    /// Under a primary: how many good replicas (see `max_lag`) the primary needs to accept a write.
     pub min_replicas: Option<u64>,
-    /// Under a primary: how long ago a good replica may have been heard from.
+    /// Under a primary: a replica counts as good if the primary has received its acknowledgement
+    /// within this time.
     pub max_lag: Option<SimDuration>,
     /// PostgreSQL and MariaDB: how long a replica takes to apply the writes that it receives from now on.
     pub apply: Option<LatencyConfig>,
@@ -65,7 +68,8 @@ pub struct SettingsStep {
     pub standby: Option<String>,
     /// PostgreSQL: the standbys that must confirm a commit, such as `ANY 1 (db2, db3)`; `""` for none.
     pub synchronous_standby_names: Option<String>,
-    /// Options of the running protocol. In YAML their keys stand beside the other settings.
+    /// Options of the running protocol. In YAML their keys are in the same map as the other
+    /// settings.
     #[serde(flatten)]
     pub rules: ProtocolOptions,
 }
@@ -74,16 +78,16 @@ pub struct SettingsStep {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkEndpoints {
-    /// The two replicas or zones at its ends, for both ways.
+    /// The two replicas or zones at the ends of the link, for both directions.
     pub between: Option<[String; 2]>,
-    /// The replica or zone that sends, for one way.
+    /// The replica or zone that sends, for one direction only.
     pub from: Option<String>,
-    /// The replica or zone that receives, for one way.
+    /// The replica or zone that receives, for one direction only.
     pub to: Option<String>,
 }
 
 either! {
-    /// How many replicas hold each key: a number, `all`, or a map from each zone to how many of its replicas do.
+    /// How many replicas hold each key: a number, `all`, or a map with a number for each zone.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ReplicationFactorConfig {
@@ -91,15 +95,16 @@ either! {
         Number => InAll(u64),
         /// Every replica.
         Text => Everywhere(EveryReplicaKeyword),
-        /// This number in each zone; a zone that is left out holds none.
+        /// The number of copies in each zone. A zone that is left out holds no copy.
         List | Map => PerZone(BTreeMap<String, u64>),
     }
 }
 
 either! {
-    /// How many replicas must take part: one, two, three, quorum (more than half of n), all, or a number up to n; where n
-    /// is given for each zone also `local_one`, `local_quorum`, `each_quorum`; for writes also any. Under a primary a read has
-    /// one or majority.
+    /// How many replicas must take part: `one`, `two`, `three`, `quorum` (more than half of n),
+    /// `all`, or a number up to n. If n is given for each zone, `local_one`, `local_quorum` and
+    /// `each_quorum` are also allowed. Writes may also use `any`. Under a primary, a read uses
+    /// `one` or `majority`.
     #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ConsistencyLevelConfig {
@@ -143,7 +148,7 @@ pub enum EveryReplicaKeyword {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum OffKeyword {
-    /// Not at all.
+    /// The feature is disabled.
     Off,
 }
 
@@ -160,7 +165,7 @@ pub struct GossipConfig {
     pub every: Option<SimDuration>,
     /// Which way data moves in an exchange. Default: `push_pull`.
     pub style: Option<AntiEntropyMode>,
-    /// With how many replicas, picked at random, each exchange is held. Default: 1.
+    /// The number of randomly chosen replicas that a replica contacts in each exchange. Default: 1.
     pub fan_out: Option<u64>,
     /// What two replicas send each other to find out what differs. Default: `full`.
     pub digest: Option<DigestKind>,
@@ -175,20 +180,22 @@ or_off!(
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct VersionVectorConfig {
-    /// The versions of siblings: a dot and a context for each, or one vector for all. Default: `dotted`.
+    /// How siblings are versioned: with a dot and a context for each sibling, or with one vector
+    /// for all. Default: `dotted`.
     pub kind: Option<VersionVectorKind>,
-    /// The most entries that a version's vector may have; the one raised longest ago is dropped (Dynamo: 10), and then a
-    /// value can look concurrent with one that it replaces. Default: no limit.
+    /// The maximum number of entries in a version vector (Dynamo: 10). Beyond it, the least
+    /// recently incremented entry is dropped, so a value can look concurrent with a value that it
+    /// replaces. Default: no limit.
     pub truncate_at: Option<u64>,
 }
 
-/// The versions of siblings.
+/// How siblings are versioned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum VersionVectorKind {
-    /// One vector of the server's for the whole set of siblings, as in Riak before 2.0: a write that has not seen the
-    /// whole set replaces nothing, so siblings can multiply without end.
+    /// The server keeps one vector for the whole set of siblings, as in Riak before 2.0. A write
+    /// that has not seen the whole set replaces nothing, so siblings can multiply without end.
     Vector,
     /// Each sibling has a dot and a context of its own (dotted version vectors): a write replaces what its client had
     /// seen.
@@ -196,7 +203,8 @@ pub enum VersionVectorKind {
 }
 
 either! {
-    /// The word members (the members elect their primary by majority themselves), or a map with a timeout.
+    /// How the members elect their primary by majority: the word `members` for the default
+    /// settings, or a map with a timeout.
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum ElectionConfig {
         /// Elections with the default settings.
@@ -221,7 +229,7 @@ impl ElectionConfig {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MembersKeyword {
-    /// The members themselves.
+    /// The members elect their primary themselves.
     Members,
 }
 
@@ -229,11 +237,12 @@ pub enum MembersKeyword {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ElectionTimeout {
-    /// After this long without a primary a member stands for election, and a primary without a majority steps down: 1ms or
-    /// more. Default: 10s.
+    /// A member stands for election after this long without a primary, and a primary steps down
+    /// after this long without a majority: 1ms or more. Default: 10s.
     pub timeout: Option<SimDuration>,
-    /// Whether a member first asks the others if they would elect it. Without that, each attempt begins a new term, and so
-    /// a member that cannot win still deposes the primary. Default: true.
+    /// Whether a member first asks the others if they would elect it. Without this pre-vote, each
+    /// attempt begins a new term, so even a member that cannot win deposes the primary. Default:
+    /// true.
     pub pre_vote: Option<bool>,
 }
 
@@ -262,16 +271,17 @@ pub enum JournalKeyword {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SnapshotInterval {
-    /// How long after a snapshot the next one is written: 1ms or more.
+    /// The interval between two snapshots: 1ms or more.
     pub snapshot: SimDuration,
 }
 
-/// Waiting for replicas once the primary has a write.
+/// How a client waits for replicas after the primary has accepted its write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicaWaitConfig {
-    /// For how many replicas, the primary not counted. Default: 1.
+    /// How many replicas to wait for, not counting the primary. Default: 1.
     pub replicas: Option<u64>,
-    /// How long; then the answer has the number of replicas with the write. `0`: for ever. Default: 1s.
+    /// How long to wait. After this time, the answer says how many replicas have the write. `0`
+    /// means for ever. Default: 1s.
     pub timeout: Option<SimDuration>,
 }

@@ -22,22 +22,24 @@ use super::{
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct StepConfig {
-    /// When: this long after the start. Default: as soon as the previous step is done.
+    /// The step happens this long after the start. Default: as soon as the previous step is done.
     pub at: Option<SimDuration>,
-    /// The exact moment within that instant: the number of events and commands since the start. Saved sessions have it, so
-    /// that they replay exactly. Stands beside `at`. Default: any moment of the instant.
+    /// The exact moment within the instant `at`, as the number of events and commands since the
+    /// start. Saved sessions have it, so that they replay exactly. Used together with `at`.
+    /// Default: any moment of the instant.
     pub step: Option<u64>,
-    /// When: this long after the previous step, or after the step that `since` names.
+    /// The step happens this long after the previous step, or after the step that `since` names.
     pub after: Option<SimDuration>,
-    /// The `label` of an earlier step, from whose end `after` counts. Stands beside `after`. Default: the previous step.
+    /// The `label` of an earlier step, from whose end `after` counts. Used together with `after`.
+    /// Default: the previous step.
     pub since: Option<String>,
     /// A name for this step, which `since` of a later step can use. Default: none.
     pub label: Option<String>,
-    /// When: as soon as this is true.
+    /// The step happens as soon as this condition is true.
     pub when: Option<ConditionConfig>,
     /// How long a `when` or `until` may take before it is an error. Default: 60s.
     pub within: Option<SimDuration>,
-    /// What must be true once the step is done; a run in which it is not is wrong.
+    /// What must be true once the step is done. Otherwise the run fails.
     pub claim: Option<ConditionConfig>,
 
     /// A client writes a value.
@@ -47,13 +49,14 @@ pub struct StepConfig {
     /// A client deletes a key.
     pub delete: Option<DeleteStep>,
 
-    /// A client counts a counter up.
+    /// A client increments a counter.
     pub increment: Option<CounterStep>,
-    /// A client counts a counter down.
+    /// A client decrements a counter.
     pub decrement: Option<CounterStep>,
     /// A client adds an element to a set.
     pub add: Option<SetElementStep>,
-    /// A client removes an element from a set: every copy that the replica it asks has seen.
+    /// A client removes an element from a set. This undoes every add of the element that the
+    /// contacted replica has seen.
     pub remove: Option<SetElementStep>,
 
     /// A new client takes part from now on: later steps may name it.
@@ -64,27 +67,31 @@ pub struct StepConfig {
     /// Creates a key that does not exist before this step.
     pub new_key: Option<String>,
 
-    /// Splits the cluster into groups of replicas, or of zones; no message passes between them. Replicas in no group form
-    /// one together. Or a map: one link, one replica, or groups, with a name.
+    /// Splits the cluster into groups of replicas or zones, between which no message passes. The
+    /// replicas that no group names form one more group. A map instead describes a partition of one
+    /// link, one replica or groups, and may give it a name.
     pub partition: Option<PartitionStep>,
     /// Separates one replica from all others. `heal` calls this partition by the replica's name.
     pub isolate: Option<String>,
     /// The old word for a `partition` of one link or one replica. It is still read.
     pub cut: Option<PartitionConfig>,
-    /// Undoes a partition by its name, or by its number (`#0` is the first that was made), or `all` of them.
+    /// Ends a partition, given by its name or by its number (`#0` is the first partition of the
+    /// run). `all` ends all partitions.
     pub heal: Option<String>,
 
     /// Stops a replica; it loses what it had not made durable.
     pub crash: Option<String>,
-    /// Shuts a replica down cleanly: it saves all its data and announces the shutdown to replicas that watch its heartbeats
-    /// (`failure_detector`) and to the master of a chain. An elected primary has the replica with most of its log stand for
-    /// election at once. Monitors such as Redis Sentinel are not told.
+    /// Shuts a replica down cleanly. It saves all its data, and announces the shutdown to replicas
+    /// that watch its heartbeats (`failure_detector`) and to the master of a chain. If it is an
+    /// elected primary, the replica that has the most of its log stands for election at once.
+    /// Monitors such as Redis Sentinel are not informed.
     pub stop: Option<String>,
     /// Starts a crashed replica again.
     pub restart: Option<String>,
     /// Destroys a replica's machine with its disk: all that it held is gone. `restart` brings it back empty.
     pub destroy: Option<String>,
-    /// One replica, or `all` of them one after the other, exchanges everything with every other, now.
+    /// This replica exchanges all its data with every other replica now. With `all`, each replica
+    /// does so in turn.
     pub repair: Option<String>,
     /// Halts a replica without losing anything; messages wait.
     pub freeze: Option<String>,
@@ -106,24 +113,25 @@ pub struct StepConfig {
 
     /// A sentence for the audience.
     pub say: Option<String>,
-    /// For the speaker alone: `laggard notes` shows it in a second terminal while the step is the last that was done, and the
-    /// screen never does. Stands beside an action, or alone.
+    /// A note for the speaker, which the screen never shows. `laggard notes` shows it in a second
+    /// terminal from this step until the next. It may be used together with an action, or alone.
     pub note: Option<String>,
     /// A question for the audience, answered by a later read, write or `judge` with an `answer`.
     pub predict: Option<String>,
-    /// The answers to choose from, by letter: values that a read may return, `OK` for a write, `refused`, `a timeout`, or
-    /// `an error` for any failure. Stands beside `predict`.
+    /// The answers to choose from, by letter: values that a read may return, `OK` for a write,
+    /// `refused`, `a timeout`, or `an error` for any failure. Used together with `predict`.
     pub choices: Option<BTreeMap<String, ExpectedValues>>,
-    /// The letter of the right choice of the latest `predict`; the operation must end that way. Stands beside a read or a
-    /// write, and the script waits for its end.
+    /// The letter of the correct choice of the latest `predict`. Used together with a read or a
+    /// write. The script waits for that operation, whose result must match the choice.
     pub answer: Option<String>,
-    /// Lets the run answer the latest `predict` without a read: a condition for each letter. The first one that holds is the
-    /// answer, and `answer` beside it says which that must be.
+    /// Answers the latest `predict` without a read, by giving a condition for each letter. The
+    /// first condition that holds is the answer, and `answer` in the same step says which letter is
+    /// expected.
     pub judge: Option<BTreeMap<String, ConditionConfig>>,
     /// While the next sentence is shown, compares the run with one that had other settings from the
     /// start.
     pub compare: Option<CompareStep>,
-    /// What the audience should now bring about.
+    /// What the audience should now try to achieve.
     pub goal: Option<String>,
     /// A hint for the audience.
     pub hint: Option<String>,
@@ -165,7 +173,8 @@ impl StepConfig {
 }
 
 either! {
-    /// What a client has read: last, none, or a version vector such as {ams: 2, lon: 1}.
+    /// The versions that a client has read: `last`, `none`, or a version vector such as {ams: 2,
+    /// lon: 1}.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum WriteContext {
@@ -191,14 +200,17 @@ pub struct WriteStep {
     pub value: Literal,
     /// How many replicas must store it. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
-    /// The versions that the client has read before: `last`, its latest read of the key, or `none`; or a version vector,
-    /// such as {ams: 2, lon: 1}. Default: `last`.
+    /// The versions that the client has read before: `last` (its latest read of the key), `none`,
+    /// or a version vector such as {ams: 2, lon: 1}. Default: `last`.
     pub context: Option<WriteContext>,
-    /// The stamp it carries, as a time since the start. Default: the coordinator's clock.
+    /// The timestamp of the write, as a time since the start. Default: the time on the
+    /// coordinator's clock.
     pub stamp: Option<SignedDuration>,
-    /// Under a primary: how many replicas to wait for once it has the write, and how long.
+    /// Under a primary: how many replicas to wait for after the primary has accepted the write, and
+    /// for how long.
     pub wait: Option<ReplicaWaitConfig>,
-    /// Under a primary: whether it is refused where the key has a value. Default: false.
+    /// Under a primary: whether the write is refused if the key already has a value. Default:
+    /// false.
     pub if_absent: Option<bool>,
     /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
     /// last, or the id of a write as JSON and ETags give it, such as `w3`.
@@ -236,11 +248,11 @@ pub struct DeleteStep {
     /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
     /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
-    /// Under a primary: it is refused if the key has a value.
+    /// Under a primary: whether the delete is refused if the key has a value.
     pub if_absent: Option<bool>,
 }
 
-/// A client counts up or down.
+/// A client increments or decrements a counter.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CounterStep {
@@ -276,13 +288,13 @@ pub struct SetElementStep {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MessageStep {
-    /// Its number: messages are counted from 0 in the order of sending. With another seed or other
-    /// steps before it, the number refers to another message.
+    /// The number of the message, counted from 0 in the order of sending. With another seed or
+    /// other earlier steps, the same number refers to another message.
     pub number: u64,
     /// The fault.
     #[serde(rename = "do")]
     pub fault: MessageFaultKind,
-    /// How much later it arrives. Stands beside `do: delay`. Default: 1s.
+    /// How much later the message arrives. Used together with `do: delay`. Default: 1s.
     pub by: Option<SimDuration>,
 }
 
@@ -301,15 +313,15 @@ pub struct CompareStep {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MessageFaultKind {
-    /// It arrives now, if no partition stands in its way.
+    /// The message arrives now, unless a partition blocks it.
     Deliver,
-    /// It is lost.
+    /// The message is lost.
     Drop,
     /// A copy arrives together with the message.
     Duplicate,
-    /// It arrives later by this much; a held message counts from now.
+    /// The message arrives later by the time `by`. For a held message, that time counts from now.
     Delay,
-    /// It stays where it is until it is delivered, delayed or dropped.
+    /// The message is held in the network until it is delivered, delayed or dropped.
     Hold,
 }
 
@@ -325,8 +337,9 @@ either! {
     }
 }
 
-/// A partition with a name, or of less than groups: one link both ways (`between`) or one way (`from`, `to`), or all
-/// links of one replica (`around`).
+/// A partition that may have a name. It separates groups (`groups`), cuts one link in both
+/// directions (`between`) or in one direction (`from`, `to`), or cuts all links of one replica
+/// (`around`).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PartitionConfig {
@@ -334,13 +347,14 @@ pub struct PartitionConfig {
     pub groups: Option<Vec<Vec<String>>>,
     /// The replica that is separated from all others.
     pub around: Option<String>,
-    /// The two replicas at its ends, for both ways.
+    /// The two replicas at the ends of the link, which is cut in both directions.
     pub between: Option<[String; 2]>,
-    /// The replica that sends, for one way.
+    /// The replica that sends, to cut one direction only.
     pub from: Option<String>,
-    /// The replica that receives, for one way.
+    /// The replica that receives, to cut one direction only.
     pub to: Option<String>,
-    /// What `heal` calls it. Default: no name, only `heal: all` undoes it.
+    /// The name by which `heal` refers to this partition. Default: no name, so `heal` needs the
+    /// partition's number or `all`.
     pub name: Option<String>,
 }
 
@@ -353,9 +367,9 @@ pub struct AdminStep {
     /// The task.
     #[serde(rename = "do")]
     pub task: AdminTask,
-    /// The server to follow. Stands beside `follow`, `rewind` and `copy`.
+    /// The server to follow. Used together with `follow`, `rewind` and `copy`.
     pub primary: Option<String>,
-    /// How long the query runs. Stands beside `long_query`.
+    /// How long the query runs. Used together with `long_query`.
     #[serde(rename = "for")]
     pub duration: Option<SimDuration>,
 }
@@ -382,13 +396,13 @@ either! {
     }
 }
 
-/// Whom to make the primary, and how.
+/// Which replica becomes the primary, and how.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PromotionConfig {
     /// The replica.
     pub replica: String,
-    /// How. Default: `hand`.
+    /// The method of promotion. Default: `hand`.
     #[serde(default)]
     pub by: PromotionMethod,
 }

@@ -24,8 +24,8 @@ schema!(Literal, "Value", _generator => {
     "x-unit": "value",
 });
 
-/// What a read gives or a replica holds: a value, several that were written at the same time, or nothing (`null`:
-/// never written, or deleted).
+/// What a read returns or a replica holds: one value, several concurrently written values, or
+/// nothing (`null`, if the key was never written or was deleted).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(untagged)]
 pub enum ExpectedValues {
@@ -79,20 +79,21 @@ either! {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TypedInitialValue {
-    /// A counter that can be incremented and decremented on any replica and merges by itself (a PN-counter); it starts at
-    /// this.
+    /// The initial value of a counter that any replica can increment and decrement, and that merges
+    /// automatically (a PN-counter).
     pub counter: Option<u64>,
-    /// A counter that only grows and merges by itself (a G-counter); it starts at this.
+    /// The initial value of a counter that only grows and merges automatically (a G-counter).
     pub g_counter: Option<u64>,
-    /// A set that merges by itself (an OR-set): of an add and a remove at the same time, the add wins. It starts with
-    /// these elements.
+    /// The initial elements of a set that merges automatically (an OR-set). If an add and a remove
+    /// are concurrent, the add wins.
     pub set: Option<Vec<Literal>>,
-    /// A plain value with a `policy` of its own; it starts with this.
+    /// The initial value of a plain key that has a `policy` of its own.
     pub register: Option<Literal>,
-    /// How values written at the same time are resolved. Stands beside `register`. Default: as in the cluster.
+    /// How concurrent writes are resolved. Used together with `register`. Default: as in the
+    /// cluster.
     pub policy: Option<ConflictResolution>,
-    /// The versions of its siblings: a dot and a context for each, or one vector for all. Stands beside `policy`. Default: as
-    /// in the cluster.
+    /// How the siblings of this key are versioned: with a dot and a context for each sibling, or
+    /// with one vector for all. Used together with `policy`. Default: as in the cluster.
     pub versions: Option<VersionVectorKind>,
 }
 

@@ -1,4 +1,5 @@
-//! The table of file formats. It says how each is recognised, and how it is read or why it is not.
+//! The table of file formats. For each format, it says how the format is recognised, and either how
+//! it is read or why it cannot be read.
 
 use FormatSupport::{Read, Refused};
 

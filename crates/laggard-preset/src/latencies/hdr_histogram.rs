@@ -137,8 +137,8 @@ fn read_varint(bytes: &mut impl Iterator<Item = u8>) -> Option<u64> {
     Some(number | u64::from(bytes.next()?) << 56)
 }
 
-/// Reads a table of percentiles. Each row has a value, its share, and the count up to it. Only the
-/// tables of the load tester vegeta name their unit.
+/// Reads a table of percentiles. Each row has a latency, the share of values up to that latency,
+/// and their count. Only the tables of the load tester vegeta name their unit.
 pub(super) fn read_table(text: &str) -> ReadResult {
     let mut quantiles = Vec::new();
     let mut count = 0.0;

@@ -1,5 +1,5 @@
-//! Opens a file of latencies and selects one series from it. If the file leaves the unit or the
-//! series open, the error asks the user for it.
+//! Opens a file of latencies and selects one series from it. If the file does not determine the
+//! unit or the series, the error asks the user to specify it.
 
 use std::{fmt, path::Path};
 

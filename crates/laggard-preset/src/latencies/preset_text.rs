@@ -46,7 +46,7 @@ pub struct ExpandedText {
 /// If there is something to try, the message has a second line that begins with `help: `.
 #[derive(Debug, Error)]
 pub enum ExpandError {
-    /// `file` is missing, or there is an unknown key beside it.
+    /// `file` is missing, or the same map has an unknown key.
     #[error("`measured` takes a `file`, and may take `unit`, `series` and `share`")]
     InvalidOptions,
     /// The value of `unit` is invalid.
@@ -195,7 +195,7 @@ fn is_apply_delay(keys: &[&str]) -> bool {
 struct MeasuredFile {
     name: String,
     measurement: Measurement,
-    /// The share of a measured time that one simulated delay takes.
+    /// The share of a measured time that counts as one simulated delay.
     share: Probability,
 }
 

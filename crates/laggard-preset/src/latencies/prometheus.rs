@@ -130,8 +130,8 @@ fn native_series(name: &str, histogram: &Value) -> Result<LatencySeries, FormatE
     LatencySeries::from_buckets(name, unit_of(name), buckets)
 }
 
-/// Converts the classic histograms. A histogram with a single bucket is skipped, because that is
-/// how a native histogram appears among them.
+/// Converts the classic histograms. A histogram with a single bucket is skipped, because a native
+/// histogram looks like that in the classic format.
 fn classic_series(histograms: ClassicHistograms) -> ReadResult {
     histograms
         .into_iter()

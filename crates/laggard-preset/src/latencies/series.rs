@@ -38,8 +38,8 @@ pub enum BucketPosition {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct LatencyBucket {
     pub(super) range: LatencyRange,
-    /// At first the count or share of this bucket. [`LatencySeries::from_buckets`] replaces it by
-    /// the cumulative share of this bucket and all lower ones.
+    /// Initially the count or share of this bucket alone. [`LatencySeries::from_buckets`] replaces
+    /// it by the cumulative share of this bucket and all lower ones.
     weight: f64,
     /// True if the largest value in the bucket is known to be its upper edge.
     pub(super) reaches_edge: bool,
@@ -70,8 +70,8 @@ pub struct LatencySeries {
     pub notes: Vec<String>,
     /// The unit of the buckets, or `None` if the file does not name it.
     pub(super) unit: Option<LatencyUnit>,
-    /// True if every quantile counts as known, even with few values, because the measuring tool
-    /// reports it too.
+    /// True if every quantile counts as known even when few values were measured, because the
+    /// measuring tool itself reports such quantiles.
     pub(super) has_any_quantile: bool,
     /// The non-empty buckets in ascending order.
     pub(super) buckets: Vec<LatencyBucket>,

@@ -26,11 +26,12 @@ pub(crate) enum CorrectedValue {
 /// The candidate edits for one error. A candidate passes if applying it causes no new error.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Corrections {
-    /// Weak guesses, which are tried first. The first that passes is the whole help. If none
-    /// passes, they are not mentioned.
+    /// Weak guesses, which are tried first. If one passes, the help offers only the first that
+    /// passes. If none passes, they are not mentioned.
     pub guesses: Vec<Correction>,
-    /// Probable fixes, the most likely first. The first that passes is the whole help. If none
-    /// passes, the help may explain why the first moved setting does not fit.
+    /// Probable fixes, the most likely first. If one passes, the help offers only the first that
+    /// passes. If none passes, the help may explain why the first fix that moves a setting does not
+    /// work.
     pub likely: Vec<Correction>,
     /// All keywords that the schema allows in place of the wrong one.
     pub choices: Vec<Correction>,
@@ -38,7 +39,7 @@ pub(crate) struct Corrections {
     pub other_kinds: Vec<&'static str>,
     /// Examples of the expected shape. The first that passes is shown after the choices.
     pub examples: Vec<Correction>,
-    /// The help if nothing passes.
+    /// The help text to show if no candidate passes.
     pub otherwise: Option<String>,
 }
 

@@ -56,8 +56,8 @@ impl<'a> ErrorCollector<'a> {
         &mut self.problems[index]
     }
 
-    /// Returns true once so many errors were found that checking should stop. Locating an error
-    /// scans the text, so a check that might fail for every value should call this first.
+    /// Returns true once there are enough errors that checking should stop. Locating an error scans
+    /// the text, so a check that might fail for every value should call this first.
     pub const fn is_full(&self) -> bool {
         self.problems.len() >= MAX_PROBLEMS
     }

@@ -36,28 +36,29 @@ pub struct LeaderlessConfig {
     pub read: Option<ConsistencyLevelConfig>,
     /// How a write reaches the other replicas. Default: `direct`.
     pub replicate: WritePropagation,
-    /// How long a client waits for its answer. After that it does not know whether its write was done.
-    /// Default: 2s.
+    /// How long a client waits for its answer. After a timeout, it does not know whether its write
+    /// took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
     /// Whether replicas compare and exchange their data from time to time. Default: `off`.
     pub anti_entropy: Option<AntiEntropyConfig>,
-    /// How long a coordinator waits before it repeats a write to replicas that have not acknowledged it,
-    /// until all have. Default: `off`.
+    /// How long a coordinator waits before it resends a write to the replicas that have not
+    /// acknowledged it. It resends until all replicas have acknowledged. Default: `off`.
     pub retransmit: Option<DurationOrOff>,
-    /// Whether replicas keep writes for others that cannot take them, and send them later. Default: `off`.
+    /// Whether replicas keep writes for unreachable replicas, and deliver them later. Default:
+    /// `off`.
     pub hints: Option<HintsConfig>,
-    /// Whether each replica finds out for itself which others are up. It can be wrong. Default: `off`, all
-    /// learn of a crash and of a restart at once.
+    /// Whether each replica uses a failure detector, which can be wrong, to decide which other
+    /// replicas are up. Default: `off`, so all replicas learn of a crash or a restart at once.
     pub failure_detector: Option<FailureDetectorOrOff>,
-    /// Whether replicas purge old tombstones. Default: `off`, they keep them for ever.
+    /// Whether replicas purge old tombstones. Default: `off`, so tombstones are kept for ever.
     pub tombstones: Option<TombstonesOrOff>,
     /// Which data outlives a crash. Default: `journal`.
     pub durability: Option<DurabilityConfig>,
     /// Which replicas a read asks. Default: `all`.
     pub asks: ReadTargets,
-    /// If a read asks exactly as many replicas as its level says: how long it waits before it asks one more.
-    /// Either a time such as 50ms, or 99p: the time within which 99 of 100 reads were answered so far.
-    /// Default: `off`.
+    /// How long a read waits before it asks one more replica, if it first asks only as many
+    /// replicas as its level requires. Either a time such as 50ms, or 99p, which is the time within
+    /// which 99 of 100 reads were answered so far. Default: `off`.
     pub speculative: Option<SpeculativeRetry>,
     /// What a frozen replica later does with requests that waited for longer than the time-out. Default:
     /// `take`.
@@ -66,8 +67,9 @@ pub struct LeaderlessConfig {
     pub read_repair: ReadRepair,
     /// Which replicas may coordinate a request. Default: `any`.
     pub coordinator: CoordinatorRule,
-    /// Whether the next healthy replicas of the ring stand in for those of a key that are believed down. They
-    /// count towards levels, and keep hints. Default: false.
+    /// Whether the next healthy replicas on the ring replace the replicas of a key that are
+    /// believed to be down. These substitutes count towards consistency levels, and keep hints.
+    /// Default: false.
     pub sloppy: bool,
 }
 
@@ -173,8 +175,9 @@ pub(super) fn mitigations(
     changes
 }
 
-/// Returns the interval of anti-entropy at which every replica receives a tombstone before it is
-/// purged. Returns `None` if anti-entropy already runs that often, or cannot.
+/// Returns the interval of anti-entropy at which every replica receives a tombstone before the
+/// tombstone is purged. Returns `None` if anti-entropy already runs that often, or cannot run that
+/// often.
 fn needed_repair_interval(
     settings: &ClusterSettings,
     policy: &LeaderlessPolicy,

@@ -33,8 +33,8 @@ const DOWN_AFTER: SimDuration = SimDuration::secs(30);
 pub struct PrimaryConfig {
     /// The primary at the start. Default: the first replica.
     pub at: Option<String>,
-    /// How many replicas must have acknowledged a write before the client gets its answer: a number, or
-    /// `majority` (of all members, the primary counted). Default: 0.
+    /// How many replicas must have acknowledged a write before the client gets its answer: a
+    /// number, or `majority` (of all members, including the primary). Default: 0.
     pub acks: Option<WriteConcern>,
     /// How much of the stream the primary can resend to a replica that lost its connection. Each write counts
     /// 100B. Default: 1MiB.
@@ -42,19 +42,21 @@ pub struct PrimaryConfig {
     /// How often a replica acknowledges its position, and the primary says that it is alive: 1ms or more.
     /// Default: 1s.
     pub ack_every: Option<SimDuration>,
-    /// The primary refuses a write if fewer replicas than this are good. Default: 0.
+    /// The primary refuses a write if it has fewer good replicas than this (see `max_lag`).
+    /// Default: 0.
     pub min_replicas: u64,
     /// A replica counts as good if the primary has received its acknowledgement within this time.
     /// Default: 10s.
     pub max_lag: Option<SimDuration>,
     /// Which replicas answer reads. Default: `any`.
     pub reads_from: Option<ReadPreference>,
-    /// Which writes a read may return, unless it or its client has a `level`. Default: `local`.
+    /// Which writes a read may return, unless the read or its client has a `level`. Default:
+    /// `local`.
     pub read_concern: Option<ReadConcern>,
     /// What a replica does with reads while it is not connected to its primary. Default: `answer`.
     pub cut_off: Option<DisconnectedReads>,
-    /// How long the primary waits for more replicas before it sends its full data to those that need it.
-    /// Default: 0s.
+    /// How long the primary waits for more replicas before it sends its full data to the replicas
+    /// that need a full resync. Default: 0s.
     pub sync_delay: Option<SimDuration>,
     /// How long a full resync takes once it has begun. The replica keeps its old data until the end.
     /// Default: 0s.
@@ -63,7 +65,8 @@ pub struct PrimaryConfig {
     pub writes_elsewhere: Option<NonPrimaryWrites>,
     /// Whether the primary accepts writes. Default: `read_write`.
     pub access: Option<PrimaryAccess>,
-    /// By replica: the lowest number is promoted first, 0 never. Default: 100 each.
+    /// The priority of each replica. The replica with the lowest number is promoted first, and a
+    /// replica with 0 is never promoted. Default: 100 each.
     pub priorities: BTreeMap<String, u64>,
     /// Monitors that promote another replica if the primary is down. Default: there are none.
     pub failover: Option<MonitorsOrOff>,
@@ -71,8 +74,8 @@ pub struct PrimaryConfig {
     pub election: Option<ElectionConfig>,
     /// Which data outlives a crash. Default: `journal`.
     pub durability: Option<DurabilityConfig>,
-    /// How long a client waits for its answer. After that it does not know whether its write was done.
-    /// Default: 2s.
+    /// How long a client waits for its answer. After a timeout, it does not know whether its write
+    /// took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
 }
 
@@ -92,7 +95,7 @@ either! {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NamedWriteConcern {
-    /// More than half of all members, the primary counted.
+    /// More than half of all members, including the primary.
     Majority,
 }
 
@@ -112,11 +115,12 @@ either! {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MonitorConfig {
-    /// A monitor believes a replica down after this time without an answer: 1ms or more. Default: 30s.
+    /// A monitor considers a replica down after this time without an answer: 1ms or more. Default:
+    /// 30s.
     pub after: Option<SimDuration>,
     /// How many monitors must agree that the primary is down. Default: more than half of them.
     pub quorum: Option<u64>,
-    /// The replicas beside which a monitor runs. Default: all.
+    /// The replicas on whose machines a monitor runs. Default: all.
     pub monitors: Option<Vec<String>>,
 }
 
@@ -128,7 +132,8 @@ impl ProtocolConfig for PrimaryConfig {
             Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
             Some(WriteConcern::Count(count)) => {
                 let replicas = resolver.count_up_to(count, copies - 1, "replicas", &at.key("acks"));
-                // A level also counts the primary.
+                // A consistency level also counts the primary, so it is one more than the number of
+                // replicas.
                 ConsistencyLevel::Exactly(replicas + 1)
             }
         };
@@ -192,7 +197,7 @@ fn change(setting: &str, description: &str) -> PresetChange {
     )
 }
 
-/// Returns changes that make a failover happen earlier or later, or at all.
+/// Returns changes that enable failover, or make it happen earlier or later.
 fn failover_changes(mode: &FailoverMode) -> Vec<PresetChange> {
     const EARLY: SimDuration = SimDuration::secs(1);
     let (template, current) = match mode {

@@ -31,9 +31,9 @@ use patroni_config::{FailoverManager, PatroniConfig};
 /// and 10). Each pair is a percentile and a time in microseconds.
 const POSTGRES_APPLY: [(u32, u64); 5] =
     [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
-/// The time that a MariaDB replica takes to apply a commit, in the same form. It reproduces the
-/// measurement that two in three immediate reads are stale, and one in seven after a
-/// semi-synchronous commit (MariaDB rule 15).
+/// The time that a MariaDB replica takes to apply a commit, in the same form as `POSTGRES_APPLY`.
+/// It reproduces the measurement that two in three immediate reads are stale, or one in seven after
+/// a semi-synchronous commit (MariaDB rule 15).
 const MARIADB_APPLY: [(u32, u64); 6] = [
     (0, 20),
     (36, 100),
@@ -57,10 +57,11 @@ macro_rules! sql_section {
             /// How long a replica takes from receiving a write until its readers see it: a duration or a
             /// distribution. Writes apply in order, so a slow one holds up those behind it. Default: mostly under 1ms, as measured.
             pub apply: Option<LatencyConfig>,
-            /// By replica: its own `apply`. Default: none.
+            /// A separate `apply` for single replicas, keyed by replica name. Default: none.
             pub apply_at: BTreeMap<String, LatencyConfig>,
             $($(#[$field_doc])* pub $field: Option<$type>,)*
-            /// With `primary` the application sends every read to the primary, wherever a step says. Default: `any`.
+            /// With `primary`, the application sends every read to the primary, whichever server a
+            /// step names. Default: `any`.
             pub reads_from: Option<ReadPreference>,
             /// The application sends a client's reads to the primary for this long after its write. Default: 0s.
             pub primary_after_write: Option<SimDuration>,
@@ -69,8 +70,8 @@ macro_rules! sql_section {
             /// Whether a read waits until its server has applied the log position of the client's last write.
             /// Default: false.
             pub wait_for_own_write: Option<bool>,
-            /// How long a client waits for its answer. After that it does not know whether its write was done.
-            /// Default: 2s.
+            /// How long a client waits for its answer. After a timeout, it does not know whether
+            /// its write took effect. Default: 2s.
             pub timeout: Option<SimDuration>,
             /// How many times Linux retries a connection at intervals of 1s before the intervals
             /// begin to double. Write 0 for Linux before 6.5. Default: 4.
@@ -126,7 +127,8 @@ sql_section! {
         hot_standby_feedback: bool,
         /// How long a write waits for a row that a waiting commit has locked. Default: for ever.
         lock_timeout: SimDuration,
-        /// A statement that waits this long for a lock fails. A commit that waits for a standby does not. Default: no limit.
+        /// A statement fails if it waits this long for a lock. A commit that waits for a standby is
+        /// not affected. Default: no limit.
         statement_timeout: SimDuration,
         /// Whether `wait_for_own_write` uses `pg_current_wal_insert_lsn()`. That position can lie after the commit, and
         /// then the read waits for the next record. Default: false.
@@ -139,8 +141,8 @@ sql_section! {
         slots: bool,
         /// The bytes that one write adds to the log. Default: 100B.
         write_size: ByteSize,
-        /// How long a busy primary takes to show a commit that it has sent already: a duration or a distribution.
-        /// Default: no time.
+        /// How long a busy primary takes to make a commit visible after it has sent the commit to
+        /// its standbys: a duration or a distribution. Default: no time.
         show_after: LatencyConfig,
         /// What promotes a standby if the primary is gone. Default: `off`.
         failover: FailoverManager,
@@ -154,13 +156,15 @@ sql_section! {
     MariadbConfig {
         /// Whether a commit waits until one replica has received it. Default: `off`.
         semi_sync: SemiSyncMode,
-        /// After this time a commit stops waiting, and so do all later ones. Default: 10s.
+        /// After this time a commit stops waiting for a replica, and later commits do not wait
+        /// either. Default: 10s.
         rpl_semi_sync_master_timeout: SimDuration,
         /// A replica disconnects from a silent primary after this time: 1s to 1h. Default: 60s.
         slave_net_timeout: SimDuration,
         /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
         master_connect_retry: SimDuration,
-        /// A statement that waits this long for a lock fails. A commit that waits for a replica does not. Default: no limit.
+        /// A statement fails if it waits this long for a lock. A commit that waits for a replica is
+        /// not affected. Default: no limit.
         max_statement_time: SimDuration,
         /// Whether replicas refuse writes. Default: false.
         read_only: bool,
@@ -205,7 +209,7 @@ fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy
 }
 
 impl PresetResolver<'_> {
-    /// Makes `policy` the protocol of the cluster. Returns the error for a preset that sets
+    /// Makes `policy` the protocol of the cluster. Returns the error to report if the preset sets
     /// `conflicts`.
     fn use_sql(
         &mut self,

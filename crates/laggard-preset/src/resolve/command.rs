@@ -238,8 +238,9 @@ impl PresetResolver<'_> {
         ClientOperation {
             client: client.map_or(ClientId(0), |name| self.present_client(name, &at.key("by"))),
             node: replica.map(|name| self.node(name, &at.key("at"))),
-            // The solution of a goal may name an undeclared key, which is an error. If there are too
-            // many keys, that was reported already, and some keys were left undeclared.
+            // The solution of a goal may name an undeclared key, which is an error. It is not
+            // reported if the preset has too many keys, because some keys were then left
+            // undeclared, and that error has been reported already.
             key: if self.keys.list().len() < MAX_KEYS {
                 self.key(key, &at.key("key"))
             } else {

@@ -80,7 +80,8 @@ impl PresetResolver<'_> {
         }
     }
 
-    /// Combines the `policy` of a register with its own `versions`, or with those of the cluster.
+    /// Combines the `policy` of a register with the register's own `versions`, or else with the
+    /// cluster's `versions`.
     fn register_policy(
         &mut self,
         policy: ConflictResolution,

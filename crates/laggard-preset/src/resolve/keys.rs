@@ -170,7 +170,7 @@ impl PresetResolver<'_> {
         self.keys.add(key);
     }
 
-    /// Returns the keys that the workload uses, which are those it names or else all keys.
+    /// Returns the keys that the workload names, or all keys if it names no keys.
     pub(super) fn workload_keys(&mut self, keys: Option<&WorkloadKeys>, at: PathRef) -> Vec<KeyId> {
         let names: Vec<Arc<str>> = match keys {
             None => self.keys.list().to_vec(),

@@ -30,7 +30,7 @@ pub(crate) struct PresetResolver<'a> {
     pub(crate) report: ErrorCollector<'a>,
     pub(crate) replicas: NameTable,
     pub(crate) zones: BTreeMap<Arc<str>, Vec<NodeId>>,
-    /// All clients so far, also those that have left.
+    /// All clients so far, including the clients that have left.
     pub(super) clients: NameTable,
     /// The clients that have left. If a new client reuses a name, the name refers to the new one.
     pub(super) departed: BTreeSet<ClientId>,
@@ -50,13 +50,13 @@ pub(crate) struct PresetResolver<'a> {
 /// The items of a list, each with its index.
 pub(super) type NumberedItems<'a, T> = std::iter::Enumerate<std::slice::Iter<'a, T>>;
 
-/// The section of one protocol.
+/// A protocol's section under `cluster.replication` in a preset.
 pub(crate) trait ProtocolConfig {
-    /// Applies the section to the resolver's settings, in which every replica holds every key so
-    /// far.
+    /// Applies the section to the resolver's settings. Before this call, those settings have a copy
+    /// of every key on every replica.
     ///
-    /// If the protocol has no conflicts, returns the error to report if the preset sets
-    /// `conflicts`.
+    /// If the protocol never has conflicts, returns the error that the caller reports when the
+    /// preset sets `conflicts`.
     fn apply_to(&self, resolver: &mut PresetResolver<'_>, at: PathRef) -> Option<ErrorText>;
 }
 

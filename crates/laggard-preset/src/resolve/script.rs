@@ -19,7 +19,7 @@ use crate::{
     problem::{quoted, suggestion},
 };
 
-/// The length of a pause that states none.
+/// The length of a pause whose step gives no length.
 const DEFAULT_PAUSE: SimDuration = SimDuration::secs(1);
 
 /// The effects of earlier steps that later steps depend on.
@@ -39,14 +39,14 @@ pub(super) struct ScriptState {
 
 struct TimedStep {
     time: SimTime,
-    /// The path of its `at`.
+    /// The path of the step's `at` setting.
     path: DocumentPath,
 }
 
 struct LabelledStep {
     /// The index of the step in the resolved script.
     index: usize,
-    /// The path of its `label`.
+    /// The path of the step's `label` setting.
     path: DocumentPath,
 }
 

@@ -384,7 +384,7 @@ impl PresetResolver<'_> {
         Some(rules)
     }
 
-    /// Resolves which data survives a crash. By default, all of it does.
+    /// Resolves which data survives a crash. By default, all data survives.
     pub(crate) fn durability(
         &mut self,
         durability: Option<DurabilityConfig>,

@@ -8,9 +8,11 @@ use crate::{
     read::read_text,
 };
 
-/// The total size of all copies that are parsed. Once it is used up, corrections pass untried.
+/// The limit on the total size of all copies that are parsed. Once it is reached, further
+/// corrections pass without a trial.
 const MAX_TRIED_BYTES: usize = 1 << 18;
-/// The size that a trial counts as even if the file is smaller.
+/// The least number of bytes that one trial counts towards `MAX_TRIED_BYTES`, even if the file is
+/// smaller.
 const MIN_TRIAL_BYTES: usize = 1 << 10;
 
 /// Rewrites the help of each error so that it offers only corrections that pass a trial. `check`
@@ -66,7 +68,8 @@ fn new_problem(
             };
             let (map, _) = entry_mut(&mut document, map)?;
             let value = map.as_mapping_mut()?.shift_remove(key)?;
-            // An unknown setting hides the other errors of its map, so those are not new either.
+            // An unknown setting hides the other errors of its map, so errors that it was hiding do
+            // not count as new.
             if let Err(hidden) = read_text("", to_text(&document).as_bytes()) {
                 known.extend_from_slice(hidden.list());
             }
@@ -86,8 +89,8 @@ fn new_problem(
     *slot = value;
 
     let text = to_text(&document);
-    // A rule between two settings may blame the other one, so schema errors count in the whole map.
-    // An example uses made-up names, so it only has to fit the schema.
+    // A rule between two settings may report its error at the other setting, so schema errors count
+    // anywhere in the map. An example uses made-up names, so it only has to fit the schema.
     let (after, area) = match read_text("", text.as_bytes()).err() {
         Some(after) => (after, target.parent().unwrap_or_default()),
         None if matches!(correction.value, CorrectedValue::Example(_)) => return None,
@@ -119,7 +122,8 @@ fn is_near(path: &DocumentPath, area: &DocumentPath, target: &DocumentPath) -> b
 }
 
 /// Returns the value at `path`, and creates any maps, lists and items that are missing. Also
-/// returns its actual path, in which an index past the end has become that of the new item.
+/// returns the value's actual path, in which an index past the end is replaced by the index of the
+/// new item.
 fn entry_mut<'a>(
     mut value: &'a mut Value,
     path: &[PathSegment],

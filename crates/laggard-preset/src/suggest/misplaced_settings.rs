@@ -142,8 +142,8 @@ impl SettingLocation {
             .find_map(|name| Self::of_exact_name(name, below, &is_written))
     }
 
-    /// If several places are equally near, prefers one in a step, or else the only one whose map
-    /// the file already has.
+    /// Returns the nearest place for the setting `name`. If several places are equally near, it
+    /// prefers a place in a step, or else the only place whose map the file already has.
     fn of_exact_name(name: &str, below: &Json, is_written: impl Fn(&Self) -> bool) -> Option<Self> {
         let mut found: Vec<Self> = find_paths(name, below)
             .into_iter()
@@ -224,7 +224,7 @@ fn find_paths(name: &str, below: &Json) -> Vec<Vec<PathSegment>> {
                 found.push(path);
             } else {
                 for (key, setting) in settings {
-                    // `set` is only a candidate if the search began at its own step.
+                    // `set` is only a candidate if the search began at the step that contains it.
                     if key != "set" || path.is_empty() {
                         let mut deeper = path.clone();
                         deeper.push(PathSegment::Key(key.clone()));

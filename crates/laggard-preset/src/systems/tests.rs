@@ -1,4 +1,4 @@
-//! Tests that the listed defaults of a profile are the ones applied, and that a preset can override
+//! Tests that a preset gets exactly the defaults that its profile lists, and that it can override
 //! each of them.
 
 use laggard_sim::{action::ClusterSettings, scenario::Scenario};
@@ -148,7 +148,7 @@ fn every_default_can_be_overridden() {
                     format!("{:?}", changed.settings) != usual,
                     "{text} changes nothing"
                 ),
-                // Only a setting that others depend on may be refused.
+                // The new value may be refused only if other settings depend on this setting.
                 Err(problems) => {
                     assert!(NEEDS_MORE.contains(&&*setting.path), "{text}\n{problems}");
                 }

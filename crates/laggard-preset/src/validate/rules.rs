@@ -269,7 +269,7 @@ pub(crate) const OPERATIONS: [&str; 7] = [
 static ANSWERING_STEPS: LazyLock<Vec<&str>> =
     LazyLock::new(|| [&OPERATIONS[..], &["judge"]].concat());
 
-/// The actions of a step, of which it has exactly one.
+/// The keys that select the action of a step. A step has exactly one of them.
 static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let clients_and_network = [
         "join",
@@ -309,7 +309,7 @@ pub(crate) fn command_actions() -> Vec<&'static str> {
         .collect()
 }
 
-/// The keys that select the test of a condition, of which it has exactly one.
+/// The keys that select the test of a condition. A condition has exactly one of them.
 static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let states = [
         "converged",

@@ -171,8 +171,8 @@ impl CassandraRequest {
         }
     }
 
-    /// Executes the request. A write first stores the node's local value in `previous`, where it
-    /// remains even if the write then fails.
+    /// Executes the request. A write first saves the node's local value in `previous`, so that the
+    /// caller has that value even if the write then fails.
     fn execute(
         &self,
         at: SocketAddr,

@@ -11,7 +11,8 @@ use laggard_sim::{
 use super::{PORT, STORAGE_PORT};
 use crate::{model::to_duration, run_environment::RunEnvironment};
 
-/// The interval from which compaction is not set up, because it would never run during a preset.
+/// Compaction is not set up if its interval is this long or longer, because it would never run
+/// during a preset.
 const MAX_COMPACTION_INTERVAL: Duration = Duration::from_secs(600);
 
 pub(super) fn write(

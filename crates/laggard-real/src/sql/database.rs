@@ -82,7 +82,7 @@ pub(super) trait SqlDatabase: Debug + Send + Sync {
     /// Starts a server without data as a copy of `source`.
     fn copy(&self, host: &mut SqlHost, source: &SqlHost, policy: &SqlPolicy) -> io::Result<()>;
 
-    /// Removes the writes that `source` lacks from a stopped server.
+    /// Rewinds the stopped server `host` by removing its writes that `source` lacks.
     fn rewind(&self, host: &SqlHost, source: &SqlHost) -> io::Result<()>;
 
     /// Returns the statements that perform `task`, or `None` if SQL alone cannot do it.
@@ -140,8 +140,8 @@ pub(super) fn version_number(program: &Path) -> String {
 /// Returns the apply delay to configure on a real standby, or `None` if no setting can reproduce
 /// `delay`.
 ///
-/// Real servers only have fixed delays. A distribution of typically a millisecond or less maps to
-/// zero, because a real standby takes that long anyway.
+/// Real servers only have fixed delays. A distribution whose typical delay is a millisecond or less
+/// maps to zero, because a real standby takes that long anyway.
 pub(super) fn fixed_delay(delay: &LatencyDistribution) -> Option<Duration> {
     match delay {
         LatencyDistribution::Fixed(span) => Some(to_duration(*span)),

@@ -1,4 +1,4 @@
-//! The machine of one SQL server: its folder, its process and the connections to it.
+//! The machine of one SQL server, with its folder, its process and the connections to the server.
 
 use std::{
     fs::{self, DirBuilder, File},
@@ -30,7 +30,7 @@ const ADMIN_TIMEOUT: Duration = Duration::from_secs(150);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum SqlUser {
-    /// Has all privileges. Its commits wait for no standby.
+    /// A user with all privileges, whose commits do not wait for any standby.
     Administrator,
     /// The user of the preset's clients.
     Application,

@@ -1,5 +1,5 @@
-//! The log of anomalies. It is copied into keyframes, so it is bounded and copies share their old
-//! entries.
+//! The log of anomalies. It is copied into keyframes, so its size is bounded, and its copies share
+//! their old entries.
 //!
 //! ```text
 //!   counts and firsts, by kind        chunk ── chunk ── chunk ── newest chunk
@@ -18,51 +18,53 @@ use laggard_sim::{
 
 use super::{AnomalyKind, Evidence, anomaly_note::AnomalyNote};
 
-/// One thing that went wrong, and what shows it.
+/// One thing that went wrong in a run, with the evidence for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Anomaly {
-    /// Its number among the anomalies of the run, from 1.
+    /// The number of this anomaly within the run, counted from 1.
     pub number: u64,
-    /// Right after the step in which it came to light.
+    /// The position right after the step in which the anomaly was detected.
     pub at: RunPosition,
     /// What went wrong.
     pub kind: AnomalyKind,
-    /// The key that it concerns.
+    /// The key that the anomaly concerns.
     pub key: KeyId,
-    /// The replica that showed it.
+    /// The replica at which the anomaly appeared.
     pub node: NodeId,
     /// The client of the operation or of the broken guarantee.
     pub client: Option<ClientId>,
-    /// The operation that showed it, if any.
+    /// The operation that revealed the anomaly, if any.
     pub op: Option<OperationId>,
     /// The write that was missed, shown too early, lost, or accepted by a second primary.
     pub write: Option<WriteId>,
-    /// Sentences on what came before and what happened, each with its position.
+    /// Sentences that describe what led to the anomaly and what happened, each with its position in
+    /// the run.
     pub evidence: LazyValue<Vec<Evidence>>,
 }
 
 /// The anomalies of one kind.
 #[derive(Debug, Clone)]
 pub struct AnomalyCount {
-    /// How many there were, including forgotten ones.
+    /// The number of anomalies of this kind, including those that the log has forgotten.
     pub count: u64,
-    /// The first of them.
+    /// The first anomaly of this kind.
     pub first: Arc<Anomaly>,
 }
 
-/// The log of a run's anomalies. It keeps about the newest 2,000, and the count and the first of
-/// each kind.
+/// The log of a run's anomalies. It keeps about the newest 2,000 anomalies. For each kind, it also
+/// keeps the count and the first anomaly.
 #[derive(Debug, Clone)]
 pub struct Anomalies {
     /// The full chunks.
     chunks: VecDeque<Arc<AnomalyChunk>>,
     newest: AnomalyChunk,
     count: u64,
-    /// In the order of their first anomalies.
+    /// The count for each kind, in the order in which the kinds first occurred.
     kinds: Vec<(AnomalyKind, AnomalyCount)>,
 }
 
-/// Consecutive anomalies, described on the first access to one of them.
+/// Consecutive anomalies, stored as notes. All notes of a chunk are turned into `Anomaly` values
+/// (described) when one of them is first accessed.
 #[derive(Clone)]
 struct AnomalyChunk {
     first_number: u64,
@@ -72,7 +74,7 @@ struct AnomalyChunk {
 }
 
 const CHUNK: usize = 32;
-/// The limit for remembered chunks.
+/// The maximum number of chunks that the log keeps.
 const MAX_CHUNKS: usize = 64;
 
 impl Anomaly {
@@ -84,7 +86,7 @@ impl Anomaly {
 }
 
 impl fmt::Debug for AnomalyChunk {
-    /// Prints the same before and after the first access.
+    /// Prints the same text whether or not the chunk has been described yet.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.notes.fmt(f)
     }
@@ -153,7 +155,7 @@ impl Anomalies {
         self.newest.names = Arc::new(names);
     }
 
-    /// Appends an anomaly. None is ever earlier than those in the log.
+    /// Appends an anomaly, which is never earlier than the anomalies already in the log.
     #[inline]
     pub(super) fn push(&mut self, note: AnomalyNote) {
         if self.newest.notes.len() == CHUNK {
@@ -168,8 +170,8 @@ impl Anomalies {
         }
     }
 
-    /// Counts and describes the last note. That is needed if it is the first of its kind, or if its
-    /// chunk is already described.
+    /// Counts the last note and turns it into an `Anomaly`. That is needed if the note is the first
+    /// of its kind, or if its chunk is already described.
     #[inline(never)]
     fn describe_last(&mut self, kind: AnomalyKind) {
         let last = self.newest.describe(self.newest.notes.len() - 1);
@@ -192,7 +194,8 @@ impl Anomalies {
     fn begin_chunk(&mut self) {
         let mut next = AnomalyChunk::new(self.count + 1, Arc::clone(&self.newest.names));
         if self.chunks.len() + 1 == MAX_CHUNKS {
-            // Takes over the memory of the oldest chunk, unless a copy of the log still has it.
+            // Reuse the memory of the oldest chunk, unless a copy of the log still shares that
+            // chunk.
             let oldest = self.chunks.pop_front().and_then(Arc::into_inner);
             next.notes = oldest.map(|chunk| chunk.notes).unwrap_or_default();
             next.notes.clear();
@@ -241,7 +244,7 @@ impl Anomalies {
             .take_while(move |anomaly| anomaly.at.step == step)
     }
 
-    /// Returns the first anomaly of `key` in this step, without describing any other.
+    /// Returns the first anomaly of `key` in this step, without describing any other anomaly.
     pub(super) fn first_in_step(&self, step: u64, key: KeyId) -> Option<Arc<Anomaly>> {
         self.chunks_from(0).find_map(|chunk| {
             if chunk.notes.last()?.at.step < step {
@@ -260,14 +263,14 @@ impl Anomalies {
         self.from(step + 1).next()
     }
 
-    /// Returns the first anomaly of the latest step before `step` that has any.
+    /// Finds the latest step before `step` that has anomalies, and returns its first anomaly.
     pub fn before(&self, step: u64) -> Option<&Arc<Anomaly>> {
         let last = self.iter().rev().find(|anomaly| anomaly.at.step < step)?;
         self.in_step(last.at.step).next()
     }
 
-    /// Returns the first anomaly after the first `count` that has this kind, or any kind for
-    /// `None`.
+    /// Skips the run's first `count` anomalies, and returns the next anomaly of this `kind`. If
+    /// `kind` is `None`, any kind matches.
     pub fn since(&self, count: u64, kind: Option<AnomalyKind>) -> Option<&Arc<Anomaly>> {
         let newer = self
             .iter()

@@ -1,5 +1,5 @@
-//! An anomaly as data, and its evidence as text. A run may have an anomaly for each write and few
-//! are read, so the text is formatted on demand.
+//! An anomaly as data, and its evidence as text. A run may have an anomaly for each write, and the
+//! user reads few of them, so the text is formatted on demand.
 
 use std::{borrow::Cow, sync::Arc};
 
@@ -14,7 +14,8 @@ use laggard_sim::{
 use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
 use crate::check::sentence::sentence;
 
-/// The fields are those of [`Anomaly`](super::Anomaly).
+/// An anomaly whose evidence has not been formatted yet. Its fields correspond to the fields of
+/// [`Anomaly`](super::Anomaly).
 #[derive(Debug, Clone)]
 pub(super) struct AnomalyNote {
     pub(super) at: RunPosition,
@@ -27,14 +28,16 @@ pub(super) struct AnomalyNote {
 
 #[derive(Debug, Clone)]
 pub(super) enum AnomalyDetail {
-    /// `missed`: the first missing write, and its acknowledgement.
+    /// A stale read. `missed` is the first write that the read missed, with the time of its
+    /// acknowledgement.
     StaleRead {
         asked: SimTime,
         found: KeyState,
         staleness: Arc<Staleness>,
         missed: Option<(WriteOrigin, Option<SimTime>)>,
     },
-    /// `since`: when the client wrote or first read the missed version.
+    /// A read that broke a session guarantee. `since` is when the client wrote or first read the
+    /// missed version.
     BrokenRead {
         guarantee: SessionGuarantee,
         asked: SimTime,
@@ -65,7 +68,8 @@ pub(super) enum AnomalyDetail {
 #[derive(Debug, Clone)]
 pub(super) struct WriteOrigin {
     pub(super) version: Arc<Version>,
-    /// The position and the coordinator; `None` for an initial value.
+    /// The position at which the write was accepted, and its coordinator. `None` for an initial
+    /// value.
     pub(super) accepted: Option<(RunPosition, NodeId)>,
 }
 
@@ -73,7 +77,7 @@ pub(super) struct WriteOrigin {
 pub(super) struct LossDetail {
     pub(super) origin: WriteOrigin,
     pub(super) acked: Option<SimTime>,
-    /// The write to which it gave way first, and when.
+    /// The write for which the lost write was first dropped, and the time of that drop.
     pub(super) winner: Option<(Arc<Version>, SimTime)>,
     pub(super) why: Cow<'static, str>,
 }
@@ -103,7 +107,8 @@ impl AnomalyNote {
         }
     }
 
-    /// Returns what came before the anomaly, then the anomaly itself.
+    /// Returns the evidence, which describes first what led to the anomaly and then the anomaly
+    /// itself.
     pub(super) fn evidence(&self, names: &DisplayNames) -> Vec<Evidence> {
         let client = self.client.unwrap_or_default();
         match &self.detail {
@@ -349,8 +354,8 @@ pub(super) fn split_brain_evidence(
     ]
 }
 
-/// Returns why the cluster was unavailable. Returns `None` if the client has left or was served;
-/// a failed condition and a redirect to the primary count as served.
+/// Returns why the cluster was unavailable, or `None` if the client has left or was served. A
+/// failed condition and a redirect to the primary count as served.
 pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'static, str>> {
     use OperationOutcome as Outcome;
     Some(match outcome {

@@ -317,7 +317,8 @@ impl<'a> ConditionJudge<'a> {
         )
     }
 
-    /// Violated if any part is, with the evidence against all of them.
+    /// Judges an `all` condition. It is violated if any part is violated, and its evidence covers
+    /// all violated parts.
     fn judge_all(&self, parts: &[Condition]) -> Verdict {
         let parts = self.judge_parts(parts);
         match (parts.evidence, parts.unknown) {
@@ -362,7 +363,7 @@ struct PartVerdicts {
     any_holds: bool,
     /// The evidence against the violated parts, or `None` if no part is violated.
     evidence: Option<Vec<Evidence>>,
-    /// The reason of the first unknown part.
+    /// The reason why the first part with an unknown verdict is unknown.
     unknown: Option<String>,
 }
 
@@ -409,7 +410,7 @@ fn format_versions(versions: &[Arc<Version>]) -> String {
     list_values(versions.iter().map(|version| &version.value))
 }
 
-/// `a and b`, or `nothing`.
+/// Lists values as `a and b`, or returns `nothing` if there are no values.
 fn list_values<'a>(values: impl Iterator<Item = &'a Value>) -> String {
     let values: Vec<String> = values.map(ToString::to_string).collect();
     if values.is_empty() {

@@ -1,16 +1,19 @@
-//! Counts durations in buckets that are at most 0.2 % wide. Histograms add up in any order, so threads cannot change a result.
+//! Counts durations in buckets that are at most 0.2 % wide. Histograms can be merged in any order,
+//! so a result does not depend on the scheduling of threads.
 
 use laggard_sim::{Probability, SimDuration};
 
-/// The low bits of an `f32` that its bucket ignores. Nine bits of the fraction remain.
+/// The number of low bits of an `f32` that are ignored when its bucket is chosen. Nine bits of the
+/// fraction remain.
 const IGNORED_BITS: u32 = 14;
-/// The raw bucket number of one nanosecond, which is subtracted from all others.
+/// The raw bucket number of one nanosecond. It is subtracted from every raw bucket number, so that
+/// buckets count from 0.
 const FIRST_BUCKET: u32 = 1.0_f32.to_bits() >> IGNORED_BITS;
-/// Enough for 64 powers of two.
+/// The number of buckets, which is enough for 64 powers of two.
 const BUCKET_COUNT: usize = 64 << (23 - IGNORED_BITS);
-/// The buckets below 2 ns all mean zero.
+/// The first bucket that stands for a duration above zero. The buckets below 2 ns all mean zero.
 const FIRST_ABOVE_ZERO: u32 = 1 << (23 - IGNORED_BITS);
-/// The longest duration that is told apart, in nanoseconds.
+/// The longest duration that the histogram can distinguish, in nanoseconds.
 const LONGEST: f32 = 9e18;
 
 /// A histogram of up to `u32::MAX` durations.
@@ -33,7 +36,8 @@ impl DurationHistogram {
         self.counts[bucket_of_duration(duration)] += 1;
     }
 
-    /// Records `COUNT` durations, in nanoseconds by their index. A negative one counts as zero.
+    /// Records `COUNT` durations. `nanos` returns the duration for each index, in nanoseconds. A
+    /// negative duration counts as zero.
     #[inline]
     pub(super) fn record_all<const COUNT: usize>(&mut self, nanos: impl Fn(usize) -> f32) {
         // The buckets are computed in a loop of their own, so that it can be vectorised. Zeros are

@@ -1,6 +1,7 @@
 //! The ledger follows the facts of a run and judges it. It is rewound with the run, so its size is bounded.
 //!
-//! It asks the simulation two things: what a replica holds, and if a message or a hint can still bring a write.
+//! The ledger asks the simulation only what a replica holds, and whether a message or a hint can
+//! still deliver a write.
 //!
 //! ```text
 //! state           the ledger's fields            queries      its answers

@@ -19,7 +19,7 @@ pub struct Meters {
     last: ActiveBucket,
     /// The level after the last step.
     level: Level,
-    /// Messages sent, each kind in its own place.
+    /// The number of messages sent, with one entry for each kind.
     sent: Vec<(MessageKind, u64)>,
     ages: [Reads; AGES],
 }
@@ -52,7 +52,7 @@ pub struct Bucket {
 struct ActiveBucket {
     /// The time of its first fact.
     since: u64,
-    /// [`Meters::level`] in the quiet time before.
+    /// The value of [`Meters::level`] in the time without facts before this bucket.
     level_before: Level,
     bucket: Bucket,
 }
@@ -70,7 +70,8 @@ pub struct Reads {
 const BUCKETS: usize = 128;
 /// The initial width of a bucket, in nanoseconds.
 const FIRST_WIDTH: u64 = 10_000_000;
-/// Classes of age: below a millisecond, then each twice as far as the one before.
+/// The number of age classes. The first ends at one millisecond, and each further class doubles the
+/// upper bound.
 const AGES: usize = 24;
 
 impl Bucket {
@@ -199,7 +200,8 @@ impl Meters {
         }
     }
 
-    /// The run until now, in equal stretches; the last may not be over. Those without a fact keep the last state.
+    /// Returns the run until now, in intervals of equal length. The last interval may be
+    /// incomplete. An interval without a fact keeps the state of the one before it.
     pub fn over_time(&self) -> Vec<Bucket> {
         let mut all = Vec::new();
         if self.width == 0 {
@@ -221,7 +223,7 @@ impl Meters {
         sent
     }
 
-    /// The bounds of the classes of age: each from the first, up to the second (not included).
+    /// Returns the bounds of each age class, as (start, exclusive end).
     pub fn ages() -> impl Iterator<Item = (SimDuration, SimDuration)> {
         (0..AGES).map(|class| {
             let upper = 1_000_000 << class;

@@ -91,7 +91,7 @@ impl<'a> CoordinatorModel<'a> {
     /// The model for `key` with the present settings.
     ///
     /// # Errors
-    /// Says why the model does not apply.
+    /// Fails with the reason if the model does not apply.
     pub fn of(simulation: &'a Simulation, key: KeyId) -> Result<Self, ForecastError> {
         let settings = simulation.settings();
         let asks = settings
@@ -146,7 +146,7 @@ impl<'a> CoordinatorModel<'a> {
     /// Draws the trial with this number.
     ///
     /// # Errors
-    /// If a level cannot be met.
+    /// Fails if a consistency level cannot be met.
     pub fn trial(&self, seed: Seed, trial: u64) -> Result<TrialResult, ForecastError> {
         let network = self.simulation.network();
         let placement = Placement::new(self.simulation.topology(), self.simulation.settings());
@@ -191,7 +191,7 @@ impl StalenessForecast {
     /// Predicts reads of `key` with the present settings.
     ///
     /// # Errors
-    /// If the model does not apply.
+    /// Fails if the model does not apply.
     pub fn of(simulation: &Simulation, key: KeyId, seed: Seed) -> ForecastResult {
         let model = CoordinatorModel::of(simulation, key)?;
         let trials = (MAX_DRAWS / (4 * model.copies())).clamp(MIN_TRIALS, MAX_TRIALS);
@@ -261,7 +261,7 @@ fn coordinators(
         .collect()
 }
 
-/// For each replica of the cluster.
+/// Returns the quorums for each replica of the cluster in the role of coordinator.
 fn quorums_by_coordinator(
     simulation: &Simulation,
     replicas: &[NodeId],
@@ -289,7 +289,8 @@ fn quorums_by_coordinator(
         .collect()
 }
 
-/// Rounded, but at least 1 if `part` is not zero.
+/// Returns `part` as thousandths of `all`. The result is rounded, but is at least 1 if `part` is
+/// not zero.
 fn per_mille(part: u128, all: u128) -> u64 {
     let share = (part * 1_000 + all / 2).checked_div(all).unwrap_or(0);
     u64::try_from(share)
@@ -383,7 +384,8 @@ mod tests {
     fn a_fixed_delay_leaves_the_reader_at_another_replica_stale_until_it_is_over() {
         let delay = || LatencyDistribution::Fixed(SimDuration::millis(200));
         let one = predicted(3, (One, One), delay());
-        // Two of three readers are elsewhere; three deviations are 22 in a thousand.
+        // Two of three readers are at another replica than the writer. The tolerance is three
+        // standard deviations, or 22 in a thousand.
         assert!(
             one.stale_at(SimDuration::ZERO).abs_diff(667) < 23,
             "{}",
@@ -399,7 +401,8 @@ mod tests {
             half.abs_diff(one.stale_at(SimDuration::ZERO) / 2) <= 1,
             "{half}"
         );
-        // The acknowledgement of a second takes longer than the write to the third.
+        // The acknowledgement from a second replica takes longer than the write needs to reach the
+        // third replica.
         assert_eq!(
             predicted(3, (Two, One), delay()).stale_at(SimDuration::ZERO),
             0
@@ -471,8 +474,9 @@ mod tests {
         );
     }
 
-    /// LNKD-SSD, N = 3, R = W = 1, everybody remote: 99.9 % of reads are fresh after 1.85 ms as published, 1.97 ms by an
-    /// unbiased recomputation with sixteen million trials (Bailis et al., VLDB 2012, §5;
+    /// Uses the paper's LNKD-SSD latencies with N = 3, R = W = 1 and only remote replicas.
+    /// According to the paper, 99.9 % of reads are fresh after 1.85 ms. An unbiased recomputation
+    /// with sixteen million trials gives 1.97 ms (Bailis et al., VLDB 2012, §5;
     /// `docs/staleness.md#the-model`).
     #[test]
     fn the_time_to_visibility_of_the_paper_comes_out() {

@@ -6,7 +6,8 @@ use laggard_sim::{NodeId, Simulation};
 
 use crate::check::sentence::sentence;
 
-/// The operations on replicas that could reach each other and no others.
+/// The counts of operations on one side of a partition. A side is a group of replicas that could
+/// reach each other but no other replica.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SideAvailability {
     /// The replicas on this side.
@@ -59,7 +60,7 @@ fn find_or_add_side(
 }
 
 impl SideAvailability {
-    /// `3 of 3 on the side of a and b`.
+    /// Describes the side, for example as `3 of 3 on the side of a and b`.
     pub(super) fn describe(&self, simulation: &Simulation) -> String {
         let count = self.replicas.len();
         let named = if count > MAX_NAMES {

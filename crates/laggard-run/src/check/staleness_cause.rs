@@ -14,9 +14,11 @@ pub struct StalenessExplanation {
     pub node: NodeId,
     /// The key.
     pub key: KeyId,
-    /// `None`: it misses no acknowledged write that the ledger remembers.
+    /// How far the replica is behind. `None` if it misses no acknowledged write that the ledger
+    /// remembers.
     pub staleness: Option<Staleness>,
-    /// The node's status if it lost its disk and holds nothing of the key: it may be stale even if it misses nothing known.
+    /// The node's status, if it has lost its disk and holds nothing of the key. Such a node may be
+    /// stale even if it misses no write that the ledger knows.
     pub lost_disk: Option<NodeStatus>,
     /// The first three missing writes, oldest first.
     pub traces: Vec<MissingWriteTrace>,
@@ -40,7 +42,7 @@ pub struct MissingWriteTrace {
     pub dropped: Vec<(DropReason, SimTime)>,
     /// What the replica waits for if the copy has arrived but is not visible yet.
     pub waits_for: Option<String>,
-    /// The replica's present value wins over it.
+    /// True if the replica's present value wins over this write.
     pub is_overridden: bool,
 }
 
@@ -51,7 +53,7 @@ pub enum DeliveryObstacle {
     Dropped(DropReason),
     /// This partition stopped it, and the sender tries again.
     Retried(PartitionId),
-    /// The user holds it.
+    /// The user is holding the message back.
     Held,
 }
 

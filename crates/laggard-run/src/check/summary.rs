@@ -113,7 +113,7 @@ pub struct GuaranteeTally {
     pub violations: u64,
 }
 
-/// The most keys that are judged for k: those that need the largest.
+/// The most keys that get a verdict on k-atomicity. The keys that need the largest k are chosen.
 pub(super) const MAX_KEYS: usize = 4;
 const NO_WRITE: &str = "no write was acknowledged";
 
@@ -337,7 +337,8 @@ impl Ledger {
     }
 }
 
-/// What must happen before it is clear if replicas that differ will agree; `None` if that is clear now.
+/// Returns what must happen before it is clear whether differing replicas will agree, or `None` if
+/// that is already clear.
 pub fn convergence_blocker(simulation: &Simulation) -> Option<String> {
     let node = |node: NodeId| &simulation.scenario().replicas[node.index()].name;
     Some(match simulation.convergence_blocker()? {

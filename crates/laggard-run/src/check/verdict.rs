@@ -89,7 +89,7 @@ impl Verdict {
         }
     }
 
-    /// A violation with one piece of evidence, or `Holds` where there is none.
+    /// Returns a violation with `text` as its only evidence, or `Holds` if `text` is `None`.
     pub fn from_evidence(text: Option<String>, at: RunPosition) -> Self {
         text.map_or(Self::Holds, |text| {
             Self::violated(vec![Evidence { at, text }])
@@ -113,13 +113,14 @@ pub struct Staleness {
 pub enum LossReason {
     /// Neither write followed the other, and the stamps decided.
     Concurrent,
-    /// It was written later but has the earlier stamp: a clock was wrong.
+    /// The lost write was made later but has the earlier timestamp, because a clock was wrong.
     ClockSkew,
     /// The stamps are equal, and the larger value won.
     EqualStamps,
     /// The stamps are equal, and a delete beats every value.
     DeleteWins,
-    /// Its client wrote the key again, which the replicas could not tell. Not a real loss.
+    /// The same client wrote the key again, although the replicas could not tell that. This is not
+    /// a real loss.
     Rewritten,
     /// A member of a replica set discarded it to follow its primary.
     RolledBack,

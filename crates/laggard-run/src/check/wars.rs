@@ -15,9 +15,10 @@ pub const WARS_BATCH: usize = 200;
 
 /// The number of quantiles in a table.
 const STEPS: usize = 4_096;
-/// One random place in a table gives the delays of this many trials.
+/// The number of trials that take their delays from one random position in a table.
 const WINDOW: usize = 8;
-/// The slowest delays have a table of their own, so that one in a million is still told apart.
+/// The share of the slowest delays. They have a table of their own, so that even a delay of one in
+/// a million is resolved.
 const TAIL_SHARE: f64 = 1.0 / 256.0;
 
 /// Nanoseconds, one figure for each trial of a batch.
@@ -26,7 +27,8 @@ type BatchColumn = [f32; WARS_BATCH];
 /// A distribution of delays, as quantiles at equal steps. Clones share their memory.
 #[derive(Debug, Clone)]
 pub struct DelayTable {
-    /// Shuffled, and followed by its own beginning, so that a window may start anywhere.
+    /// The quantiles in shuffled order. The first entries are repeated at the end, so that a window
+    /// may start anywhere.
     body: Arc<[f32; STEPS + WINDOW]>,
     tail: Arc<[f32; STEPS]>,
 }
@@ -140,14 +142,15 @@ pub struct WarsSampler<'a> {
     model: &'a WarsModel,
     /// Only quorums that may miss each other need a histogram.
     visible_after: Vec<(QuorumSizes, DurationHistogram)>,
-    /// By R - 1 and by W - 1.
+    /// The histograms of latency, indexed by R - 1 for reads and by W - 1 for writes.
     read_latency: Vec<DurationHistogram>,
     write_latency: Vec<DurationHistogram>,
     /// W + A for each replica.
     acknowledged: Vec<BatchColumn>,
     /// R + S for each replica.
     answered: Vec<BatchColumn>,
-    /// W - R for each replica: a read that begins this long after the write began finds it there.
+    /// W - R for each replica. A read that begins at least this long after the write began finds
+    /// the write at that replica.
     lag: Vec<BatchColumn>,
 }
 
@@ -171,7 +174,7 @@ impl<'a> WarsSampler<'a> {
         }
     }
 
-    /// Adds the [`WARS_BATCH`] trials that the seed and the number of the batch decide.
+    /// Adds [`WARS_BATCH`] trials. Their draws depend only on `seed` and `batch`.
     pub fn run_batch(&mut self, seed: Seed, batch: u64) {
         self.draw(&mut seed.stream(RandomPurpose::Prediction, [batch, u64::MAX]));
         self.sort();
@@ -302,7 +305,8 @@ fn greater(one: f32, other: f32) -> f32 {
 mod tests {
     use super::*;
 
-    /// With N = 2, a read at once is stale now and then. Its count in a batch must vary as a binomial one.
+    /// With N = 2, a read right after the write is sometimes stale. The number of such reads in a
+    /// batch must have the variance of a binomial distribution.
     #[test]
     fn trials_that_share_a_window_vary_like_independent_ones() {
         let legs = [(); 4].map(|()| DelayTable::new(&|share| share * share * 1e7));

@@ -13,9 +13,10 @@
 //!       └─ anything else: a disk, a crash, a skewed clock ............... lost
 //! ```
 //!
-//! *On top of it* means that the later write's context contains it, or that its client wrote the key again. Where a primary
-//! orders the writes, that counts only while some replica has one of the two in its log. Merged updates (counters, sets)
-//! are never superseded. The last three outcomes together are the lost writes of the ledger.
+//! A later write is made *on top of* an earlier one if its context contains the earlier write, or
+//! if the same client wrote the key again. Where a primary orders the writes, that counts only
+//! while some replica has one of the two writes in its log. Merged updates (counters, sets) are
+//! never superseded. The last three outcomes together are the lost writes of the ledger.
 
 use strum::{IntoStaticStr, VariantArray};
 
@@ -30,8 +31,8 @@ pub enum WriteOutcome {
     /// A concurrent write replaced it silently.
     #[strum(serialize = "overwritten while concurrent")]
     Overwritten,
-    /// Only a minority shows it, or none does while it is in flight, kept as a hint or hidden by a
-    /// winner.
+    /// Only a minority of the replicas shows the write. Or no replica shows it, but it is in
+    /// flight, kept as a hint or hidden by a winner.
     Stranded,
     /// A member of a replica set discarded it to follow its primary.
     #[strum(serialize = "rolled back")]
@@ -98,7 +99,7 @@ impl WriteOutcomeCounts {
         *self.of_mut(outcome) += 1;
     }
 
-    /// This many writes had the outcome `before`, and now have the outcome `after`.
+    /// Moves the count of `writes` writes from the outcome `before` to the outcome `after`.
     pub(super) fn change(&mut self, writes: u64, before: WriteOutcome, after: WriteOutcome) {
         *self.of_mut(before) -= writes;
         *self.of_mut(after) += writes;

@@ -12,10 +12,11 @@ pub enum AwaitedEvent {
     /// A client receives the acknowledgement of a write.
     #[error("a write is acknowledged")]
     Acknowledged,
-    /// It ends with an error, or with an outcome that its client never learns.
+    /// An operation ends with an error, or with an outcome that its client never learns.
     #[error("an operation fails")]
     Failed,
-    /// The link loses it, a partition stops it, or its receiver is down.
+    /// A message is dropped, because the link loses it, a partition stops it, or its receiver is
+    /// down.
     #[error("a message is dropped")]
     MessageDropped,
     /// This replica misses no acknowledged write of the key (`docs/verdicts.md#stale-lost-superseded`).
@@ -35,7 +36,7 @@ impl AwaitedEvent {
         }
     }
 
-    /// True if the event has come after the first `count`.
+    /// True if the event has happened more than `count` times.
     pub fn is_reached(self, count: u64, timeline: &Timeline) -> bool {
         let Self::Fresh(node, key) = self else {
             return self.count(timeline) > count;

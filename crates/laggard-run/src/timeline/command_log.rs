@@ -23,7 +23,8 @@ use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_histo
 pub struct LoggedCommand {
     /// Where the run was before the command.
     pub at: RunPosition,
-    /// The id of the next operation that was submitted.
+    /// The id that the next submitted operation had at this point. For a command that submits an
+    /// operation, this is that operation's id.
     #[serde(skip)]
     pub op: OperationId,
     /// The command.
@@ -36,7 +37,7 @@ pub struct LoggedCommand {
 }
 
 impl LoggedCommand {
-    /// `simulation` must have come to the step of the command.
+    /// Applies the command again. `simulation` must have reached the step of the command.
     #[inline(never)]
     pub(super) fn repeat(&self, simulation: &mut Simulation, facts: &mut Vec<Fact>) {
         simulation.advance_clock(self.at.at);
@@ -93,7 +94,8 @@ pub enum CannotTravel {
     NoSuchBranch,
 }
 
-/// The limits for branches, and for the commands in all of them; the oldest are dropped first.
+/// The limits on the number of branches, and on the number of commands in all branches together.
+/// The oldest branches are dropped first.
 const MAX_BRANCHES: usize = 64;
 const MAX_BRANCHED: usize = 2 * MAX_COMMANDS;
 /// The default limit for the log. Beyond it, about the older half is forgotten and the timeline
@@ -311,7 +313,7 @@ impl Timeline {
         self.first_change.take()
     }
 
-    /// The log changes from this index on.
+    /// Records that the log has changed from `index` on.
     pub(super) fn note_change(&mut self, index: usize) {
         let index = self.pruned_commands + index;
         self.first_change = Some(
@@ -320,7 +322,7 @@ impl Timeline {
         );
     }
 
-    /// The command that submitted `op`; `None` for one of the workload.
+    /// Returns the command that submitted `op`, or `None` if the workload submitted it.
     pub fn logged_op(&self, op: OperationId) -> Option<&LoggedCommand> {
         let from = self.log.partition_point(|logged| logged.op < op);
         let mut same = self.log[from..].iter().take_while(|logged| logged.op == op);
@@ -403,7 +405,8 @@ impl Timeline {
         Ok(())
     }
 
-    /// Lets the timeline begin at the keyframe that leaves about half of its log. Drops branches that separate before it.
+    /// Forgets about the older half of the log, so that the timeline begins at a keyframe. Drops
+    /// the branches that fork before that keyframe.
     fn prune_log(&mut self) {
         let gone = self.keyframes.prune(self.log.len() - self.max_commands / 2);
         if gone == 0 {

@@ -1,5 +1,5 @@
-//! The journal has the newest facts of a run, up to the playhead. A keyframe keeps the last of them, and after a seek
-//! the timeline derives the rest again.
+//! The journal holds the newest facts of a run, up to the playhead. A keyframe keeps only the most
+//! recent facts, and after a seek the timeline recomputes the rest.
 
 use laggard_sim::{ChunkedList, Fact, RunPosition};
 
@@ -66,7 +66,8 @@ impl FactJournal {
         self.facts.truncate(self.index_after(step));
     }
 
-    /// Returns a copy that is complete from `step` on, if this journal is. It leaves out most earlier facts.
+    /// Returns a copy that leaves out most facts before `step`. If this journal is complete from
+    /// `step` on, so is the copy.
     pub(super) fn since_step(&self, step: u64) -> Self {
         // The oldest step of the copy does not count as complete, so the copy starts before `last_step`.
         let last_step = self

@@ -1,6 +1,7 @@
-//! Keyframes: copies of the complete state, so that a seek re-executes few steps. They are close together near the
-//! playhead, far apart elsewhere, and never more than a fixed number. Larger states are copied less often, so that copying
-//! stays a small part of the cost of a run. Most runs never go back, so a seek adds the closer ones in flight.
+//! Keyframes: copies of the complete state, so that a seek re-executes few steps. They are close
+//! together near the playhead, far apart elsewhere, and never more than a fixed number. Larger
+//! states are copied less often, so that copying stays a small part of the cost of a run. Most runs
+//! never go back, so the closely spaced keyframes are added only during a seek.
 
 use std::sync::Arc;
 
@@ -22,7 +23,7 @@ enum KeptState {
     /// The start of the run, which is rebuilt on demand because most runs never go back. The first
     /// seed is for the workload, the second for all other draws.
     Start(Arc<Scenario>, Seed, Seed),
-    /// With the facts of the last [`LOOKBACK`] steps. Branches share it.
+    /// A copy of the state, with the facts of the last [`LOOKBACK`] steps. Branches share the copy.
     Copy(Arc<(RunState, FactJournal)>),
 }
 
@@ -43,8 +44,9 @@ pub const MAX_INTERVAL: u64 = 60_000;
 /// After a seek the journal reaches back at least this many steps.
 pub const LOOKBACK: u64 = 2_048;
 const MAX_FRAMES: usize = 64;
-/// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`]. While the playhead is in the
-/// past, they may weigh three times as much.
+/// The limit on the total weight of all keyframes (about 25 MB). It is exceeded if fewer than
+/// [`MIN_FRAMES`] would remain. While the playhead is in the past, the limit is three times as
+/// high.
 const MAX_WEIGHT: u64 = 300_000;
 const MIN_FRAMES: usize = 3;
 
@@ -142,7 +144,7 @@ impl Keyframes {
         step >= self.next
     }
 
-    /// The playhead has moved to the frame with this index.
+    /// Records that the playhead has moved to the keyframe at `index`, and returns that keyframe.
     pub(super) fn resume_at(&mut self, index: usize) -> &Keyframe {
         self.next = self.frames[index].step() + INTERVAL;
         &self.frames[index]
@@ -195,8 +197,9 @@ impl Keyframes {
         }
     }
 
-    /// Forgets the oldest frames, so that the new first one is about `commands` commands into the log, and at least one.
-    /// Returns how many commands lie before it; the cursors count from there. Does nothing if no frame follows a command.
+    /// Forgets the oldest keyframes, so that about `commands` commands, and at least one, lie
+    /// before the new first keyframe. Returns the actual number of these commands, and subtracts it
+    /// from all cursors. Does nothing if no keyframe follows a command.
     pub(super) fn prune(&mut self, commands: usize) -> usize {
         let enough = self
             .frames

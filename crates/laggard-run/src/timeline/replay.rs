@@ -17,8 +17,8 @@ impl Timeline {
     ///
     /// # Errors
     ///
-    /// Returns the next command if the run refuses it or has passed its position. The log then
-    /// belongs to another run.
+    /// If the run refuses the next command or has passed its position, returns that command as the
+    /// error. The log then belongs to another run.
     pub fn replay_step<'a>(
         &mut self,
         log: &'a [LoggedCommand],

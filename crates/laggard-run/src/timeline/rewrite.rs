@@ -26,9 +26,9 @@ pub struct TimelineRewrite {
 /// What a [`TimelineRewrite`] changes.
 #[derive(Debug, Clone)]
 pub enum RewriteKind {
-    /// Without this command.
+    /// This command is removed from the log.
     Undone(LoggedCommand),
-    /// With this command again.
+    /// This command is restored to the log.
     Redone(LoggedCommand),
     /// The timeline switches to a branch.
     Switched {
@@ -139,7 +139,8 @@ impl Timeline {
         ))
     }
 
-    /// The last position that this timeline shares with another timeline of the same run, which has this log and this end.
+    /// Returns the last position that this timeline shares with another timeline of the same run.
+    /// `log` and `end` describe that other timeline.
     pub fn fork_point(&self, log: &[LoggedCommand], end: RunPosition) -> RunPosition {
         let common = self.shared_commands(log);
         let leaves = |log: &[LoggedCommand], end| log.get(common).map_or(end, |logged| logged.at);
@@ -159,7 +160,8 @@ impl Timeline {
         Some(Self { log, end, ..line })
     }
 
-    /// Prepares a timeline that shares its first `parted` steps with this one. Its playhead is somewhere in them.
+    /// Prepares a timeline that shares its first `parted` steps with this one. The new timeline's
+    /// playhead is within those shared steps.
     fn rewrite_from(
         &self,
         parted: u64,
@@ -197,7 +199,8 @@ impl Timeline {
             RewriteKind::Undone(taken) => {
                 if self.is_in_past() {
                     if self.cursor < self.log.len() {
-                        // Earlier undone commands followed commands that now are only on the branch.
+                        // The commands that were undone earlier cannot be redone, because they
+                        // followed commands that are now only on the branch.
                         undone.clear();
                     }
                     self.branch_off(here);

@@ -167,7 +167,7 @@ impl Timeline {
         let first = self.keyframes.get(frame).step();
         let end = to.min(self.end.at);
         let mut replay = self.copy(None);
-        // Mostly only the steps after the playhead are missing.
+        // Usually only the steps after the playhead are missing.
         if !(has_past && self.position().at <= end && replay.repeat_until(end, first + steps)) {
             replay.load(frame, replay.position().step);
             replay.repeat_until(from.min(end), first + MAX_INTERVAL);

@@ -217,8 +217,8 @@ fn check(style: AntiEntropyMode, size: usize, seeds: Range<u32>, expected: f64) 
 #[test]
 fn push_takes_as_many_rounds_as_theory_says() {
     check(AntiEntropyMode::Push, 64, 0..1_000, 11.16);
-    // The first thousand seeds lie 2.4 standard errors above the mean of 40,000 seeds (18.10 ±
-    // 0.01), so this case needs more.
+    // The mean of the first thousand seeds lies 2.4 standard errors above the mean of 40,000 seeds
+    // (18.10 ± 0.01), so this case needs more seeds.
     check(AntiEntropyMode::Push, 1_024, large(3_000), 18.07);
 }
 

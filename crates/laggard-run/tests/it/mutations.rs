@@ -1,6 +1,6 @@
-//! Mutation tests of every verdict. Each schedule runs on the correct engine and on one with an
-//! injected bug. The checkers must report only the effects of the schedule's faults on the first,
-//! and also those of the bug on the second.
+//! Mutation tests of every verdict. Each schedule runs on the correct engine and on an engine with
+//! an injected bug. On the correct engine, the checkers must report only the effects of the
+//! schedule's faults. On the faulty engine, they must also report the effects of the bug.
 
 use std::{collections::BTreeSet, num::NonZeroUsize, sync::Arc};
 
@@ -139,7 +139,7 @@ fn with_hints() -> Scenario {
     scenario
 }
 
-/// The first of three is the primary.
+/// A cluster of three replicas, of which the first is the primary.
 fn with_primary(failover: FailoverMode) -> Scenario {
     let mut scenario = three();
     let policy = PrimaryPolicy {
@@ -158,7 +158,8 @@ fn with_elections() -> Scenario {
     })
 }
 
-/// The names of the violated verdicts at the end of the schedule; also `no convergence yet`.
+/// Returns the names of the verdicts that are violated at the end of the schedule. The result may
+/// also include `no convergence yet`.
 fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
     let mut ledger = Ledger::new(&simulation);
     let mut recorder = Recorder::default();
@@ -379,7 +380,7 @@ fn a_write_that_only_the_lost_disk_had_is_lost() {
     );
 }
 
-/// The coordinator counts one acknowledgement for all three.
+/// The coordinator counts one acknowledgement as if all three replicas had sent one.
 #[test]
 fn an_acknowledgement_that_is_counted_for_all_makes_an_overlapping_read_stale() {
     let schedule = [
@@ -477,7 +478,8 @@ fn replicas_that_tell_each_other_nothing_do_not_converge() {
     );
 }
 
-/// The primary's messages are lost and those to it arrive: the others elect a new one.
+/// The primary's outgoing messages are lost, although messages to it still arrive, so the other
+/// members elect a new primary.
 #[test]
 fn what_was_acknowledged_for_a_majority_that_never_had_it_is_lost() {
     let schedule = [

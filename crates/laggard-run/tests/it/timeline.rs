@@ -189,7 +189,8 @@ fn a_rewrite_in_slices_is_the_same_as_one_at_once() {
     assert_eq!((slices.log(), slices.can_redo()), (once.log(), true));
 }
 
-/// Comparisons of versions for blind writes at an isolated replica, the heal, and reads on both sides of it.
+/// Returns the number of version comparisons in a run with blind writes at an isolated replica, a
+/// heal, and reads before and after the heal.
 fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
     let text = format!(
         "title: Siblings\nsystem: dynamo\ncluster:\n  replicas: 3\n  versions: {{kind: {versions}}}\n  \

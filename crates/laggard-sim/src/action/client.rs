@@ -20,7 +20,8 @@ pub struct ClientPolicy {
 }
 
 /// The mechanism that provides a client's guarantees.
-// Terry et al. 1994, §4; see `docs/rules.md#session-guarantees`. Only a token is checked.
+// Terry et al. 1994, §4; see `docs/rules.md#session-guarantees`. A replica checks the guarantees
+// only under the token mechanism.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -79,7 +80,7 @@ pub enum RoutingPolicy {
     Fixed,
     /// The same replica as last time, starting with the client's own. If it is down, the client
     /// moves to the nearest one.
-    // As a load balancer's sticky session.
+    // This works like a load balancer's sticky session.
     Sticky,
     /// The client's own replica, or the nearest by latency while that is down.
     Nearest,

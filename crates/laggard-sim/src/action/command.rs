@@ -221,7 +221,8 @@ pub enum KeyOperation {
 }
 
 impl KeyOperation {
-    /// Returns a write on top of what its client has read. The coordinator stamps it.
+    /// Returns a write that is made on top of what its client has read. The coordinator gives the
+    /// write its timestamp.
     pub fn write(value: Value) -> Self {
         Self::Write {
             value,
@@ -322,7 +323,7 @@ pub enum WritePrecondition {
     /// The key has the version that the client read or wrote last, or no version if the client's
     /// last read found nothing.
     LastRead,
-    /// The key has the version of this write, whoever has read it.
+    /// The key's current version is this write, regardless of who has read it.
     Version(WriteId),
 }
 

@@ -71,7 +71,7 @@ pub enum Condition {
         /// The client whose session counts, or `None` for all clients.
         client: Option<ClientId>,
     },
-    /// The share of finished operations answered without error is at least this.
+    /// At least this share of the finished operations was answered without error.
     Available(Probability),
     /// A quantile of the times to consistency is within a bound.
     TimeToConsistency {

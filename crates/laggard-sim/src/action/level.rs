@@ -9,7 +9,7 @@ use thiserror::Error;
 use super::ReadConsistency;
 use crate::base::ZoneId;
 
-/// A level's name.
+/// The name of a consistency level.
 // The levels are Cassandra's (`docs/rules.md#consistency-levels`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -35,13 +35,15 @@ pub enum ConsistencyLevel {
     LocalQuorum,
     /// In every zone, more than half of the replicas there that hold the key; n must be given for each zone.
     EachQuorum,
-    /// As `quorum`. A read under a primary asks one replica, and returns only what a majority is known to have.
+    /// The same as `quorum`, except for a read in a cluster with a primary. Such a read asks one
+    /// replica, and returns only what a majority is known to have.
     Majority,
     /// A plain number of replicas (W or R).
     #[serde(untagged)]
     #[cfg_attr(feature = "schema", schemars(skip))]
     Exactly(u16),
-    /// Reads only, where regions hold one table: how fresh, not how many.
+    /// Reads only, for a table in several regions: states how fresh the result must be instead of
+    /// how many replicas must answer.
     #[serde(untagged)]
     Fresh(ReadConsistency),
 }
@@ -175,7 +177,8 @@ pub enum LevelError {
     /// The protocol has no levels of freshness.
     #[error("{0} is not a level of this protocol")]
     NoSuchLevel(ReadConsistency),
-    /// A read asks for more than this level, which is that of the database account.
+    /// A read asks for a stronger level than the database account has. The field is the account's
+    /// level.
     #[error("a read here may ask for a level no stronger than {0}")]
     StrongerThanAccount(ReadConsistency),
     /// The level is a number of replicas, but the protocol has only levels of freshness.

@@ -52,7 +52,7 @@ pub struct NodeFaultInfo {
     pub fact: &'static str,
     /// The name that Jepsen's nemeses use.
     pub nemesis: &'static str,
-    /// The JSON key of the fact's count, which is that of lost hints or of queued messages.
+    /// The JSON key for the fact's count, which is the number of lost hints or of queued messages.
     pub count_key: Option<&'static str>,
     /// The statuses in which a replica can have the fault.
     pub applies_to: &'static [NodeStatus],

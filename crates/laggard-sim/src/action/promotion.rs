@@ -7,15 +7,16 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PromotionMethod {
-    /// The administrator makes only this replica a primary. Monitors, if there are any, make it a replica again; otherwise
-    /// the others follow it.
+    /// The administrator makes this replica a primary without telling the others. If there are
+    /// monitors, they make it a replica again. Otherwise the other replicas follow it.
     // Redis: `REPLICAOF NO ONE`.
     #[default]
     Hand,
-    /// The monitors fail over to it, though the primary is well.
+    /// The monitors fail over to this replica, even though the primary is healthy.
     // Redis: `SENTINEL FAILOVER`.
     Sentinel,
-    /// The primary holds writes back until it has them all, and hands over.
+    /// The primary pauses new writes until this replica has caught up, and then hands over its
+    /// role.
     // Redis: `FAILOVER TO`.
     Failover,
 }

@@ -65,8 +65,8 @@ impl Protocol {
         if self.has_no_leader() {
             return by_level;
         }
-        // A read asks one replica. So does a write with `WAIT`, which succeeds before the wait
-        // begins.
+        // A read waits for only one replica. So does a write with `WAIT`, because the write
+        // succeeds before the wait begins.
         let asks_one = self.has_primary()
             && (operation.action == KeyOperation::Read || operation.wait.is_some());
         if asks_one {
@@ -137,7 +137,7 @@ impl Protocol {
 }
 
 impl ClusterSettings {
-    /// Returns the leaderless rules for a change, or `None` under another protocol.
+    /// Returns a mutable reference to the leaderless rules, or `None` under another protocol.
     pub fn leaderless_mut(&mut self) -> Option<&mut LeaderlessPolicy> {
         if let Protocol::Leaderless(policy) = &mut self.protocol {
             Some(policy)

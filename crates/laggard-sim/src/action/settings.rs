@@ -52,8 +52,8 @@ pub enum WritePropagation {
     /// The coordinator sends it to each of them at once.
     #[default]
     Direct,
-    /// The coordinator keeps it, and anti-entropy alone carries it on; so only one replica can have stored it when it is
-    /// acknowledged.
+    /// The coordinator stores the write, and only anti-entropy spreads it. So only one replica can
+    /// have stored the write when it is acknowledged.
     Gossip,
 }
 
@@ -292,8 +292,8 @@ mod tests {
         );
     }
 
-    /// Compares with a search through every set of replicas that acknowledge and every set that
-    /// answer.
+    /// Compares `quorums_overlap` with an exhaustive search over all pairs of a set of replicas
+    /// that acknowledge the write and a set that answer the read.
     #[test]
     fn overlap_is_what_trying_every_pair_of_sets_says() {
         let met = |block: RequiredResponses, set: u32| {

@@ -135,7 +135,8 @@ impl<T, const CHUNK: usize> ChunkedList<T, CHUNK> {
 }
 
 impl<T: Clone, const CHUNK: usize> ChunkedList<T, CHUNK> {
-    /// Returns the item at `index` for a change. Copies its chunk first if a clone shares it.
+    /// Returns a mutable reference to the item at `index`. Copies its chunk first if a clone shares
+    /// it.
     #[inline]
     pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
         let full_len = self.full_len();

@@ -32,7 +32,7 @@ impl<T> OperationTable<T> {
         self.find(op).ok().map(|index| &self.0[index].1)
     }
 
-    /// Returns the entry of `op` for a change.
+    /// Returns a mutable reference to the entry of `op`.
     #[inline]
     pub fn get_mut(&mut self, op: OperationId) -> Option<&mut T> {
         self.find(op).ok().map(|index| &mut self.0[index].1)

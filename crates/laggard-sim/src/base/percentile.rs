@@ -1,7 +1,7 @@
 //! The percentile of a sample.
 
-/// Returns the smallest of the `sorted` values that `percent` of them do not exceed, which is the
-/// percentile by nearest rank. Returns `None` if there are no values.
+/// Returns the percentile by nearest rank: the smallest of the `sorted` values such that at least
+/// `percent` percent of the values are no larger. Returns `None` if there are no values.
 pub fn percentile<T: Copy>(sorted: &[T], percent: u8) -> Option<T> {
     let rank = (sorted.len() * usize::from(percent)).div_ceil(100);
     sorted.get(rank.saturating_sub(1)).copied()

@@ -68,7 +68,7 @@ pub enum RandomPurpose {
     TaskDuration,
     /// Whether a commit ends at the boundary of a page of the log.
     PageBoundary,
-    /// Trial runs for a prediction; never the run itself.
+    /// The trial runs of a prediction. The run itself never uses this stream.
     Prediction = 80,
 }
 
@@ -85,7 +85,8 @@ impl Seed {
     }
 }
 
-/// Returns a finaliser with full avalanche (Stafford's variant 13 of the `MurmurHash3` finaliser).
+/// Mixes the bits of `z` with full avalanche (Stafford's variant 13 of the `MurmurHash3`
+/// finaliser).
 pub(crate) fn mix(mut z: u64) -> u64 {
     z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);

@@ -1,4 +1,4 @@
-//! A list that mostly has one item.
+//! A list that usually has one item.
 
 use std::{ops::Deref, sync::Arc};
 
@@ -28,8 +28,8 @@ impl<T> Deref for ShortList<T> {
 }
 
 impl<T: Clone> ShortList<T> {
-    /// Removes the items that `new` replaces, and appends it. A list of `limit` items loses its
-    /// oldest.
+    /// Removes the items that `new` replaces, and appends `new`. If the list already has `limit`
+    /// items, the oldest is dropped.
     #[inline]
     pub fn push_replacing(
         &mut self,

@@ -85,7 +85,8 @@ impl SimDuration {
         reason = "clamped to 0..2^63"
     )]
     pub fn from_nanos_f64(nanos: f64) -> Self {
-        // The processor converts to a signed number in one step.
+        // The cast goes through `i64`, because the processor converts a float to a signed integer
+        // in one instruction.
         Self(nanos.clamp(0.0, 9.2e18) as i64 as u64)
     }
 

@@ -28,9 +28,10 @@ pub enum ClockKind {
     Physical,
     /// Hybrid logical clocks: the replica's own clock, moved ahead by every later stamp that it receives.
     Hlc,
-    /// Lamport's counters, moved ahead by every message; they tell no time.
+    /// Lamport's counters, which every message advances. They do not measure time.
     Lamport,
-    /// As [`Self::Hlc`], but the replica refuses stamps further ahead of its own clock than this.
+    /// Works like [`Self::Hlc`], but a replica refuses timestamps that are more than `max_drift`
+    /// ahead of its own clock.
     // TinyBase does this since 9.5.
     #[serde(skip)]
     BoundedHlc {
@@ -86,7 +87,7 @@ impl TimestampGenerator {
         self.last
     }
 
-    /// As [`Self::stamp_write`], but later than `last`.
+    /// Works like [`Self::stamp_write`], but the result is also later than `last`.
     pub(crate) fn stamp_write_after(
         &mut self,
         last: Option<Timestamp>,
@@ -140,8 +141,8 @@ impl TimestampGenerator {
         }
     }
 
-    /// After a crash a physical clock goes on, but forgets its last stamp. A logical clock is
-    /// stored with the data, or it would run backwards.
+    /// Handles a crash. A physical clock keeps running but forgets its last timestamp. A logical
+    /// clock is stored with the data, because it would otherwise run backwards.
     pub(crate) fn crash(&mut self, clocks: ClockKind) {
         if clocks == ClockKind::Physical {
             *self = Self::default();

@@ -5,28 +5,29 @@ use serde::{Deserialize, Serialize};
 use super::version::{CausalOrder, Version};
 use crate::base::WriteId;
 
-/// What becomes of values written at the same time.
+/// How concurrently written values are resolved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ConflictResolution {
-    /// The one with the latest stamp is kept, the others are lost without a word.
+    /// The value with the latest timestamp is kept, and the others are silently lost.
     #[default]
     LastWriteWins,
-    /// All are kept until a later write replaces them.
+    /// All concurrent values are kept until a later write replaces them.
     // Each has its own dot and context (dotted version vectors: Preguiça, Baquero et al. 2012; Riak since 2.0).
     Siblings,
-    /// One is shown, and every replica picks the same one without any clock: an edit before a delete, then the
-    /// version with more edits, then the higher revision id. The others are kept beside it until they are deleted.
+    /// One version is shown, and every replica picks the same one without using a clock. An edit
+    /// beats a delete, then the version with more edits wins, then the higher revision id. The
+    /// other versions are kept but hidden until they are deleted.
     // CouchDB and PouchDB do this; their documents are trees of revisions.
     Winner,
-    /// All are kept under one vector for the whole set, as in Riak before 2.0. A write that has not
-    /// seen the whole set replaces none of it, so siblings can multiply without end ("sibling
-    /// explosion"). A preset chooses this with its key `versions`.
+    /// All concurrent values are kept under one vector for the whole set, as in Riak before 2.0. A
+    /// write that has not seen the whole set replaces none of its values, so siblings can multiply
+    /// without limit ("sibling explosion"). A preset chooses this with its key `versions`.
     #[serde(skip)]
     VectorSiblings,
-    /// Concurrent versions never meet: a primary puts all writes of a key in one order, and its replicas
-    /// follow.
+    /// There are no concurrent versions, because a primary puts all writes of a key in one order
+    /// and its replicas follow that order.
     #[serde(skip)]
     LogOrder,
 }
@@ -63,9 +64,10 @@ impl ConflictResolution {
         }
     }
 
-    /// Returns true if a replica that reflects `one` also reflects `other`. Descent alone is not
-    /// enough, because under last-write-wins a version loses to its own ancestor if a clock is
-    /// behind. Winning alone is not enough either, because the winner may never have met `other`.
+    /// Returns true if a replica that reflects `one` also reflects `other`. It is not enough that
+    /// `one` descends from `other`, because under last-write-wins a version loses to its own
+    /// ancestor if a clock is behind. Nor is it enough that `one` would win, because it may never
+    /// have been merged with `other`.
     #[inline]
     pub fn covers(self, one: &Version, other: &Version) -> bool {
         !self.prefers(other, one) && one.reflects(other)

@@ -23,7 +23,8 @@ pub enum ValueKind {
     /// Text or a number. The cluster's policy resolves conflicts.
     #[default]
     Value,
-    /// Text or a number with its own policy for conflicts: an LWW-register or an MV-register.
+    /// Text or a number with its own policy for conflicts: a last-write-wins register or a
+    /// multi-value register.
     Register(super::ConflictResolution),
     /// A counter that only grows (G-counter).
     GrowCounter,
@@ -38,7 +39,7 @@ pub enum ValueKind {
 pub struct CrdtState {
     contents: CrdtContents,
     origin: CrdtOrigin,
-    /// By node: the id of its newest update that this state has seen.
+    /// For each node, the id of that node's newest update that this state has seen.
     newest: Vec<WriteId>,
     /// The current value, under the id of the newest update seen. The context covers every update
     /// seen, that one included.
@@ -306,7 +307,7 @@ impl PnCounter {
 
     fn join(&self, other: &Self) -> Self {
         let increments = self.increments.join(&other.increments);
-        // A key has one initial value; a state that lost it has 0.
+        // A key has only one initial value. A state that lost it with its disk has 0 instead.
         let start = if self.start == 0 {
             other.start
         } else {
@@ -345,7 +346,7 @@ impl GCounter {
 }
 
 impl OrSet {
-    /// Adds `element`. The new dot replaces its earlier dots.
+    /// Adds `element`. The new dot replaces the element's earlier dots.
     fn add(&mut self, element: &Value, dot: Dot) {
         self.remove(element);
         let entry = (element.clone(), dot);

@@ -8,10 +8,10 @@
 //! counters, sets    +1    ⊔ +2        → +3         the updates of both sides
 //! ```
 //!
-//! Merging is commutative, associative and idempotent, except for vector siblings: their result
-//! depends on the order of merges (their known flaw). Every version keeps its context under every
-//! policy. So the simulation can always tell which version was dropped, and whether it was
-//! concurrent.
+//! Merging is commutative, associative and idempotent. Vector siblings are the exception, because
+//! their known flaw is that the result depends on the order of merges. Every version keeps its
+//! context under every policy, so the simulation can always tell which version was dropped, and
+//! whether it was concurrent.
 
 use std::{cmp::Reverse, sync::Arc};
 
@@ -37,8 +37,8 @@ pub enum KeyState {
     Crdt(Arc<CrdtState>),
 }
 
-/// Concurrent versions, in the order of their ids. If the policy picks a winner, that comes first
-/// and is the only one shown.
+/// Concurrent versions, in the order of their ids. If the policy picks a winner, the winner comes
+/// first and is the only version shown.
 #[derive(Debug, Clone)]
 pub struct Siblings {
     set: SiblingSet,
@@ -248,7 +248,7 @@ impl KeyState {
                 .all(|version| version.id != write.id)
     }
 
-    /// Returns the versions that lost against the shown winner, and are kept beside it.
+    /// Returns the versions that lost against the shown winner, but are still stored.
     pub fn hidden_versions(&self) -> &[Arc<Version>] {
         &self.all_versions()[self.versions().len()..]
     }
@@ -439,7 +439,7 @@ impl KeyState {
     ) -> VersionVector {
         let mut context = match conflicts {
             ConflictResolution::LastWriteWins | ConflictResolution::LogOrder => self.history(),
-            // Hidden versions are no part of the winner's history, even if the client saw them
+            // Hidden versions are not part of the winner's history, even if the client saw them
             // elsewhere.
             ConflictResolution::Winner => return self.history(),
             ConflictResolution::Siblings | ConflictResolution::VectorSiblings => {
@@ -455,9 +455,9 @@ impl KeyState {
         context
     }
 
-    /// Returns the state that a coordinator stores and sends when a client writes `version`. Where
-    /// one vector covers the whole set, the version replaces the set only if its client had seen
-    /// all of it; else it joins the set.
+    /// Returns the state that a coordinator stores and sends when a client writes `version`. If one
+    /// vector covers the whole set of siblings, the new version replaces the set only if its client
+    /// had seen the whole set. Otherwise the version is added to the set.
     #[must_use]
     pub fn put(
         &self,
@@ -511,7 +511,7 @@ impl KeyState {
         versions.dedup_by_key(|version| version.id);
         vector.join(&incoming);
         let merged = match versions.as_slice() {
-            // A single version needs no vector beside its own.
+            // A single version needs no shared vector in addition to its own context.
             [version] => Self::One(Arc::clone(version)),
             _ => Self::VectorSiblings(Arc::new(VectorSiblings {
                 vector,

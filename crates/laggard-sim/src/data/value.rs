@@ -13,7 +13,8 @@ pub enum Value {
     Text(Arc<str>),
     /// A set: its elements, sorted, each once.
     Set(Arc<[Self]>),
-    /// A client's update of a counter or a set. It only names the update: no read returns it.
+    /// A client's update of a counter or a set. This value only describes the update, and no read
+    /// returns it.
     Update(Arc<CrdtUpdate>),
     /// The mark that a delete leaves.
     Tombstone,

@@ -49,8 +49,8 @@ impl Timestamp {
 /// Every version carries a vector and every merge reads one, so those of small clusters need no
 /// allocation.
 ///
-/// Where vectors are truncated, each entry also has a date, which only decides what truncation
-/// drops first: vectors with the same counters are equal.
+/// If vectors are truncated, each entry also has a date. The dates only decide which entry
+/// truncation drops first, so vectors with the same counters are equal whatever their dates.
 #[derive(Clone)]
 pub struct VersionVector(VectorCounters);
 
@@ -345,7 +345,7 @@ mod tests {
     use super::*;
 
     impl PartialOrd for VersionVector {
-        /// `None` where the two are concurrent.
+        /// Returns `None` if the two vectors are concurrent.
         fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
             match (self.includes(other), other.includes(self)) {
                 (true, true) => Some(Equal),

@@ -135,9 +135,9 @@ impl Version {
     }
 
     /// Returns true if this version was written on top of `other`, as far as the contexts can tell.
-    /// If they are truncated, whole clocks are compared (Dynamo), and a descendant can look
-    /// concurrent (`docs/rules.md#dynamo`). Of two writes that made the same revision, the later
-    /// one stands for both.
+    /// If contexts are truncated, whole vector clocks are compared (Dynamo), and a descendant can
+    /// look concurrent (`docs/rules.md#dynamo`). If two writes made the same revision, the later
+    /// write counts as a descendant of the earlier one.
     #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {
         if self.context.covers(other.dot)
@@ -155,8 +155,8 @@ impl Version {
         self.history().includes(&other.history())
     }
 
-    /// Returns true if the context has the dot of `other`, or the path of revisions has its
-    /// revision.
+    /// Returns true if this version's context covers the dot of `other`, or its path of revisions
+    /// contains the revision of `other`.
     #[inline]
     pub fn covers(&self, other: &Self) -> bool {
         self.context.covers(other.dot) || self.revisions.distance_from(&other.revisions).is_some()

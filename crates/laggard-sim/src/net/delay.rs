@@ -49,7 +49,7 @@ pub enum LatencyDistribution {
     Mixture(Arc<[(Probability, Self)]>),
     /// A uniform choice among measured delays.
     Empirical(Arc<[SimDuration]>),
-    /// Quantiles in rising order, linear in between.
+    /// Quantiles in rising order. Delays between them are interpolated linearly.
     Quantiles(Arc<[(Probability, SimDuration)]>),
 }
 

@@ -93,7 +93,8 @@ const MAX_RETRANSMISSIONS: u32 = 15;
 pub struct Network {
     nodes: usize,
     profiles: Vec<LinkProfile>,
-    /// Row-major by (from, to): an index into `profiles`; empty while all links are alike.
+    /// For each link, an index into `profiles`, stored row-major by (from, to). The table is empty
+    /// while all links are alike.
     table: Vec<u16>,
     /// The percentage by which every drawn delay is multiplied.
     pub latency_percent: u32,
@@ -115,7 +116,8 @@ impl LinkProfile {
         }
     }
 
-    /// Returns true if the link neither loses, duplicates nor orders messages.
+    /// Returns true if the link does not lose or duplicate messages, and does not keep them in
+    /// order.
     fn only_delays(&self) -> bool {
         self.loss.is_never() && self.duplicate.is_never() && self.order == DeliveryOrder::Unordered
     }
@@ -200,7 +202,7 @@ impl Network {
         }
     }
 
-    /// Makes every link that can deliver any message deliver all messages without delay.
+    /// Removes all delays, and removes the loss from every link that can deliver a message at all.
     pub(crate) fn remove_chance(&mut self) {
         self.latency_percent = 0;
         for profile in &mut self.profiles {

@@ -11,7 +11,7 @@ use crate::base::{NodeId, PartitionId, SimTime};
 /// The links that a partition cuts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PartitionShape {
-    /// Groups that cannot reach each other; nodes in no group form one more.
+    /// Groups that cannot reach each other. The nodes that are in no group form one more group.
     Groups(Vec<Vec<NodeId>>),
     /// One node, cut off from all others.
     Isolate(NodeId),
@@ -58,7 +58,7 @@ impl PartitionShape {
         }
     }
 
-    /// Returns the group of each node; 0 for nodes in none.
+    /// Returns the number of each node's group, or 0 for a node that is in no group.
     fn groups(&self, nodes: usize) -> Vec<usize> {
         let mut group = vec![0; nodes];
         match self {
@@ -77,12 +77,12 @@ impl PartitionShape {
     }
 }
 
-/// All partitions, with a table of the first one on each directed link.
+/// All active partitions, with a table of the first partition that blocks each directed link.
 #[derive(Debug, Clone, Default)]
 pub struct ActivePartitions {
     active: Vec<Partition>,
-    /// Row-major by (from, to): 1 + the index of the first partition that blocks; empty without
-    /// partitions.
+    /// For each link, 1 + the index of the first partition that blocks it, stored row-major by
+    /// (from, to). The table is empty while there are no partitions.
     blocked: Vec<u8>,
     nodes: usize,
     next: u32,
@@ -121,7 +121,7 @@ impl ActivePartitions {
         Some(self.active.get(partition.checked_sub(1)?)?.id)
     }
 
-    /// As [`Self::first_partition`], and counts a dropped message there.
+    /// Works like [`Self::first_partition`], and also counts a dropped message for that partition.
     #[inline]
     pub(crate) fn drop_message(&mut self, from: NodeId, to: NodeId) -> Option<PartitionId> {
         if self.active.is_empty() {
@@ -135,7 +135,7 @@ impl ActivePartitions {
         Some(id)
     }
 
-    /// Starts a partition, or `None` if there are too many.
+    /// Starts a partition. Returns `None` if there are already too many.
     pub fn start(
         &mut self,
         name: Option<Arc<str>>,
@@ -216,7 +216,7 @@ impl ActivePartitions {
         sides
     }
 
-    /// Returns the one of [`Self::sides`] that contains `node`, or `None` if there is only one
+    /// Returns the group in [`Self::sides`] that contains `node`, or `None` if there is only one
     /// side.
     pub fn side_of(&self, node: NodeId) -> Option<Vec<NodeId>> {
         let mut unseen: Vec<NodeId> = (0..self.nodes).map(NodeId::at).collect();

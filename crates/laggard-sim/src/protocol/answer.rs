@@ -29,7 +29,8 @@ pub enum CoordinatorAction {
         /// The newest write that it was sent.
         write: WriteId,
     },
-    /// `node` received the write for `instead_of`, which the coordinator believes down.
+    /// `node` received the write in place of `instead_of`, which the coordinator believes to be
+    /// down.
     StoodIn {
         /// The stand-in.
         node: NodeId,
@@ -95,8 +96,8 @@ pub enum OperationOutcome {
     },
     /// The replica that the client asked is down. The operation did not happen.
     CoordinatorDown,
-    /// No replica that the client asked meets its session guarantee: it would miss writes that the
-    /// client depends on. The operation did not happen.
+    /// No replica that the client asked can meet the session guarantee, because each lacks writes
+    /// that the client depends on. The operation did not happen.
     NotFresh(SessionGuarantee),
     /// No answer came in time. A write may have happened, may still happen, or may never happen.
     TimedOut {
@@ -113,8 +114,8 @@ pub enum OperationOutcome {
     Disconnected,
     /// The replica has lost its primary and refuses to answer from old data (MASTERDOWN).
     PrimaryUnreachable,
-    /// A read with read concern `majority` found a member that has no data as of a known commit
-    /// point.
+    /// A read with read concern `majority` reached a member that cannot provide its data as of a
+    /// known commit point.
     NoCommitPoint {
         /// The member that was asked.
         member: NodeId,

@@ -8,8 +8,8 @@
 //! ```
 //!
 //! The head orders all writes and passes them down the chain. A write that the tail has is on every
-//! replica, and only such a write is answered. So a read at the tail misses no acknowledged write,
-//! and shows none that can still be lost.
+//! replica, and only such a write is acknowledged. So a read at the tail misses no acknowledged
+//! write, and never returns a write that can still be lost.
 //!
 //! ```text
 //! master          decides which replicas are in the chain, and in which order
@@ -20,9 +20,10 @@
 //! quiescence      whether a message in flight brings new data
 //! ```
 //!
-//! The master removes a replica that fails. Its predecessor then sends its new successor all writes
-//! that the tail has not acknowledged. If the head fails, the next replica continues from its own
-//! state. If the tail fails, its predecessor acknowledges all writes that it holds.
+//! The master removes a replica that fails. The predecessor of that replica then sends its own new
+//! successor all writes that the tail has not acknowledged. If the head fails, the next replica
+//! continues from its own state. If the tail fails, its predecessor acknowledges all writes that it
+//! holds.
 
 pub(super) mod handlers;
 mod master;

@@ -21,8 +21,8 @@ use super::{
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct FailureDetector {
-    /// The newest heartbeat counter known of each node. The replica's own counter survives a crash,
-    /// which stands for Cassandra's generation number.
+    /// The newest known heartbeat counter of each node. The replica's own counter survives a crash,
+    /// which takes the place of Cassandra's generation number.
     counters: Vec<u32>,
     /// The time at which each node's counter last grew here, by the monotonic clock.
     last_heard: Vec<SimTime>,

@@ -16,8 +16,8 @@ use crate::{
 };
 
 /// Something that happened during a run.
-// An explicit tag is faster to test than a niche. It fixes the order of the fields, which are
-// arranged to fit into 48 bytes.
+// An explicit tag is faster to test than a niche. The tag also fixes the order of the fields, so
+// they are arranged by hand to fit into 48 bytes.
 #[derive(Debug, Clone, PartialEq)]
 #[repr(u8)]
 pub enum EventKind {

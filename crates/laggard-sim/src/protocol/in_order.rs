@@ -42,8 +42,8 @@ pub(super) fn discard(version: &Version, why: DiscardReason, ctx: &mut ReplicaCo
     ctx.report(event);
 }
 
-/// Replaces the whole store by `contents`. Reports as discarded each old version that no new one
-/// follows.
+/// Replaces the whole store by `contents`. Reports an old version as discarded unless a new version
+/// follows it.
 pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &mut ReplicaContext) {
     let before = ctx.store.versions();
     for old in before.iter() {

@@ -23,7 +23,8 @@ pub struct ReplicaInputs<'a> {
     pub settings: &'a ClusterSettings,
     /// For each node, true if this replica believes it up.
     pub believed_up: &'a [bool],
-    /// For each node, the time since which this replica believes it down, by the monotonic clock.
+    /// For each node, the time since which this replica has believed that node to be down, by the
+    /// monotonic clock.
     pub down_since: &'a [SimDuration],
     /// Time since the machine started. Nobody can set this clock, and its drift is neglected.
     pub monotonic: SimDuration,

@@ -58,14 +58,15 @@ pub struct MessageHeader<'a> {
     pub channel: Option<u8>,
     /// How often the same message was sent before. This is part of its seed key.
     pub attempt: u32,
-    /// The seed key, if it differs from that of the request or timer that caused the message.
+    /// The message's seed key, if it differs from the seed key of the request or timer that caused
+    /// the message.
     pub own_cause: Option<u64>,
     /// The newest write in the message, which labels it, or `None` if it carries no data.
     pub carries: Option<WriteId>,
     /// The client's operation for which the message was sent, if the message names it.
     pub op: Option<OperationId>,
-    /// For a request whose answer does not repeat the key: the id that the answer will refer to,
-    /// the key, and the state that the receiver holds at least when it answers.
+    /// Set for a request whose answer does not repeat the key. It holds the id that the answer will
+    /// refer to, the key, and a state that the receiver's data will include when it answers.
     pub asks: Option<(CorrelationId, KeyId, &'a KeyState)>,
 }
 

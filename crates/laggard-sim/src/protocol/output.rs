@@ -67,7 +67,7 @@ pub enum Timer {
     Primary(MemberTimer),
     /// A timer of a SQL server.
     Sql(SqlTimer),
-    /// The periodic work of a protocol that has only one kind of it.
+    /// The periodic work of a protocol that has only one kind of periodic work.
     Periodic,
     /// Store hints for the replicas that have not acknowledged this write.
     WriteTimeout {
@@ -125,7 +125,8 @@ impl Timer {
             | Self::WriteTimeout { cause, .. }
             | Self::Speculate { cause, .. }
             | Self::GiveUp { cause, .. } => cause,
-            // A hint has the seed key of its write; messages of a replica set bring their own.
+            // A hint uses the seed key of its write, and the messages of a replica set have their
+            // own seed keys.
             _ => 0,
         }
     }

@@ -21,8 +21,8 @@
 //! quiescence         views of the members, and whether a message or an election moves data
 //! ```
 //!
-//! A member is one process of a replica set, together with the monitor that may run beside it.
-//! Several sets share nothing, unless they are the regions of one table.
+//! A member is one process of a replica set, together with the monitor that may run on the same
+//! machine. Different sets share nothing, unless they are the regions of one table.
 
 mod commit_point;
 mod data;

@@ -48,7 +48,7 @@ pub enum ReplicaEvent<'a> {
     },
     /// A timer fired. A crash cancels all timers, and a freeze delays them until it ends.
     Timer(Timer),
-    /// An order that comes from no client.
+    /// An order that does not come from a client.
     Admin(AdminCommand),
     /// A clean shutdown begins.
     ShutDown,
@@ -59,8 +59,8 @@ pub enum ReplicaEvent<'a> {
         /// The number of its last heartbeat.
         last: u32,
     },
-    /// The replica loses all that was only in memory. Under physical clocks that includes its last
-    /// timestamp.
+    /// The replica loses everything that was only in memory. With physical clocks, that includes
+    /// its last timestamp.
     Crash,
     /// The replica crashes and loses its disk.
     LoseDisk,
@@ -177,7 +177,7 @@ impl Replica {
     }
 
     /// Forgets an operation after its client has given up. Returns the number of answers that
-    /// counted towards its level.
+    /// counted towards the operation's consistency level.
     pub(crate) fn abandon(&mut self, op: OperationId, placement: Placement<'_>) -> u16 {
         self.protocol.as_protocol_mut().abandon(op, placement)
     }
@@ -187,7 +187,8 @@ impl Replica {
         self.detector.last_heartbeat(self.id)
     }
 
-    /// Returns the state of leaderless replication. Under another protocol it is an idle state.
+    /// Returns the replica's state for leaderless replication. Under another protocol, returns an
+    /// idle state.
     #[inline]
     pub fn leaderless(&self) -> &LeaderlessReplica {
         static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
@@ -198,7 +199,7 @@ impl Replica {
         }
     }
 
-    /// Returns the state in a replica set, or `None` under another protocol.
+    /// Returns the replica's state as a member of a replica set, or `None` under another protocol.
     pub(crate) fn member(&self) -> Option<&ReplicaSetMember> {
         if let ProtocolState::Primary(member) = &self.protocol {
             Some(member)
@@ -226,7 +227,7 @@ impl Replica {
         self.clock.last()
     }
 
-    /// Returns the cost of a clone, in entries that it copies.
+    /// Returns the cost of a clone, as the number of entries that cloning copies.
     pub fn weight(&self) -> usize {
         self.protocol.as_protocol().weight()
     }

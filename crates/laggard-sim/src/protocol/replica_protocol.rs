@@ -87,13 +87,13 @@ impl ReplicaContext<'_, '_> {
         self.inputs.settings.conflict_resolution(key)
     }
 
-    /// Returns true if `node` is this replica, or this replica believes it up.
+    /// Returns true if `node` is this replica, or if this replica believes that `node` is up.
     pub(super) fn is_available(&self, node: NodeId) -> bool {
         node == self.me || self.inputs.believed_up[node.index()]
     }
 
-    /// Creates this replica's next version of `key`, with an empty context. Without a `stamp`, the
-    /// replica's clock gives one.
+    /// Creates this replica's next version of `key`, with an empty context. If `stamp` is `None`,
+    /// the timestamp comes from the replica's clock.
     pub(super) fn new_version(
         &mut self,
         key: KeyId,
@@ -117,7 +117,7 @@ impl ReplicaContext<'_, '_> {
     }
 }
 
-/// An order to a replica that comes from no client.
+/// An order to a replica that does not come from a client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AdminCommand {
     /// Open a round of anti-entropy.
@@ -162,7 +162,7 @@ pub(super) trait ReplicaProtocol {
     fn restart(&mut self, ctx: &mut ReplicaContext);
 
     /// Forgets an operation after its client has given up. Returns the number of answers that
-    /// counted towards its level.
+    /// counted towards the operation's consistency level.
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16;
 
     /// Returns the role that the replica believes it has, or `None` if all replicas are equals.
@@ -173,6 +173,6 @@ pub(super) trait ReplicaProtocol {
         master: &ChainMaster,
     ) -> Option<ReplicaRole>;
 
-    /// Returns the cost of a clone, in entries that it copies.
+    /// Returns the cost of a clone, as the number of entries that cloning copies.
     fn weight(&self) -> usize;
 }

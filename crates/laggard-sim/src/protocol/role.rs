@@ -37,7 +37,7 @@ pub enum RoleKind {
 }
 
 impl ReplicaRole {
-    /// Returns true if the replica runs and believes that it takes the writes.
+    /// Returns true if the replica is running and believes that it is the one that accepts writes.
     pub fn is_leader(self) -> bool {
         self.is_running && self.kind.takes_writes()
     }

@@ -7,8 +7,8 @@ use crate::{
     data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
 };
 
-/// Returns the actor that stands for a replica's `disk` in version vectors. For the first disk this
-/// is `node` itself, and for each later one a number beyond all `nodes`.
+/// Returns the actor that represents a replica's `disk` in version vectors. The actor of the first
+/// disk is `node` itself. Each later disk gets an id beyond the ids of all `nodes`.
 pub fn actor(node: NodeId, nodes: u16, disk: u16) -> NodeId {
     NodeId(node.0.saturating_add(nodes.saturating_mul(disk)))
 }
@@ -24,7 +24,8 @@ struct KeySlot {
     held: KeyState,
     /// Counts the writes of this key that this node has coordinated.
     counter: u32,
-    /// The tombstone purged last. An empty slot stands for it.
+    /// The tombstone that was purged last. While the slot is empty, this is the deletion that
+    /// emptied it.
     purged_tombstone: Option<Arc<Version>>,
 }
 
@@ -110,7 +111,8 @@ impl Store {
             .collect()
     }
 
-    /// Returns the share of one key in the digest of the store, given the digest of its state.
+    /// Returns the contribution of one key to the digest of the store. `content` is the digest of
+    /// the key's state.
     pub(super) fn key_digest(key: KeyId, content: u64) -> u64 {
         if content == 0 {
             0
@@ -120,8 +122,8 @@ impl Store {
     }
 
     /// Returns the next dot of `key` at `node`, in a cluster of `nodes`. Each disk has its own
-    /// actor, so that no dot names two writes and no context claims to include lost ones (Riak:
-    /// actor epochs).
+    /// actor, so that no dot names two writes and no context claims to include writes that were
+    /// lost with an earlier disk. Riak calls this actor epochs.
     pub(super) fn next_dot(&mut self, node: NodeId, nodes: u16, key: KeyId) -> Dot {
         let node = actor(node, nodes, self.disks_lost);
         let slot = self.slot(key);
@@ -156,7 +158,8 @@ impl Store {
         self.disks_lost
     }
 
-    /// Continues the dots of `other`.
+    /// Takes over the actor and the write counters of `other`, so that this store does not reuse
+    /// its dots.
     pub(super) fn adopt_counters(&mut self, other: &Self) {
         if self.disks_lost != other.disks_lost {
             self.disks_lost = other.disks_lost;
@@ -194,7 +197,7 @@ impl Store {
     }
 
     /// Returns the keys that are not empty, with their states. The list is cached, because most
-    /// rounds of gossip send the same one as the round before.
+    /// rounds of gossip send the same list as the round before.
     pub(super) fn shared_contents(&mut self) -> Arc<[(KeyId, KeyState)]> {
         let shared = self.shared.take().unwrap_or_else(|| {
             let held = self.contents().filter(|(_, held)| !held.is_empty());

@@ -1,4 +1,4 @@
-//! The table of protocols. Code that must work with any of them builds its `match` from this table.
+//! The table of protocols. Code that must handle every protocol builds its `match` from this table.
 
 /// Calls the macro `$make` with one row for each protocol: its name, its module, and the types that
 /// the module defines.
@@ -40,8 +40,8 @@ macro_rules! each_protocol {
     };
 }
 
-/// Expands to the type that a row names, in the module with this path. A `boxed` type keeps the
-/// enum that contains it small.
+/// Expands to the type that a row of the table names, in the module with the given path. A type
+/// marked `boxed` is put in a `Box`, which keeps the enum that contains it small.
 macro_rules! type_in {
     ($($file:ident)::+, boxed $name:ident) => { Box<$($file)::+::$name> };
     ($($file:ident)::+, $name:ident) => { $($file)::+::$name };

@@ -1,4 +1,4 @@
-//! The checked `play` section of a level.
+//! The `play` section of a level's preset, after validation.
 
 use std::sync::Arc;
 
@@ -34,7 +34,7 @@ pub struct GameLevel {
     pub source: Option<Arc<str>>,
     /// The settings that the player can try against the attack.
     pub cures: Vec<CureConfig>,
-    /// Its line in the file, from 1.
+    /// The line of the `play` section in the preset's file, counted from 1.
     pub line: usize,
 }
 
@@ -65,7 +65,7 @@ pub enum MoveKind {
     Delay,
     /// Keeps that message back.
     Hold,
-    /// Delivers the message that was kept back first.
+    /// Delivers the oldest message that is being kept back.
     Release,
     /// Lets the next message to the same replica overtake the one that is about to arrive.
     Reorder,
@@ -137,6 +137,7 @@ pub struct CureConfig {
     pub say: String,
     /// The changes, each as `PATH=VALUE`, as for `laggard run PRESET --set`.
     pub set: Vec<String>,
-    /// A price that the run itself does not show. Shown if the attack fails. Default: only what the run shows.
+    /// A cost of this fix that the run itself does not show. It is displayed if the attack fails.
+    /// Default: only the costs that the run shows are displayed.
     pub price: Option<String>,
 }

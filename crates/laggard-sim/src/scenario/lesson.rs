@@ -23,9 +23,11 @@ pub struct Lesson {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PhoneAccess {
-    /// Each phone writes only a key of its own, and its reads leave no trace. The story runs as it does without phones.
+    /// Each phone writes only a key of its own, and its reads do not affect the run. The script
+    /// runs as it does without phones.
     #[default]
     OwnKey,
-    /// Phones are clients of the run on the screen. They may change its answers and break its claims.
+    /// Phones are clients of the run on the screen. They may change what the script's reads return,
+    /// and so break its claims.
     Shared,
 }

@@ -7,7 +7,8 @@ use crate::base::SimDuration;
 pub const MAX_REPLICAS: usize = 1_000;
 /// The most clients at one time, including those that join later.
 pub const MAX_CLIENTS: usize = 1_000;
-/// The most clients in a whole run. Those that have left count, because the history keeps them.
+/// The most clients in a whole run. Clients that have left count too, because the history keeps
+/// them.
 pub const MAX_TOTAL_CLIENTS: usize = 10_000;
 /// The most keys in a run, including those that are added later.
 pub const MAX_KEYS: usize = 10_000;
@@ -30,8 +31,8 @@ pub const MAX_POINTS: usize = 10_000;
 pub const MAX_NAME_LENGTH: usize = 32;
 /// The most characters in a key.
 pub const MAX_KEY_LENGTH: usize = 64;
-/// The most characters in a value. HTTP accepts as many, so that a saved session can be opened
-/// again.
+/// The most characters in a value. The HTTP interface has the same limit, so that a saved session
+/// can be opened again.
 pub const MAX_VALUE_LENGTH: usize = 4_096;
 /// The most elements in the initial value of a set.
 pub const MAX_ELEMENTS: usize = 1_000;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A system with a profile.
+/// A real system for which laggard has a profile of default settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -11,7 +11,7 @@ pub enum DatabaseSystem {
     Dynamo,
     /// Apache Cassandra.
     Cassandra,
-    /// Riak KV, with a bucket type of one's own.
+    /// Riak KV, with a user-defined bucket type.
     Riak,
     /// Redis with replicas and Sentinel.
     Redis,
@@ -28,7 +28,7 @@ pub enum DatabaseSystem {
     /// PostgreSQL with standbys.
     #[serde(alias = "postgresql")]
     Postgres,
-    /// MariaDB with replicas. MySQL was not measured: `mysql` gets MariaDB's figures.
+    /// MariaDB with replicas. MySQL was not measured, so `mysql` uses MariaDB's figures.
     #[serde(alias = "mysql")]
     Mariadb,
 }

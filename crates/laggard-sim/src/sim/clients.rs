@@ -1,7 +1,7 @@
 //! Clients: operations from request to answer.
 //!
-//! A client stands beside its coordinator: its requests and answers take no time and cross no
-//! partition.
+//! A client is treated as local to its coordinator, so its requests and answers take no time and
+//! are never cut off by a partition.
 //!
 //! ```text
 //! state         a client, and an operation that it waits for
@@ -50,7 +50,8 @@ impl Simulation {
 
     pub(super) fn set_client(&mut self, client: ClientId, change: &ClientChange) {
         self.clients[client.index()].apply_change(change);
-        // Operations that waited for a guarantee that the client has now given up can continue.
+        // If the client has given up a guarantee, the operations that waited for that guarantee can
+        // now continue.
         for node in self.node_ids() {
             if self.waiting_operations > 0 {
                 self.resume_operations(node);
@@ -66,7 +67,7 @@ impl Simulation {
         self.clients[client.index()].leave();
     }
 
-    /// Starts an operation. `seed_key` identifies it for its random draws.
+    /// Starts an operation. `seed_key` identifies the operation in its random draws.
     pub(super) fn submit(&mut self, request: &ClientOperation, seed_key: u64) {
         let server = self.choose_coordinator(request);
         let op = self.next_op;
@@ -149,7 +150,7 @@ impl Simulation {
         self.settings.block_for(level, self.topology.zone_of(node))
     }
 
-    /// Hands an operation to its replica, if that is running and eligible.
+    /// Hands an operation to its coordinator, if that replica is running and eligible.
     pub(super) fn send_to_coordinator(&mut self, op: OperationId) {
         let Some(open) = self.open.get_mut(op) else {
             return;
@@ -258,8 +259,8 @@ impl Simulation {
         }
     }
 
-    /// Sends an operation to the nearest replica that it has not tried, or fails it if none is
-    /// left.
+    /// Sends an operation to the nearest replica that has not been tried yet. If no replica is
+    /// left, the operation fails.
     fn redirect(&mut self, op: OperationId, guarantee: SessionGuarantee) {
         let Some(open) = self.open.get_mut(op) else {
             return;
@@ -408,7 +409,7 @@ impl Simulation {
     }
 
     /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but
-    /// never the fate of their writes.
+    /// never learn whether their writes took effect.
     pub(super) fn fail_pending_operations(&mut self, node: NodeId) {
         for op in self.open.ids(|open| open.node == node) {
             let was_waiting = self

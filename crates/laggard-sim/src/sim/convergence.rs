@@ -80,8 +80,9 @@ impl Simulation {
         })
     }
 
-    /// Returns true if a message in flight will bring `write` to a replica that lacks it, as things
-    /// are now: the link does not lose it, no partition drops it, and its receiver runs.
+    /// Returns true if a message in flight will bring `write` to a replica that lacks it, unless
+    /// something changes. That requires that the link does not lose the message, that no partition
+    /// drops it, and that its receiver is running.
     pub fn is_spreading(&self, write: &Version) -> bool {
         self.carriers(write).any(|message| {
             message.body.carries_write(write)
@@ -90,8 +91,8 @@ impl Simulation {
         }) || self.will_apply(write)
     }
 
-    /// Returns true if some replica can reach another that holds a different state of one of its
-    /// own keys.
+    /// Returns true if some replica can reach another replica that holds a different state for one
+    /// of the first replica's keys.
     pub(super) fn connected_replicas_differ(&self) -> bool {
         let differs = |from, to, key| {
             let held = self.held(from, key);
@@ -125,7 +126,8 @@ impl Simulation {
                 || self.settings.anti_entropy.is_some()
                 || arriving().any(|message| message.label.kind.is_gossip())
         };
-        // A write that has its version only waits for acknowledgements.
+        // A write that already has its version does not count, because it only waits for
+        // acknowledgements.
         let has_data_to_move = self.open.iter().any(|(_, open)| open.version.is_none())
             || arriving().any(has_data)
             || self.has_pending_deliveries()
@@ -140,9 +142,9 @@ impl Simulation {
             .any(|message| message.id == id && message.body.carries_write(write))
     }
 
-    /// Returns true if the message has data that its receiver lacks, or asks for a write. The
-    /// answer to gossip counts only once it is in flight. Otherwise a later write would turn an
-    /// earlier message into one with new data.
+    /// Returns true if the message has data that its receiver lacks, or asks for a write. Data that
+    /// the receiver would send back in answer to gossip counts only once that answer is in flight.
+    /// Otherwise a later write would turn an earlier message into a message with new data.
     pub(super) fn carries_new_data(&self, message: &NetworkMessage) -> bool {
         brings_new_data(self, message, |node, key, held| {
             self.is_new_to(node, key, held)

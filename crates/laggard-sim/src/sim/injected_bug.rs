@@ -1,5 +1,6 @@
 //! Deliberate bugs, with which tests show that the checkers find them. They need the feature
-//! `testing`. Each bug sits at a point that all traffic passes, and everything else works as usual.
+//! `testing`. Each bug is injected at a point through which all traffic passes, and everything else
+//! works as usual.
 //!
 //! ```text
 //! replica ── output ──► apply_output      wrong or missing answers and messages
@@ -40,7 +41,7 @@ pub enum InjectedBug {
     DropsDependencies,
     /// Gossip is never sent.
     GossipsNothing,
-    /// A replica acknowledges everything, whether it has it or not.
+    /// A replica acknowledges all data, even data that it does not have.
     AcknowledgesAhead,
     /// A member keeps its old data in a full resync.
     KeepsOldData,
@@ -119,7 +120,8 @@ impl InjectedBug {
         true
     }
 
-    /// Returns the acknowledgement of a request that this bug keeps the replica from storing.
+    /// Returns the acknowledgement that the replica sends for `request`, if this bug keeps it from
+    /// storing the request's data.
     fn false_acknowledgement(self, request: &LeaderlessMessage) -> Option<LeaderlessMessage> {
         match *request {
             LeaderlessMessage::Write { op, attempt, .. } if self == Self::WritesUnstored => {

@@ -1,6 +1,6 @@
-//! Sending and delivery. Loss is drawn when a message is sent and happens when it would arrive;
-//! partitions and crashes are checked on arrival. The user can deliver, drop, duplicate, delay or
-//! hold a message in flight.
+//! Sending and delivering messages. Whether a link loses a message is drawn when the message is
+//! sent, but the loss takes effect when the message would arrive. Partitions and crashes are
+//! checked on arrival. The user can deliver, drop, duplicate, delay or hold a message in flight.
 //!
 //! ```text
 //! message      a message in flight
@@ -28,7 +28,8 @@ use crate::{
 /// buffer.
 const MAX_INBOX: usize = 4_096;
 
-/// The largest queue that is scanned for the carriers of a write. A longer one gets an index.
+/// The largest event queue that is scanned to find the messages that carry a write. A longer queue
+/// gets an index.
 const MAX_SEARCHED: usize = if cfg!(test) { 4 } else { 256 };
 
 impl Simulation {
@@ -166,7 +167,7 @@ impl Simulation {
         }
     }
 
-    /// Sends the answer of the kernel of a machine whose SQL server has crashed or is frozen.
+    /// Sends the reply that a machine's kernel gives while its SQL server has crashed or is frozen.
     fn send_kernel_reply(&mut self, message: &NetworkMessage) {
         if let ProtocolMessage::Sql(body) = &message.body
             && !Balancer::of(self).is_some_and(|balancer| balancer.is_host_gone(message.to))
@@ -181,8 +182,8 @@ impl Simulation {
         }
     }
 
-    /// Drops a message at a partition. If it carries writes and its connection survives, TCP sends
-    /// it again.
+    /// Drops a message at a partition. If the message carries writes and its connection survives,
+    /// TCP sends it again.
     fn on_partition(&mut self, message: &NetworkMessage, partition: PartitionId) {
         self.record_drop(message, DropReason::Partition(partition));
         if message.body.is_streamed()

@@ -117,7 +117,8 @@ impl Simulation {
 
 /// The data, and where it is placed.
 impl Simulation {
-    /// Returns the state of `key` at `node`; empty if `node` is no replica of the key.
+    /// Returns the state of `key` at `node`. The state is empty if `node` is not a replica of the
+    /// key.
     #[inline]
     pub fn held(&self, node: NodeId, key: KeyId) -> &KeyState {
         self.nodes[node.index()].replica.held(key)
@@ -129,7 +130,8 @@ impl Simulation {
             .reflects(write, self.settings.conflict_resolution(write.key))
     }
 
-    /// Replaces an empty state by the deletion that left it, if its tombstone was purged.
+    /// Returns `held`, unless it is empty because a tombstone of `key` was purged. In that case,
+    /// returns the newest purged tombstone.
     pub fn with_purged_tombstone(&self, key: KeyId, held: &KeyState) -> KeyState {
         if !held.is_empty() {
             return held.clone();
@@ -235,7 +237,7 @@ impl Simulation {
     /// later.
     pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
         let profile = self.network.profile(from, to);
-        // A lost message may have a copy that arrives.
+        // Even a link that loses every message can deliver duplicates.
         let carries =
             profile.loss != Probability::ALWAYS || profile.duplicate != Probability::NEVER;
         self.is_up(from) && self.is_up(to) && !self.partitions.blocks(from, to) && carries
@@ -327,7 +329,7 @@ impl Simulation {
     }
 
     /// Returns the number of open operations that have a deadline. `WAIT` with a timeout of 0 has
-    /// none.
+    /// no deadline.
     pub fn operations_with_timeout(&self) -> usize {
         self.open
             .iter()

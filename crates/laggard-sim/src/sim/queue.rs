@@ -66,13 +66,16 @@ const SLOT_BITS: u32 = 26;
 const TICK_BITS: u32 = 15;
 const TICKS: usize = 2_048;
 const PAGE_BITS: u32 = 26;
-/// Later events (after 292 years) are due at this time.
+/// The latest time that a key can hold, which is about 292 years. Later events are due at this
+/// time.
 const MAX_TIME: u64 = (1 << 63) - 1;
-/// The most keys that a new key may pass in its list. Each step reads a large slot.
+/// The most keys that an insertion may walk past in a list of the wheel. The limit is low because
+/// each step reads a large slot.
 const MAX_WALK: usize = 2;
 /// A queue gets its wheel once it has this many slots.
 const SLOTS_WITHOUT_WHEEL: usize = if cfg!(test) { 6 } else { 24 };
-/// A heap of this size takes only the events of its first page.
+/// Once the heap has this many keys, it accepts no keys beyond the page of its first key. Those go
+/// to `pages`.
 const FULL_HEAP: usize = if cfg!(test) { 4 } else { 1_024 };
 
 #[expect(
@@ -136,7 +139,8 @@ impl TimingWheel {
         let is_here = self.heads[key.list()] == key.slot();
         if is_here {
             self.heads[key.list()] = next;
-            // This clears the bit of a list that is now empty. A branch would be unpredictable.
+            // This clears the bit of a list that is now empty. It avoids a branch, which the
+            // processor could not predict.
             self.filled[key.list() / 64] ^= u64::from(next == NO_SLOT) << (key.list() % 64);
             self.len -= 1;
         }
@@ -229,7 +233,7 @@ impl<T> EventQueue<T> {
         });
         if self.slots.len() == SLOTS_WITHOUT_WHEEL {
             // This tick is so far away that no key fits the wheel until the next pop sets the real
-            // one.
+            // tick.
             let tick = u64::MAX / 2;
             let heads = [NO_SLOT; TICKS];
             let filled = [0; TICKS / 64];
@@ -299,7 +303,8 @@ impl<T> EventQueue<T> {
         }
     }
 
-    /// Removes a payload that matches, and returns it with its time. Searches all of them.
+    /// Removes an event for which `wanted` is true, and returns it with its time. This searches all
+    /// pending events.
     pub(crate) fn take(&mut self, wanted: impl Fn(&T) -> bool) -> Option<(SimTime, T)> {
         let slot = self
             .slots

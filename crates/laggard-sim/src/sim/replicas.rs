@@ -88,8 +88,8 @@ impl Simulation {
         }
     }
 
-    /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it
-    /// acts for: its messages and their answers inherit it.
+    /// Lets one replica act, then performs its outputs. `cause` identifies the operation for which
+    /// the replica acts. The replica's messages and the answers to them inherit this cause.
     pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
         let mut outputs = mem::take(&mut self.outputs);
         let clock = self.clock(node);
@@ -189,8 +189,8 @@ impl Simulation {
         }
     }
 
-    /// Ends failure detection, and makes each replica believe that every replica is up whose
-    /// heartbeats can reach it, directly or through others. Only a look-ahead does this.
+    /// Ends failure detection. Each replica then believes that another replica is up if that
+    /// replica's heartbeats can reach it, directly or through others. Only a look-ahead calls this.
     pub(super) fn spread_heartbeats(&mut self) {
         let rules = self.settings.leaderless_mut();
         let detector = rules.and_then(|rules| rules.failure_detector.take());

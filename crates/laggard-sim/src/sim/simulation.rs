@@ -63,8 +63,9 @@ pub struct Simulation {
 
     // The replicas.
     pub(crate) nodes: Vec<SimulatedNode>,
-    /// The beliefs of all replicas without a failure detector. They notice a crash at once, because
-    /// connections are refused, but not a partition or a freeze.
+    /// The beliefs that all replicas share if there is no failure detector. Replicas then notice a
+    /// crash at once, because connections are refused, but they do not notice a partition or a
+    /// freeze.
     pub(super) shared_liveness: PeerLiveness,
     pub(super) next_write: WriteId,
     pub(super) version_counts: VersionCounts,
@@ -106,7 +107,8 @@ pub(super) enum ScheduledEvent {
     Arrival(NetworkMessage),
     /// A replica's next round of anti-entropy is due.
     Gossip(NodeId),
-    /// A replica's own timer. It counts only in the same `life`.
+    /// A timer that a replica has set. It is ignored if the replica has crashed since, which `life`
+    /// shows.
     Timer {
         node: NodeId,
         life: u32,
@@ -116,7 +118,8 @@ pub(super) enum ScheduledEvent {
     Timeout(OperationId),
     /// A read that waits at a replica without a copy tries again.
     ReadRetry(OperationId),
-    /// The workload submits its next operation, unless it was started again since `era`.
+    /// The workload submits its next operation. The event is ignored if the workload has been
+    /// restarted since, which `era` shows.
     WorkloadOperation { era: u32 },
     /// The balancer asks every Patroni for its role.
     HealthCheck,
@@ -188,8 +191,9 @@ impl Simulation {
         self
     }
 
-    /// Stores each initial value as one version on all replicas of its key. Every vector covers its
-    /// dot, so all writes descend from it, except in a tree of revisions.
+    /// Stores each initial value as one version on all replicas of its key. Every version vector
+    /// covers the dot of that version, so all writes descend from it. Keys that keep a tree of
+    /// revisions are the exception.
     fn put_initial_values(&mut self) {
         let scenario = Arc::clone(&self.scenario);
         for (key, value) in &scenario.initial {
@@ -224,8 +228,8 @@ impl Simulation {
         };
         let mut revisions = RevisionPath::NONE;
         if self.settings.conflict_resolution(key).keeps_revisions() && !self.settings.is_crdt(key) {
-            // This is an ordinary first revision, so a write on an empty replica does not descend
-            // from it.
+            // In a tree of revisions, the initial value is an ordinary first revision, so a write
+            // on an empty replica does not descend from it.
             dot = Dot {
                 node: self.owners(key).next().unwrap_or(dot.node),
                 counter: 1,

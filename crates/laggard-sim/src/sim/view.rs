@@ -32,8 +32,8 @@ pub struct ClusterView {
     pub messages: Vec<MessageView>,
     /// The partitions that exist.
     pub partitions: Vec<Partition>,
-    /// Groups of replicas that still reach each other in both directions; one group without
-    /// partitions.
+    /// The groups of replicas that still reach each other in both directions. If there is no
+    /// partition, all replicas form one group.
     pub sides: Vec<Vec<NodeId>>,
     /// The zone of each replica.
     pub zones: Vec<Option<ZoneId>>,
@@ -119,7 +119,7 @@ pub struct HeldBackView {
     pub waits_for: Vec<(KeyId, WriteId)>,
 }
 
-/// The properties of all links; `None` where links differ.
+/// The properties that all links share. A field is `None` if the links differ in that property.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LinksView {
     /// The typical delay with the current settings.
@@ -160,8 +160,8 @@ pub struct ReplicaView {
     pub dropped: u64,
     /// Nanoseconds by which its clock is ahead, drift included.
     pub skew: i64,
-    /// The last timestamp that it issued. A logical clock also counts those that it sent or
-    /// received.
+    /// The last timestamp that the replica issued. A logical clock also counts the timestamps of
+    /// messages that the replica sent or received.
     pub last_timestamp: Timestamp,
     /// Versions that wait for their dependencies, oldest first.
     pub held_back: Vec<HeldBackView>,
@@ -207,8 +207,8 @@ pub enum BlockedBy {
     Partition,
     /// A partition dropped it, and TCP sends it again when it is due.
     AwaitingRetry,
-    /// The user holds it back since this time. `arrives` is the time at which it would have
-    /// arrived.
+    /// The user has held the message back since this time. `arrives` is the time at which the
+    /// message would have arrived.
     Held(SimTime),
 }
 

@@ -5,7 +5,8 @@ use super::{QuantityKind, UnitError};
 /// A unit's name and how many of the smallest unit it holds.
 pub(super) type UnitScale = (&'static str, u64);
 
-/// Longer fractions are too fine for every unit.
+/// The most digits after the decimal point. A longer fraction is more precise than any unit can
+/// hold.
 const MAX_FRACTION_DIGITS: usize = 24;
 
 /// The parts of a text of the form `[+-]digits[.digits] unit`.
@@ -144,7 +145,8 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
     if rest > 0 {
         text.push('.');
     }
-    // If the digits end at all, they end within this many.
+    // If the decimal expansion is finite, it has at most `MAX_FRACTION_DIGITS` digits after the
+    // point.
     for _ in 0..MAX_FRACTION_DIGITS {
         if rest == 0 {
             return Some(text);
@@ -158,13 +160,12 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
     None
 }
 
-/// Writes `value` in the one of the `units` that gives the shortest text. The earlier unit wins a
-/// tie.
+/// Writes `value` in whichever of the `units` gives the shortest text. The earlier unit wins a tie.
 pub(super) fn shortest(value: u64, units: &[UnitScale]) -> String {
     let literals = units
         .iter()
         .filter_map(|(name, factor)| Some(in_unit(value, *factor)? + name));
-    // Zero is less than every unit, and needs none.
+    // Zero is smaller than every unit, so it is written without one.
     literals
         .min_by_key(String::len)
         .unwrap_or_else(|| value.to_string())

@@ -18,8 +18,9 @@ const SIGNED_DURATION: QuantityKind = QuantityKind {
 };
 const UNIT_NAMES: [&str; WRITTEN_COUNT] = ["ns", "us", "ms", "s", "min", "h", "d"];
 
-/// All units. Literals are written with the first [`WRITTEN_COUNT`]; of equally short ones the
-/// first unit wins. The others are only read: `m` for minutes, and both characters for micro.
+/// All units of time. Output uses only the first [`WRITTEN_COUNT`] units, and the earlier unit wins
+/// if two texts are equally short. The other units are only accepted as input. They are `m` for
+/// minutes and the spellings with either Unicode character for micro.
 pub(super) const UNITS: &[UnitScale] = &[
     ("d", 86_400_000_000_000),
     ("h", 3_600_000_000_000),
@@ -73,7 +74,7 @@ pub fn write_duration(nanoseconds: u64) -> String {
 /// Returns the shortest literal that [`parse_signed_duration`] reads back, with its sign unless it
 /// is zero.
 ///
-/// `i64::MIN`, which no literal gives, is written as the nearest value that one does.
+/// No literal parses to `i64::MIN`, so it is written as the nearest value that has a literal.
 pub fn write_signed_duration(nanoseconds: i64) -> String {
     let size = shortest(
         nanoseconds.max(-i64::MAX).unsigned_abs(),

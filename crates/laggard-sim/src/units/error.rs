@@ -37,7 +37,7 @@ impl UnitError {
 pub(super) struct QuantityKind {
     pub(super) name: &'static str,
     pub(super) example: &'static str,
-    /// The unit that a bare number most likely lacks.
+    /// The unit that the user most likely meant after a bare number.
     pub(super) usual_unit: &'static str,
     pub(super) units: &'static [&'static str],
 }

@@ -37,7 +37,8 @@ pub struct ByteSize(pub u64);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClockDrift(pub i32);
 
-/// Reads the text of a quantity. Zero has no unit, so it may come as a number.
+/// A serde visitor that reads the text of a quantity. Zero needs no unit, so it may arrive as a
+/// number instead of a string.
 struct QuantityText;
 
 impl Visitor<'_> for QuantityText {
@@ -72,7 +73,8 @@ macro_rules! quantity {
         }
 
         $(impl Serialize for $quantity {
-            /// Only zero needs no unit, and then no quotes.
+            /// Writes zero as a bare number, because it needs no unit, and every other value as a
+            /// string.
             fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
                 let write: fn(Self) -> String = $write;
                 let text = write(*self);

@@ -1,4 +1,4 @@
-//! Finds the name that a misspelt one was meant to be.
+//! Finds the valid name that the user meant by a misspelt name.
 
 use strsim::damerau_levenshtein;
 
@@ -6,8 +6,8 @@ use strsim::damerau_levenshtein;
 const MAX_LENGTH: usize = 40;
 
 /// Returns the valid name that `written` most likely means, if any is close. A name is close if at
-/// most a third of its letters differ (or one letter, if it is short), or if one name begins with
-/// the other. The earlier name wins a tie.
+/// most a third of its letters differ (or one letter, in a short name), or if one of the two names
+/// begins with the other. The earlier name wins a tie.
 pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let folded = normalized(written);
     if folded.chars().count() > MAX_LENGTH {

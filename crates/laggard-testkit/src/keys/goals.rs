@@ -2,8 +2,8 @@
 
 /// The name of each lesson, in the order of the course, and the keys that reach its goal.
 ///
-/// An attempt starts with the clock paused. A `|` lets at least one second pass, and on a loaded
-/// machine much more. So a key that must come before some event is pressed while the clock stands.
+/// An attempt starts with the clock paused. A `|` lets at least one second pass, and much more on a
+/// busy machine. So a key that must come before some event is pressed while the clock is paused.
 pub const GOAL_KEYS: [(&str, &str); 15] = [
     ("lesson-replicas", "w2r"),
     ("lesson-lag", "4p1w ||||||P|||"),

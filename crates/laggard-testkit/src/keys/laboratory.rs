@@ -89,7 +89,8 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             shows(Main, "pause", "Space", &["paused"]),
-            // The header changes only when the simulation has the new speed, which `:slower` starts from.
+            // The header changes only once the simulation has the new speed. Waiting for the header
+            // ensures that `:slower` starts from that speed.
             shows(Main, "faster", ":faster", &["paused ×2"]),
             shows(Main, "slower", ":slower", &["speed ×1"]),
             lead("w", &["Ann wrote", "green"]),

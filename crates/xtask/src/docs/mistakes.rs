@@ -82,7 +82,7 @@ fn first_message(preset: &str) -> Result<String> {
         if let Verdict::Violated(evidence) = &finding.verdict
             && let Some(first) = evidence.first()
         {
-            // These endings introduce a time, which the table does not show.
+            // Remove the phrases that lead up to a time, because the table does not show that time.
             let message = first.text.trim_end_matches(" The run gave up");
             return Ok(message.trim_end_matches("; still true").to_owned());
         }

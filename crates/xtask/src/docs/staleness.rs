@@ -12,7 +12,7 @@ use super::{
 
 const PAGE: &str = "docs/staleness.md";
 
-/// N in the paper.
+/// The replication factor N that the paper uses.
 const COPIES: usize = 3;
 
 /// The pairs of R and W that the paper's table has.

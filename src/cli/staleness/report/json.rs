@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::{QuorumRow, RangedFigure, StalenessReport, VERSIONS};
 
-/// The number rises whenever a field changes its meaning or is removed.
+/// The name and the version of this format. The version rises whenever a field changes its meaning
+/// or is removed.
 const SCHEMA: &str = "laggard-staleness/1";
 const NANOS_PER_MILLI: f64 = 1e6;
 
@@ -32,7 +33,7 @@ pub(super) struct StalenessJson<'a> {
     fresh_after_ms: RangedFigure,
     /// The probability of a fresh read at several times after a write.
     reads: Vec<ReadJson>,
-    /// The same question for other sizes of the quorums.
+    /// The results for other quorum sizes.
     quorums: Vec<QuorumJson>,
     /// The k-staleness of quorums whose writes never spread further.
     within_versions: Vec<WithinVersionsJson>,
@@ -157,11 +158,11 @@ impl QuorumJson {
 struct WithinVersionsJson {
     /// The number of most recent writes.
     k: u8,
-    /// The probability that a read returns one of them.
+    /// The probability that a read returns one of the `k` most recent writes.
     chance: f64,
 }
 
-/// The summary of one file. A quantile that the file cannot tell is `null`.
+/// The summary of one file. A quantile is `null` if it cannot be determined from the file.
 #[derive(Serialize)]
 struct MeasurementJson<'a> {
     /// The format of the file.

@@ -65,8 +65,8 @@ impl<'a> Conflict<'a> {
         let rival = record(rival?.id)?;
 
         let is_shown = held.shows(&newest.version);
-        // With revisions, two cases are not worth showing: an edit of the winner beside a revision
-        // that had already lost, and two deletes.
+        // With a revision tree, two conflicts are not worth showing. One is an edit of the winning
+        // revision whose rival had already lost, and the other is a conflict between two deletes.
         let is_settled = is_shown && was_known(rival, newest);
         let are_deletes = newest.version.value.is_tombstone() && rival.version.value.is_tombstone();
         if rule.keeps_revisions() && (is_settled || are_deletes) {
@@ -111,8 +111,8 @@ impl<'a> Conflict<'a> {
             None if drop_step(&last_loser) >= Some(since) => last_loser,
             None => return None,
         };
-        // The write that beat it may have been beaten in turn. Timestamps grow along this chain, so
-        // the loop ends.
+        // The write that beat the loser may itself have been beaten. Timestamps grow along this
+        // chain, so the loop ends.
         let mut winner = loser;
         while let Some((next, ..)) = winner.dropped_for {
             let next = ledger.record(key, next)?;
@@ -204,7 +204,8 @@ impl<'a> Conflict<'a> {
         relation.to_owned()
     }
 
-    /// Returns the continuations of [`Self::relation`] that say what decided, the longest first.
+    /// Returns the phrases that can follow [`Self::relation`] to say what decided the conflict, the
+    /// longest first.
     fn reasons(&self) -> Vec<String> {
         if self.rule.uses_timestamps() {
             return self.timestamp_reasons();
@@ -286,8 +287,8 @@ impl<'a> Conflict<'a> {
         Some(format!("the clock of {name} is {error} {direction}"))
     }
 
-    /// Returns the stamps of both writes in their order, as precisely as is needed to tell them
-    /// apart.
+    /// Returns the timestamps of both writes in the order in which the writes were made, with
+    /// enough precision to tell them apart.
     pub(super) fn stamps(&self) -> [String; 2] {
         let stamps = self.in_order().map(|record| record.version.stamp);
         if self.snapshot.run.simulation().settings().clocks == ClockKind::Lamport {

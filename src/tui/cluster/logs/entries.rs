@@ -124,8 +124,8 @@ impl EntryChips<'_> {
                     self.received_chip(entry, &label)
                 }
             };
-            // If a chip does not fit, the newest entry shortens its value, and an older one omits
-            // it.
+            // If a chip does not fit, its value is shortened for the newest entry, and omitted for
+            // an older entry.
             while value_width > 0 && chip(value_width).width() >= free {
                 value_width = if chips.is_empty() && value_width > 3 {
                     value_width - 1
@@ -195,7 +195,8 @@ impl EntryChips<'_> {
         self.styles.span(text, role)
     }
 
-    /// Lays out a discarded branch in `width` columns. It leaves its log at the column `anchor`.
+    /// Lays out a discarded branch in `width` columns. The branch forks from its log at the column
+    /// `anchor`.
     pub(super) fn branch(self, branch: &DiscardedBranch, anchor: usize, width: usize) -> BranchRow {
         let key_names = if width >= NAMED_BRANCH_WIDTH {
             KeyNames::Shown
@@ -245,8 +246,8 @@ impl EntryChips<'_> {
     }
 }
 
-/// Returns the forms of a note that says which writes a discarded branch took with it, the longest
-/// first.
+/// Returns the forms of a note that says which writes were lost with a discarded branch, the
+/// longest first.
 fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     let is_lost = |entry: &&LogEntryView| {
         let mut losses = snapshot.losses.iter();

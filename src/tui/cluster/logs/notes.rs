@@ -33,7 +33,8 @@ pub(super) struct Token {
 }
 
 impl Token {
-    /// Returns the token of the client of the latest operation, if that client's reads obey one.
+    /// Returns the session token of the client that made the latest operation, or `None` if that
+    /// client's reads do not use a token.
     pub(super) fn of_latest_client(snapshot: &Snapshot) -> Option<Self> {
         let operation = snapshot.operations.operations.last()?;
         let client = snapshot.view.clients.get(operation.client.index())?;

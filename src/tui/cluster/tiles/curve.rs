@@ -35,8 +35,8 @@ impl<'a> SpreadCurve<'a> {
         let simulation = snapshot.run.simulation();
         let key = snapshot.focus;
         let records = snapshot.run.ledger().records(key);
-        // A replica also counts as having a write if it holds one that beats it, so the curve
-        // follows the winning write.
+        // A replica also counts as having a write if it holds another write that beats it, so the
+        // curve follows the winning write.
         let settings = simulation.settings();
         let last_write_wins =
             settings.conflict_resolution(key).uses_timestamps() && !settings.is_crdt(key);

@@ -129,7 +129,8 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
     ])
 }
 
-/// Recommends the lowest level for `operation` that overlaps with any `others` replicas.
+/// Recommends the lowest level for `operation` whose quorum overlaps with every set of `others`
+/// replicas.
 fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
     let quorum = settings.block_for(ConsistencyLevel::Quorum, None).count;
     let level = if quorum + others > settings.copies {

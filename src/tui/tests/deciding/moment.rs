@@ -47,7 +47,7 @@ impl Moment {
         Self { snapshot, ui }
     }
 
-    /// Pretends that the script has just asked a question, and goes on with the step `next`.
+    /// Pretends that the script has just asked a question, and that its next step is `next`.
     pub(super) fn asking(mut self, next: usize) -> Self {
         self.snapshot.script.next = next;
         self.snapshot.script.said = Some(LessonPrompt::Question {

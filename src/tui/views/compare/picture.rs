@@ -33,8 +33,8 @@ const MIN_CARD_WIDTH: usize = 11;
 const MAX_CARDS: usize = 6;
 /// The columns between the two runs, with the line in their middle.
 const GUTTER: u16 = 5;
-/// Figures are left out until a run has this many rows, which are enough for clients, names and low
-/// cards.
+/// The rows that a run's picture needs for clients, names and low cards. Figures are left out if
+/// they would leave the picture fewer rows.
 const MIN_PICTURE_HEIGHT: u16 = 7;
 
 /// Both runs of a comparison. Its state receives the areas of this run's cards.
@@ -198,8 +198,8 @@ fn setting_title(setting_id: SettingId, run: &Snapshot) -> String {
     }
 }
 
-/// Returns the figures of both runs, first those in which the runs differ. A figure that is zero in
-/// both is left out, except for stale reads.
+/// Returns the figures of both runs, beginning with the figures in which the runs differ. A figure
+/// that is zero in both runs is left out, except for stale reads.
 fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
     const MAX_FIGURES: usize = 3;
     let is_blank = |figure: &Figure| {
@@ -238,8 +238,8 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
     ]
 }
 
-/// Returns the longest time that a successful operation of this kind took, or "still waits" if an
-/// open one has waited longer.
+/// Returns the longest time that a successful operation of this kind took, or "still waits" if a
+/// pending operation has already waited longer.
 fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
     let now = snapshot.view.position.at;
     let mut answered = None;

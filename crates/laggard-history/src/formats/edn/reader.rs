@@ -110,7 +110,8 @@ impl<'a> EdnReader<'a> {
         }
     }
 
-    /// Forms up to `close`; the opening bracket is next.
+    /// Reads the forms of a collection up to the bracket `close`. The cursor must be at the opening
+    /// bracket.
     fn members(&mut self, close: char, position: LineColumn) -> ParseResult<Vec<HistoryValue>> {
         self.bump();
         let mut members = Vec::new();
@@ -220,7 +221,7 @@ impl<'a> EdnReader<'a> {
                 let code = self.cursor.rest().get(..4);
                 if let Some(code) = code.and_then(|code| u32::from_str_radix(code, 16).ok()) {
                     self.cursor.advance(4);
-                    // Half of a surrogate pair is no character.
+                    // Half of a surrogate pair is not a valid character.
                     return Ok(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER));
                 }
             }

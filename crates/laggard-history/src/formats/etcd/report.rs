@@ -36,10 +36,11 @@ pub(super) enum EtcdRequest {
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct KeyRange {
     pub(super) start: String,
-    /// Not part of the range. Empty: only `start`. One NUL: no end.
+    /// The exclusive end of the range. An empty string selects only `start`, and a single NUL means
+    /// that the range has no end.
     pub(super) end: String,
     pub(super) limit: usize,
-    /// 0: the latest.
+    /// The revision to read, or 0 for the latest.
     pub(super) revision: i64,
     pub(super) keys_only: bool,
 }
@@ -58,7 +59,7 @@ pub(super) struct KeyCondition {
     pub(super) key: String,
     /// The revision of the key's last change; 0 if the key must be absent.
     pub(super) expected_revision: i64,
-    /// The number of the key's changes. If it is not 0, the revision is not asked.
+    /// The expected number of changes to the key. If it is not 0, the expected revision is ignored.
     pub(super) expected_version: i64,
 }
 
@@ -136,7 +137,7 @@ impl ReportedValue {
         };
         match hash {
             0 => self.value.clone(),
-            // Longer than any value that is not hashed.
+            // This text is longer than any unhashed value, so it cannot be mistaken for one.
             hash => format!("a value with hash {hash:08x}"),
         }
     }
@@ -154,7 +155,8 @@ impl EtcdCall {
 }
 
 impl EtcdTransaction {
-    /// The steps that follow if a condition is false, or if all are true.
+    /// Returns the steps that the transaction performed: the failure steps if a condition was
+    /// false, and otherwise the success steps.
     pub(super) fn steps(&self, result: &TransactionResult) -> &[TransactionStep] {
         let steps = if result.failure {
             &self.operations_on_failure

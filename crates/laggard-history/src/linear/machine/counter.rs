@@ -36,7 +36,8 @@ impl<'a> CounterState<'a> {
         }
     }
 
-    /// The least and the most that `read` can return, by the additions that began before its end.
+    /// Returns the smallest and the largest value that `read` can return, given the additions that
+    /// began before it returned.
     pub(in super::super) fn bounds(
         &self,
         ops: &[EncodedOperation],

@@ -17,8 +17,9 @@ pub(in super::super) struct SetState<'a> {
     sum: u64,
     /// For each operation the member that it added or removed.
     undo_stack: Vec<Option<u32>>,
-    /// For each member that may be removed or whose addition is uncertain: its bit in `contested`. The presence of all
-    /// others follows from the operations of known outcome that took effect.
+    /// The bit in `contested` of each member that may be removed or whose addition is uncertain.
+    /// Whether any other member is present follows from the operations of known outcome that took
+    /// effect.
     uncertain: Vec<Option<u32>>,
     contested: Vec<u64>,
     states: BTreeMap<Vec<u64>, u64>,

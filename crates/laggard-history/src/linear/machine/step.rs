@@ -2,15 +2,16 @@
 
 use super::super::problem::EncodedAction;
 
-/// An object with one state. Each successful `apply` can be undone once, the last first.
+/// An object with one state. Each successful `apply` can be undone once, in reverse order.
 pub(in crate::linear) trait StateMachine {
     /// True if an open read limits what may come before it, so that [`Self::may_still_read`] is worth asking.
     fn looks_ahead(&self) -> bool {
         true
     }
 
-    /// True if a change of unknown outcome matters only to an answer that is open when it takes effect: otherwise it
-    /// might as well come later, or never.
+    /// Returns true if a change of unknown outcome matters only to an operation that is open when
+    /// the change takes effect. Without such an operation, the change might as well come later, or
+    /// never.
     fn defers(&self) -> bool {
         true
     }
@@ -20,7 +21,7 @@ pub(in crate::linear) trait StateMachine {
         false
     }
 
-    /// Performs a change; false if it would not have returned what it returned.
+    /// Performs a change. Returns false if its recorded result is impossible in the current state.
     fn apply(&mut self, action: EncodedAction) -> bool;
 
     /// Undoes the last applied change.

@@ -11,7 +11,8 @@ use super::{
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct PrefixRange {
-    /// The values that begin with this text are `sorted[low..high]`; none for junk.
+    /// The read values that begin with the current text are `sorted[low..high]`. The range is empty
+    /// for junk.
     low: usize,
     high: usize,
     length: usize,
@@ -78,11 +79,12 @@ impl<'a> TextState<'a> {
         self.appended(all, text)
     }
 
-    /// The state once `tail` is appended: the neighbours that go on with it.
+    /// Returns the state after `tail` is appended, which is the part of the range whose values
+    /// continue with `tail`.
     fn appended(&self, state: PrefixRange, tail: u32) -> PrefixRange {
         let tail = self.text(tail);
         let run = &self.sorted[state.low..state.high];
-        // Inside a run, values differ only behind what they all begin with.
+        // All values in the range share a prefix, so only the bytes after it need to be compared.
         let rest = |value: &[u8]| -> std::cmp::Ordering {
             let rest = &value[state.length..];
             rest[..rest.len().min(tail.len())].cmp(tail)
@@ -127,7 +129,8 @@ impl StateMachine for TextState<'_> {
         }
     }
 
-    /// The first value with this beginning, and the length: texts of one length that begin the same value are equal.
+    /// Identifies the text by its length and by the first read value that begins with it. Two
+    /// prefixes of the same value are equal if they have the same length.
     fn state(&mut self) -> u64 {
         if self.state.low == self.state.high {
             return u64::MAX;

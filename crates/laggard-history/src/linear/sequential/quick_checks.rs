@@ -16,7 +16,8 @@ use crate::{
     models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide},
 };
 
-/// The steps to find that every key is linearizable, to try a smaller witness, and to try all of them.
+/// The step budget for the quick check that every key is linearizable. The next two constants limit
+/// one attempt at a smaller witness, and all such attempts together.
 const QUICK_STEPS: u64 = 2_000_000;
 const TRY_STEPS: u64 = 20_000;
 const TOTAL_TRY_STEPS: u64 = 2_000_000;
@@ -82,7 +83,8 @@ pub fn judge_together(
     )
 }
 
-/// Makes one object without a name of the history, and encodes its operations in the same order.
+/// Merges all objects of the history into one unnamed object, and encodes its operations in the
+/// same order.
 fn combine(history: &History) -> (History, CombinedHistory) {
     let mut processes = std::collections::BTreeMap::new();
     let mut all: Vec<(Operation, ObjectOperation)> = Vec::new();
@@ -129,7 +131,8 @@ fn combine(history: &History) -> (History, CombinedHistory) {
 }
 
 impl CombinedHistory {
-    /// The witness against some key, if it has no order here either.
+    /// Returns a witness against the linearizability of one key, if its operations have no
+    /// sequentially consistent order either.
     fn find_in_witnesses(&self, quick: &HistoryVerdict, budget: Budget) -> Option<Vec<u32>> {
         let mut places = vec![Vec::new(); self.kinds.len()];
         for (place, entry) in (0..).zip(&self.entries) {
@@ -158,7 +161,8 @@ impl CombinedHistory {
             .find(|kept| self.has_order(kept, budget).0 == OrderSearchResult::NoOrder)
     }
 
-    /// Operations that have no order because what their reads force is a cycle. Maybe not the fewest.
+    /// Returns operations that have no valid order, because the order that their reads force has a
+    /// cycle. The set may not be minimal.
     pub(in crate::linear) fn find_cycle(&self) -> Option<Vec<u32>> {
         let operations = register_operations(self);
         let is_violated = |calls: &RegisterHistory| {

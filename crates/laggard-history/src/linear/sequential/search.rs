@@ -1,9 +1,10 @@
-//! A search for one order of the operations on all objects, in which every read returns what it returned. A value is not
-//! replaced while a read still needs it and no write can restore it. A change of unknown outcome comes only where its
-//! effect is seen next.
+//! A search for one order of the operations on all objects, in which every read returns its
+//! recorded result. A value is not replaced while a read still needs it and no write can restore
+//! it. A change of unknown outcome is placed only directly before an operation that sees its
+//! effect.
 //!
-//! Each process does one thing after another: its steps form a lane. A process that does several things at a time has
-//! several lanes. An operation of unknown outcome has a lane of its own, which may be left out.
+//! The consecutive steps of a process form a *lane*. A process that does several things at a time
+//! has several lanes. An operation of unknown outcome has a lane of its own, which may be left out.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -25,13 +26,15 @@ use crate::{
 #[derive(Debug, Clone, Copy)]
 pub(in crate::linear) struct ObjectOperation {
     pub(in crate::linear) object: usize,
-    /// `None`: it took effect at an unknown time, or never.
+    /// The process that performed the operation, or `None` if the operation took effect at an
+    /// unknown time or never.
     pub(in crate::linear) process: Option<usize>,
     pub(in crate::linear) op: EncodedOperation,
 }
 
 impl ObjectOperation {
-    /// The operation if nothing is known of its time.
+    /// Returns the operation without its process and its return, so that it may take effect at any
+    /// time or never.
     pub(super) fn forgotten(self) -> Self {
         Self {
             process: None,
@@ -48,7 +51,7 @@ impl ObjectOperation {
 #[derive(Debug)]
 pub(in crate::linear) struct CombinedHistory {
     pub(in crate::linear) kinds: Vec<ObjectEncoding>,
-    /// By invocation.
+    /// The operations in the order of their invocation.
     pub(in crate::linear) entries: Vec<ObjectOperation>,
 }
 
@@ -64,7 +67,7 @@ struct LaneStep {
 #[derive(Debug, Default)]
 struct ProcessLanes {
     all: Vec<Vec<LaneStep>>,
-    /// How many lanes, the first ones, must be completed.
+    /// The number of lanes that must be completed. They come before the optional lanes.
     required: usize,
 }
 
@@ -139,7 +142,7 @@ struct SequentialPrefix<'a> {
     /// For each lane: how many steps were taken.
     taken: Vec<usize>,
     objects: Vec<Box<dyn StateMachine + 'a>>,
-    /// For each object.
+    /// For each object, the remaining uses of its values.
     left: Vec<RemainingUses>,
     /// The lanes of the steps that were taken.
     trail: Vec<usize>,
@@ -395,7 +398,8 @@ impl OrderPrefix for SequentialPrefix<'_> {
         self.taken[lane] += 1;
         self.trail.push(lane);
         self.count_uses(lane, step, -1);
-        // The value that a register had, if a read still needs it and no write can restore it.
+        // Undo the change if it replaced a register value that a read still needs and that no write
+        // can restore.
         let RemainingUses { reads, writes } = &self.left[object];
         let replaced = usize::try_from(before).unwrap_or(0);
         let is_needed =

@@ -1,4 +1,4 @@
-//! Handwritten histories that hold and that are violated, for every model.
+//! Handwritten histories for every model, some linearizable and some not.
 
 use std::num::NonZeroUsize;
 
@@ -90,7 +90,8 @@ fn holds(model: ObjectModel, initial: HistoryValue, lines: &[Line]) {
     );
 }
 
-/// The lines of the witness.
+/// Asserts that the history is not linearizable, and returns the lines of the witness and its
+/// explanation.
 #[track_caller]
 fn violated(
     model: ObjectModel,
@@ -282,7 +283,7 @@ fn a_compare_and_set_sees_what_it_replaces() {
             (read(1), 10, Some(11)),
         ],
     );
-    // Unknown ones may be the missing steps of a chain.
+    // Operations of unknown outcome may supply the missing steps of a chain.
     holds(
         model,
         number(0),
@@ -347,7 +348,7 @@ fn texts_grow_in_one_order() {
             (get("xyy"), 9, Some(10)),
         ],
     );
-    // A text that one append makes and one that two make are the same.
+    // A text is the same whether one append or two appends produced it.
     holds(
         model,
         empty(),
@@ -404,7 +405,8 @@ fn sets_have_what_was_added_and_not_what_was_removed() {
         ]
         .concat(),
     );
-    // An unknown addition may stay out of one read and be in the next, not the other way.
+    // An addition of unknown outcome may be missing from one read and appear in the next, but it
+    // cannot appear and then vanish.
     let later = |first: &[i64], second: &[i64]| {
         [
             (add(3), 0, None),
@@ -437,7 +439,7 @@ fn a_number_that_was_read_as_a_text_is_told_apart() {
         &[(write(1), 0, Some(1)), (read(11), 2, Some(3))],
     );
     assert!(!words[1].contains("alike"), "{words:?}");
-    // Members of a set, and what was there at first.
+    // The hint about number formats also applies to the members of a set, and to the initial value.
     let read = ObjectAction::Read(HistoryValue::set(vec![HistoryValue::text("8")]));
     let (_, words) = violated(
         ObjectModel::Set,
@@ -481,7 +483,8 @@ fn nothing_read_is_nothing_told_and_a_spent_budget_is_said() {
 
 #[test]
 fn any_number_of_threads_gives_the_same_verdicts_and_a_violation_ends_the_race() {
-    // Keys that take long, and one in the middle that is violated soon.
+    // Most keys take long to check, but the key in the middle has a violation that is found
+    // quickly.
     let mut hard: Vec<Line> = vec![(cas(0, 0), 0, Some(0))];
     hard.extend((1..=16).map(|value| (write(value), 1, Some(1_000))));
     hard.extend([(read(1), 1_001, Some(1_002)), (read(2), 1_003, Some(1_004))]);

@@ -13,7 +13,8 @@ use crate::linear::{
 /// The number of kinds of small histories: six objects, with a known initial value and with any.
 pub(super) const KINDS: u64 = 12;
 
-/// A small history of one kind: short intervals on few moments, so that endpoints meet.
+/// Generates a small history of one kind. Its intervals are short and use few distinct times, so
+/// that they often share endpoints.
 pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<EncodedOperation>) {
     if let Some(which) = which.checked_sub(6) {
         let (kind, ops) = history(dice, which);
@@ -144,7 +145,8 @@ fn the_first_contradiction_is_complete_at_the_return_that_is_named() {
                 !by_definition(kind, &known_by(true)),
                 "history {seed}: {ops:?}"
             );
-            // At a tie, which of the returns is named is the search's choice: judge only those that stand alone.
+            // If several operations return at the same time, the search may blame any of them. So
+            // check only returns that have no tie.
             if ops.iter().filter(|op| op.returned == Some(by)).count() == 1 {
                 assert!(
                     by_definition(kind, &known_by(false)),

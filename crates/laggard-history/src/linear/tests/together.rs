@@ -27,8 +27,9 @@ fn whole(seed: u64) -> CombinedHistory {
     CombinedHistory { kinds, entries }
 }
 
-/// Some of the unknown outcomes happened, and there is an order of those and of all known ones that keeps what each
-/// process did after something else of its own, and explains every answer.
+/// Checks sequential consistency by its definition. It holds if the known operations and some
+/// subset of the operations of unknown outcome have an order that keeps the order within each
+/// process and explains every answer.
 fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
     let kinds: Vec<Vec<ObjectEncoding>> = kinds.iter().map(with_every_initial).collect();
     let unknown: Vec<usize> = (0..entries.len())

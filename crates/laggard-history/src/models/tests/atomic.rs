@@ -3,7 +3,7 @@
 use super::*;
 use crate::models::{UnknownAtomicity, atomic, smallest_k};
 
-/// One key, real time: every order is tried.
+/// Checks k-atomicity of one key by trying every order that respects real time.
 fn by_definition(calls: &[RegisterOperation], k: usize) -> bool {
     fn go(
         calls: &[RegisterOperation],
@@ -181,7 +181,8 @@ fn a_read_two_writes_behind_needs_three() {
         smallest_k(&calls, 3, 1),
         Err(UnknownAtomicity::Exhausted { on: 3 })
     );
-    // Each read by itself needs two; both together three: neither order of the two writes serves both.
+    // Each read alone needs only k = 2. Together they need k = 3, because no order of the two
+    // concurrent writes suits both reads.
     let both = |invoked| RegisterOperation {
         invoked,
         returned: Some(9),

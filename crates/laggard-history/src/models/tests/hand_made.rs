@@ -4,8 +4,9 @@ use strum::VariantArray;
 
 use super::*;
 
-/// A history in a line: `a:w x1 0-1` is a write by session a, `b:r x1 2-3` a read of what it wrote, `x0` what was there
-/// at the beginning; without an end the outcome is unknown.
+/// Parses a history from one line. `a:w x1 0-1` is a write by session a, and `b:r x1 2-3` is a read
+/// of that value by session b. `x0` is the initial value. An operation without an end time has an
+/// unknown outcome.
 fn calls(text: &str) -> Vec<RegisterOperation> {
     let mut names: Vec<(String, u32)> = Vec::new();
     let mut calls = Vec::new();
@@ -107,7 +108,7 @@ fn writes_of_one_session_that_are_seen_out_of_order_break_pram() {
 fn concurrent_writes_seen_in_different_orders_are_causal() {
     let differ = "a:w x1 0-9, b:w x2 0-9, c:r x1 10-11, c:r x2 12-13, d:r x2 10-11, d:r x1 12-13";
     assert_eq!(strongest(differ), "causal");
-    // If one writer had read the other write, the two are ordered.
+    // If one writer has read the other's write, the two writes are causally ordered.
     let known =
         "a:w x1 0-1, b:r x1 2-3, b:w x2 4-5, c:r x1 6-7, c:r x2 8-9, d:r x2 6-7, d:r x1 8-9";
     assert_eq!(strongest(known), "PRAM");
@@ -115,8 +116,9 @@ fn concurrent_writes_seen_in_different_orders_are_causal() {
 
 #[test]
 fn what_no_single_read_shows_the_causes_of_several_show() {
-    // No cycle of causes, yet b's reads leave no order (Bouajjani et al. 2017, Figure 3b: causally consistent in the
-    // weak sense and no causal memory).
+    // The causal order has no cycle, but no order explains both reads of b. This history is
+    // causally consistent in the weak sense, but violates causal memory (Bouajjani et al. 2017,
+    // Figure 3b).
     let memory = "a:w x1 0-1, b:w x2 0-1, b:r x1 2-3, b:r x2 4-5";
     assert_eq!(strongest(memory), "none");
     let store_buffers = "a:w x1 0-1, b:w y1 0-1, a:r y0 2-3, b:r x0 2-3";
@@ -134,7 +136,7 @@ fn an_unknown_outcome_may_have_come_at_any_time_or_never() {
         "linearizable"
     );
     assert_eq!(strongest("a:w x1 0-, b:r x1 2-3, b:r x0 4-5"), "none");
-    // Its session's later operations need not know of it.
+    // Later operations of the same session need not see a write of unknown outcome.
     assert_eq!(
         strongest("a:w x1 0-, a:r x0 2-3, a:w y1 4-5, b:r y1 6-7, b:r x0 8-9, b:r x1 10-11"),
         "linearizable"

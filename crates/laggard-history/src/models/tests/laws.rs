@@ -4,8 +4,9 @@ use strum::VariantArray;
 
 use super::*;
 
-/// A small history: sessions that do one thing after the other, or now and then two at a time; short intervals on few
-/// moments, so that endpoints meet; some outcomes unknown.
+/// Generates a small history. A session mostly performs one operation at a time, and sometimes two.
+/// Intervals are short and use few distinct times, so that they often share endpoints. Some
+/// outcomes are unknown.
 fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
     let sessions = 2 + dice.number(3);
     let keys = 1 + dice.number(2);

@@ -71,8 +71,8 @@ pub(super) fn normalize_name(name: &str) -> Option<String> {
         .then_some(name)
 }
 
-/// Returns true for characters that a font draws as nothing. Their skeleton is empty, except for
-/// two blank hieroglyphs.
+/// Returns true for characters that a font draws as nothing. Their skeleton (Unicode TS 39) is
+/// empty, except for two blank hieroglyphs.
 fn is_blank(c: char) -> bool {
     matches!(c, '\u{13441}' | '\u{13442}') || skeleton(c.encode_utf8(&mut [0; 4])).next().is_none()
 }
@@ -85,7 +85,8 @@ fn appearances(name: &str) -> [String; 2] {
         let small = skeleton(name).collect::<String>().to_lowercase();
         let mut appearance = String::new();
         for c in skeleton(&small) {
-            // In scripts such as Devanagari, a mark is a vowel and makes another name.
+            // In scripts such as Devanagari, a combining mark can be a vowel, so it distinguishes
+            // one name from another.
             let is_accent = |base: char| {
                 base < FIRST_SCRIPT_WITH_VOWEL_MARKS
                     || base == c

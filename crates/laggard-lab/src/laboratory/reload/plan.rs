@@ -1,5 +1,6 @@
-//! The waypoints of the old run, which a run of the changed preset follows. Each keeps its distance
-//! from the end of the preceding script step. Without a script it keeps its time.
+//! The waypoints of the old run, which a run of the changed preset follows. Each waypoint keeps its
+//! distance from the end of the preceding script step. If there is no script, each waypoint keeps
+//! its time.
 //!
 //! ```text
 //! old    write ── OK  say  your read ── 2 s ── playhead
@@ -34,14 +35,15 @@ impl Waypoint {
 
 #[derive(Debug, Clone)]
 pub(crate) enum WaypointAction {
-    /// The script may run until this step of the new script is next. It is 0 for a deleted step.
+    /// Lets the new script run until the step with this index is next. The index is 0 if the old
+    /// step was deleted.
     BeginStep(usize),
     /// The run waits for the script, however long that takes now.
     FinishStep,
     Command(LoggedCommand),
     Playhead,
-    /// The playhead, while a step was in progress. If the step is shorter now, the playhead is at
-    /// its end.
+    /// The position of the playhead, which was in the middle of a script step. If the edit has
+    /// shortened that step, the playhead goes to the end of the step.
     PlayheadInStep,
     /// The end of the run, if the playhead was before it.
     End,

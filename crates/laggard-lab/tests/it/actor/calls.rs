@@ -300,8 +300,7 @@ async fn a_participant_who_reuses_a_name_becomes_a_new_client() {
     assert_ne!(second, first);
     assert_eq!(client_id_of(&actor, 1).await, second);
 
-    // Undo both reads of the second participant, that participant's join, and the first one's
-    // leave.
+    // Undo the second participant's two reads and join, and the first participant's leave.
     for _ in 0..4 {
         actor.request(LaboratoryRequest::Undo).await;
     }
@@ -332,7 +331,7 @@ async fn a_running_script_refuses_calls_of_the_class_but_not_of_the_presenter() 
     }
 }
 
-/// The HTTP server also calls from another thread than the actor's.
+/// The HTTP server, like this test, makes its calls from a different thread than the actor's.
 #[test]
 fn a_caller_on_another_thread_finds_its_answer_in_the_snapshot() {
     let runtime = || {

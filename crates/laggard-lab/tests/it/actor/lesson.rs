@@ -537,7 +537,7 @@ async fn the_script_goes_from_sentence_to_sentence_and_back() {
     );
 }
 
-/// Handles `request` to completion, and returns where the laboratory then is.
+/// Handles `request` to completion, and returns the laboratory's position in the lesson afterwards.
 fn position_after(laboratory: &mut Laboratory, request: LaboratoryRequest) -> LessonPosition {
     drop(laboratory.handle(request));
     drop(laboratory.run_to_completion(1_000, usize::MAX, |_| ()));

@@ -118,8 +118,8 @@ struct Totals {
 }
 
 impl Totals {
-    /// Plays the plan and counts it. Fails if it is not linearizable or has an anomaly of a
-    /// `forbidden` kind.
+    /// Plays the plan and adds it to the totals. Fails if the run is not linearizable or has an
+    /// anomaly of a `forbidden` kind.
     fn check_no_alarm(
         &mut self,
         plan: &Plan,

@@ -92,8 +92,8 @@ impl NaiveObserver {
         }
     }
 
-    /// Raises the key's k to what this read needs: one more than the number of writes that lie
-    /// entirely between the write that it returned and the read.
+    /// Raises the key's k to the value that this read needs, which is one more than the number of
+    /// writes that lie entirely between the returned write and the read.
     fn observe_read(&mut self, read: Request, held: &KeyState) {
         let found = held.versions().first();
         let found_write = found.and_then(|found| self.writes.get(&found.id));
@@ -238,7 +238,7 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
 }
 
 /// A message that the user holds may still be delivered, so the write that it carries is not lost.
-/// It must not arrive before the user releases it.
+/// The message must not arrive before the user releases it.
 #[test]
 fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
     let mut held = 0_u32;
@@ -251,7 +251,8 @@ fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
         for (index, step) in plan.moves.iter().enumerate() {
             checked.play(std::slice::from_ref(step));
 
-            // Hold a message after two of three moves, and release one after the third.
+            // Of every three moves, the first two each hold a message afterwards, and the third
+            // releases one.
             let should_hold = index % 3 != 2;
             let is_candidate =
                 |message: &MessageView| message.held_since().is_some() != should_hold;

@@ -44,7 +44,8 @@ const STYLES: [AntiEntropyMode; 3] = [
 ];
 const DIGESTS: [DigestKind; 3] = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
 
-/// Every way to merge the versions of a key. Each register has another policy than its cluster.
+/// Every way to merge the versions of a key. Each register in this list has a different policy from
+/// its cluster.
 const POLICIES: [MergePolicy; 9] = {
     use ConflictResolution::{LastWriteWins, Siblings, VectorSiblings, Winner};
     [
@@ -164,8 +165,8 @@ fn all_hold_the_same(simulation: &Simulation) -> bool {
 
 /// Removes the guarantees that order writes from a plan that can lose data.
 ///
-/// If a write depends on one that is lost, no replica that missed the lost write may ever show it.
-/// Such a cluster cannot converge.
+/// If a write depends on a lost write, a replica that missed the lost write may never show the
+/// dependent write. Such a cluster cannot converge.
 pub(crate) fn without_ordering_if_data_is_lost(mut plan: Plan) -> Plan {
     let keep_read_guarantees = |guarantees: &mut Vec<SessionGuarantee>| {
         guarantees.retain(|guarantee| {
@@ -463,8 +464,8 @@ fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
 }
 
 /// The client writes y = 1, x = 2 and y = 3, and each write depends on the previous one. Gossip
-/// brings the isolated replica only x = 2 and y = 3, because y = 1 has been replaced. These two
-/// wait for each other, so the replica must store them together.
+/// brings the isolated replica only x = 2 and y = 3, because y = 1 has been replaced. The writes x
+/// = 2 and y = 3 then wait for each other, so the replica must store them together.
 #[test]
 fn writes_that_wait_for_each_other_come_together() {
     let mut scenario = Scenario::with_replicas(3);

@@ -346,7 +346,8 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
 }
 
 /// After losing its disk, a replica counts under a new identity. Its new updates therefore do not
-/// replace the old ones that other replicas have, and those replicas restore the initial value.
+/// replace its old updates, which other replicas still have. Those replicas also restore the
+/// initial value.
 #[test]
 fn a_lost_disk_costs_nothing_that_another_replica_has() {
     let check = |kind: ValueKind, start: Value, [first, second]: [CrdtUpdate; 2], end: Value| {
@@ -405,7 +406,8 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
     );
 }
 
-/// The updates that a state has seen determine its contents, so its digest can stand for it.
+/// The updates that a state has seen determine its contents, so comparing digests is as good as
+/// comparing states.
 #[test]
 fn states_that_have_seen_the_same_are_the_same() {
     for (kind, seed) in [(ValueKind::Counter, 96), (ValueKind::Set, 97)] {

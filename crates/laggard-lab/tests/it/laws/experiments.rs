@@ -96,8 +96,8 @@ impl Fork {
         }
     }
 
-    /// Returns true if `node` reflects `write`. A write that the ledger no longer tracks counts
-    /// unless it was lost.
+    /// Returns true if `node` reflects `write`. A write that the ledger no longer tracks counts as
+    /// reflected unless it was lost.
     fn has_write(&self, node: NodeId, write: WriteId) -> bool {
         let Some(record) = self.ledger.record(KEY, write) else {
             let mut anomalies = self.ledger.anomalies().iter();
@@ -135,7 +135,8 @@ fn remedy(timeline: &Timeline, node: NodeId) -> Option<RepairPlan> {
         .repair
 }
 
-/// Returns true if the replicas `a` and `b` hold the same after the plan's commands and time.
+/// Returns true if the replicas `a` and `b` hold the same state after the plan's commands have been
+/// applied and its time has passed.
 fn is_right_about_conflict(timeline: &Timeline, a: NodeId, b: NodeId, plan: &RepairPlan) -> bool {
     let (commands, after) = match plan {
         RepairPlan::ByItself(after) => (&[][..], *after),

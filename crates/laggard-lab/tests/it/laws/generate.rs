@@ -151,8 +151,8 @@ fn laws_seed() -> u64 {
         .unwrap_or(0)
 }
 
-/// Returns how often the random plans must have hit a rare situation: `usual` for the usual cases,
-/// and the lower bound `with_other_seed` if `LAWS_SEED` selects others.
+/// Returns how often the random plans must have hit a rare situation: `usual` for the default
+/// cases, or the smaller `with_other_seed` if `LAWS_SEED` selects other cases.
 pub(crate) fn min_coverage<N>(usual: N, with_other_seed: N) -> N {
     if laws_seed() == 0 {
         usual
@@ -274,8 +274,9 @@ pub(crate) fn run_moves(
     }
 }
 
-/// Returns the plan changed so that replicas never lose data, which several of `docs/rules.md#laws`
-/// assume. Writes go to a journal, tombstones are kept, and no disk is destroyed.
+/// Returns the plan changed so that replicas never lose data, which several of the laws in
+/// `docs/rules.md#laws` assume. Writes go to a journal, tombstones are kept, and no disk is
+/// destroyed.
 pub(crate) fn durable(mut plan: Plan) -> Plan {
     if let Some(rules) = plan.scenario.settings.leaderless_mut() {
         rules.tombstones = None;

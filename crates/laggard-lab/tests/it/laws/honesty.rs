@@ -116,7 +116,7 @@ fn the_ledger_counts_stale_reads_as_the_oracle_does() {
     });
 }
 
-/// A write that can never arrive any more makes no replica stale
+/// A missing write makes no replica stale if that write can no longer arrive
 /// (`docs/verdicts.md#stale-lost-superseded`).
 #[test]
 fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_missing() {
@@ -175,8 +175,8 @@ fn the_ledger_measures_times_to_consistency_as_the_oracle_does() {
 #[test]
 fn the_ledger_counts_lost_writes_as_the_oracle_does() {
     for_plans(runs(30, 120), 62, 60, |mut plan| {
-        // Exclude purged tombstones, which are no losses, and destroyed disks, which the scenario
-        // tests of hints cover.
+        // Exclude purged tombstones, which do not count as losses, and destroyed disks, which the
+        // scenario tests of hints cover.
         plan = durable(plan);
         let mut checked = CheckedRun::new(&plan);
         checked.play(&plan.moves);

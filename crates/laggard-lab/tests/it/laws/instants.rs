@@ -12,10 +12,10 @@ use crate::laws::generate::{for_draws, min_coverage};
 /// An operation of a script. It takes no time.
 #[derive(Debug, Clone, Copy)]
 struct ScriptedOperation {
-    /// The number of pauses before it.
+    /// The number of pauses before this operation in the script.
     instant: usize,
     client: u16,
-    /// The value that it wrote or read; `0` is the initial value.
+    /// The value that the operation wrote or read. The initial value is `0`.
     value: usize,
     is_write: bool,
 }

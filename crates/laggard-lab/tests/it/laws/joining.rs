@@ -1,5 +1,5 @@
-//! A client that joins a run changes neither the events of the others, nor their times, nor any
-//! random draw.
+//! A client that joins a run does not change the events of the other clients, the times of those
+//! events, or any random draw.
 
 use laggard_sim::{EventKind, Fact, SimTime, action::Command};
 use proptest::prelude::*;

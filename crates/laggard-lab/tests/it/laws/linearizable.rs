@@ -1,5 +1,5 @@
-//! The settings of `docs/rules.md#linearizable-settings` are linearizable, and are not without any
-//! one of their premises.
+//! The settings of `docs/rules.md#linearizable-settings` are linearizable, and stop being
+//! linearizable if any one of their premises is dropped.
 //!
 //! Small histories are judged by a search for a valid order (Wing and Gong), which uses no
 //! timestamps or logs. Larger ones are checked against the order of last-write-wins.
@@ -410,8 +410,8 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
     assert!(both > 0 && only_inside > 0, "{both:?} and {only_inside:?}");
 }
 
-/// One read returns a partial write, and the next asks a majority that lacks it. If the first read
-/// answers before its repair has arrived, the second returns the older value.
+/// One read returns a partial write, and the next read asks a majority that lacks this write. If
+/// the first read answers before its repair has arrived, the second read returns the older value.
 #[test]
 fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
     let with = |repair| {
@@ -421,8 +421,8 @@ fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
             wait_ms(3_000),
             Move::Apply(Command::Heal(HealTarget::All)),
             Move::Apply(read(0, ConsistencyLevel::Quorum)),
-            // A round trip takes 160 ms. Unless the read waits for its repair, it has now been
-            // answered, and the repair is still in flight.
+            // A round trip takes 160 ms. A read that does not wait for its repair has been answered
+            // by now, while the repair is still in flight.
             wait_ms(165),
             isolate(0),
             Move::Apply(read(1, ConsistencyLevel::Quorum)),

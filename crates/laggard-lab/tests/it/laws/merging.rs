@@ -106,8 +106,9 @@ fn merging_winners_is_commutative_associative_and_idempotent() {
     check_merge_laws(ConflictResolution::Winner, 44);
 }
 
-/// The writes form a tree, in which the parent of a write is what its coordinator showed. Every
-/// leaf must be kept. An edit wins against a delete, and otherwise the deeper leaf wins.
+/// The writes form a tree, in which the parent of a write is the version that its coordinator
+/// showed at the time. Every leaf must be kept. An edit wins against a delete, and otherwise the
+/// deeper leaf wins.
 #[test]
 fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
     let mut losers = 0;

@@ -160,8 +160,8 @@ fn a_write_supersedes_only_what_its_client_has_seen() {
                 for earlier in versions.iter().filter(|version| version.id != later.id) {
                     let claims = later.context.covers(earlier.dot);
                     let knows = ancestors[&later.id].contains(&earlier.id);
-                    // The ancestors include the writes that a version which the client read had
-                    // already superseded.
+                    // If the client read a version, the ancestors also include the writes that this
+                    // version had already superseded.
                     prop_assert!(
                         !claims || knows,
                         "{} claims to know {}",

@@ -325,8 +325,8 @@ fn a_changed_n_breaks_overlap() {
     assert_eq!(with(4), [["jam"]]);
 }
 
-/// R + W > N holds at all times, but the write uses W = 1 with R = 3, and the later read R = 1 with
-/// W = 3.
+/// R + W > N holds at all times, but the write happens while W = 1 and R = 3, and the later read
+/// happens while R = 1 and W = 3.
 #[test]
 fn r_and_w_changed_live_break_overlap() {
     let with = |then: [ConsistencyLevel; 2]| {

@@ -1,5 +1,5 @@
-//! The premises of the law of overlap, on random schedules. With all premises, no read misses an
-//! acknowledged write. Without any single one, some read does.
+//! Checks the premises of the law of overlap on random schedules. If all premises hold, no read
+//! misses an acknowledged write. If any one premise is dropped, some read misses one.
 //!
 //! The module `overlap` has a handwritten example for each premise.
 

@@ -106,8 +106,8 @@ fn blocking_repair_keeps_quorum_reads_from_going_back_and_without_they_do() {
     }
 }
 
-/// A read fetches the value from one replica and digests from the others. It fetches their values
-/// only if the digests differ.
+/// A read fetches the value from one replica and digests from the other replicas. It fetches the
+/// other replicas' values only if the digests differ.
 #[test]
 fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_again() {
     let mut scenario = Scenario::with_replicas(3);

@@ -542,8 +542,8 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
     }
 }
 
-/// A stream keeps its order, so a message may have another delay only if it waits for an earlier
-/// one.
+/// A stream keeps its order, so the delay of a message may change only if the message waits for an
+/// earlier one.
 #[test]
 fn no_message_of_a_stream_or_an_election_moves_when_another_link_changes() {
     let mut seen = BTreeSet::new();

@@ -217,7 +217,7 @@ struct Read {
     client: ClientId,
     key: KeyId,
     /// The writes of the key that were acknowledged before the read began, in order. Under
-    /// last-write-wins, only those of the reader's region count.
+    /// last-write-wins, only writes in the reader's region count.
     acknowledged: Vec<Arc<Version>>,
     /// The versions of the key that its client had written or read.
     own: Vec<Arc<Version>>,
@@ -474,8 +474,8 @@ fn levels() -> impl Iterator<Item = Option<ReadConsistency>> {
 }
 
 /// After the faults have ended, all regions converge and settle. Before that, a strong read misses
-/// no acknowledged write, a bounded read misses at most K, and a session read misses none of its
-/// own.
+/// no acknowledged write, a bounded read misses at most K writes, and a session read misses no
+/// write of its own session.
 #[test]
 fn regions_converge_once_quiet_and_reads_keep_their_guarantees() {
     for (index, level) in (0..).zip(levels()) {

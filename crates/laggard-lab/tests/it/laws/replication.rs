@@ -180,7 +180,8 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: FailoverKind) -> (SimDurati
     (pause, command)
 }
 
-/// Checks `property` on random replica sets: a third of `cases` usually, and all with `RUNS=all`.
+/// Checks `property` on random replica sets. It plays a third of `cases` by default, and all of
+/// them with `RUNS=all`.
 fn for_replica_sets(
     cases: u32,
     seed: u64,
@@ -449,8 +450,8 @@ fn members_that_elect_their_primary_converge_once_quiet() {
     for_replica_sets(60, 503, FailoverKind::Members, |plan| converges(&plan));
 }
 
-/// This holds for any number of partitions, freezes and crashes, because the members keep a
-/// journal.
+/// A write that a majority has acknowledged survives any number of partitions, freezes and crashes,
+/// because the members keep a journal.
 #[test]
 fn what_a_majority_acknowledged_survives_every_election() {
     for_replica_sets(150, 504, FailoverKind::Members, |plan| {

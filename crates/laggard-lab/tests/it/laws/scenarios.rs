@@ -1,5 +1,5 @@
-//! Some of `docs/rules.md#scenarios`, played with commands instead of presets. The replicas A, B
-//! and C start with x = 1.
+//! Some of the scenarios in `docs/rules.md#scenarios`, played with commands instead of presets. The
+//! replicas A, B and C start with x = 1.
 
 use std::sync::Arc;
 
@@ -190,8 +190,8 @@ fn scenario_03_equal_stamps_agree_on_the_larger_value_in_every_order() {
     check(Value::text("zebra"), Value::Tombstone, "(deleted)");
 }
 
-/// The tie-break must be transitive. If three values beat each other in a circle, replicas never
-/// agree.
+/// The tie-break must be transitive. If three values beat each other in a cycle, the replicas would
+/// never agree.
 #[test]
 fn scenario_03_three_equal_stamps_agree_whatever_their_kinds() {
     let values = [Value::Number(9), Value::Number(10), Value::text("1a")];

@@ -23,8 +23,8 @@ use crate::{
     support::write_action,
 };
 
-/// Returns the plan with plain values, in which each client keeps the result of `policy` for the
-/// whole run.
+/// Returns the plan with plain values only. Each client's policy is transformed by `policy`, and
+/// then stays the same for the whole run.
 fn with_client_policy(
     mut plan: Plan,
     conflicts: ConflictResolution,
@@ -164,7 +164,7 @@ fn with_clocks(mut plan: Plan, clocks: ClockKind) -> Plan {
 struct Disorder {
     /// Pairs in which one write happened before the other.
     ordered: u32,
-    /// Those pairs in which the later write does not have the larger timestamp.
+    /// The causally ordered pairs in which the later write does not have the larger timestamp.
     stamped_backwards: u32,
     /// Writes that last-write-wins dropped in favour of a causally earlier one.
     lost_though_later: u32,

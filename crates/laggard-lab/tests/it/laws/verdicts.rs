@@ -108,8 +108,9 @@ fn is_violated_by_values(
     }
 }
 
-/// Returns true if a write began at an instant at which both its own client and another one had
-/// finished an operation. The order of the history's lines then implies more than the run does.
+/// Returns true if a write began at an instant at which both its own client and another client had
+/// finished an operation. The order of the history's lines then implies an order of operations that
+/// the run does not have.
 fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
     let all = || history.operations.iter();
     all()
@@ -157,7 +158,7 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
         let is_violated =
             judged.is_some_and(|judged| matches!(judged.verdict, Verdict::Violated(_)));
         // The live verdict may admit that it skipped operations, such as a read that found nothing.
-        // The checker of histories may then find a violation that it misses.
+        // The checker of histories may then find a violation that the live verdict misses.
         let skips_operations = judged.is_some_and(|judged| {
             matches!(judged.verdict, Verdict::Unknown(_))
                 || judged.says.contains("could not be judged")
@@ -191,8 +192,8 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
             let live = verdicts(&mut judge, &timeline);
             let statuses = MODELS.map(|subject| status(&live, subject));
 
-            // A violation of a weaker model violates every stronger one, and a stronger model
-            // implies every weaker one.
+            // A history that violates a weaker model also violates every stronger one, and a
+            // history that satisfies a stronger model also satisfies every weaker one.
             prop_assert!(
                 statuses[..3].is_sorted_by(|weak, strong| weak >= strong),
                 "{statuses:?}"
@@ -212,7 +213,8 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
                 statuses[0] != Status::Violated || parts.contains(&Status::Violated),
                 "{live:#?}"
             );
-            // Conversely, a violation of one of them that a client has observed violates PRAM.
+            // Conversely, if a client has observed a violation of one of the three guarantees, PRAM
+            // is violated.
             let pram = live
                 .iter()
                 .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));

@@ -130,8 +130,8 @@ expect:
     );
 }
 
-// Scenario 6: c is down for 4 h, and the hint window is 3 h. A hint brings the write of x after 1
-// h. Only a repair brings the write of y after 3.5 h.
+// Scenario 6: c is down for 4 h, and the hint window is 3 h. The write of x happens after 1 h, so a
+// hint delivers it. The write of y happens after 3.5 h, so only a repair delivers it.
 
 #[test]
 fn scenario_06_past_the_window_no_hint_is_stored_and_only_repair_helps() {
@@ -298,8 +298,8 @@ expect:
     ));
 }
 
-/// Gossip between equal replicas is hidden. It stays hidden when a later write would give its
-/// receiver something to reply.
+/// Gossip messages between equal replicas are hidden. Such a message stays hidden even if a later
+/// write would give its receiver something to reply.
 #[test]
 fn a_write_shows_two_messages_in_flight_regardless_of_gossip() {
     let yaml = "
@@ -338,8 +338,8 @@ data: {x: 0}
     }
 }
 
-/// A crash loses unsynced writes, and the others notice it only after a timeout. A clean shutdown
-/// syncs the disk and informs them.
+/// A crash loses unsynced writes, and the other replicas notice the crash only after a timeout. A
+/// clean shutdown syncs the disk and informs the other replicas.
 #[test]
 fn a_clean_shutdown_saves_what_a_crash_loses_and_the_others_know_at_once() {
     let run = |how: &str| {

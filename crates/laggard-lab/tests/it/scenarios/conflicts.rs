@@ -382,8 +382,8 @@ fn scenario_09_dotted_version_vectors_keep_two() {
     );
 }
 
-// Scenario 10: a vector of n1 to n10 gains n11 and loses n1, so it looks concurrent with its
-// ancestor.
+// Scenario 10: a version vector with entries for n1 to n10 gains n11 and is truncated by dropping
+// n1, so it looks concurrent with its ancestor.
 
 /// Lets eleven clients in turn read and then write one key, each at its own replica.
 fn eleven_in_a_row(versions: &str) -> RunReport {

@@ -72,8 +72,8 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
     }
 }
 
-/// A strong read in the far region returns the write directly after its acknowledgement. Reads that
-/// begin while it is in flight do not.
+/// A strong read in the far region returns a write directly after that write is acknowledged. Reads
+/// that begin while the write is in flight do not return it.
 #[test]
 fn a_far_reader_sees_what_the_level_promises() {
     let mut run = Run::of(&one_log("level: strong"));
@@ -188,7 +188,7 @@ fn a_bounded_account_holds_writes_back_after_t() {
     assert_eq!(held_back, Some(SimTime(3_000_000_000)));
 }
 
-/// A read may use a weaker level than the account's, but not a stronger one.
+/// A read may use a weaker level than the account's level, but not a stronger one.
 #[test]
 fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
     let mut run = Run::of(&one_log("level: session"));

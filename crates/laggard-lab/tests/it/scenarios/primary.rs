@@ -339,8 +339,8 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
     );
 
     heal(&mut timeline);
-    // The connection resumes only with its next retransmission, which can take as long as the
-    // partition did.
+    // The connection resumes only with its next retransmission, and the wait for that can be as
+    // long as the partition lasted.
     advance_ms(&mut timeline, 15_000);
     assert!(
         write(&mut timeline, A, 100).is_ok(),

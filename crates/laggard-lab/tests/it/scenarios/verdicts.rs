@@ -80,7 +80,8 @@ fn a_read_of_the_newer_value_after_an_older_one_breaks_nothing() {
     }
 }
 
-/// One writer counts up, so a read goes back exactly if it returns less than an earlier one.
+/// One writer writes increasing numbers, so a read goes back in time exactly if it returns less
+/// than an earlier read.
 #[test]
 fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
     for replication in ["leaderless: {n: 3}", "primary: {reads_from: any}"] {

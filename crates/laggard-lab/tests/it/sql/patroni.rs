@@ -1,4 +1,5 @@
-//! Rules 1 to 16 of `docs/rules.md#patroni`. The real servers ran on busy cores, so their seconds are upper bounds.
+//! Rules 1 to 16 of `docs/rules.md#patroni`. The real servers ran on busy cores, so the measured
+//! times are upper bounds.
 
 use laggard_sim::{
     NodeId,
@@ -16,8 +17,8 @@ use super::support::{
 };
 
 const REWIND: &str = "use_pg_rewind: true";
-/// The interval of the steady writers, in seconds. A measured outage can be longer than the real
-/// one by this much.
+/// The interval between the writes of a steady writer, in seconds. A measured outage can exceed the
+/// true outage by this much.
 const INTERVAL: f64 = 0.2;
 
 /// Returns a cluster in which every Patroni has completed a round. `patroni` and `postgres` are
@@ -105,8 +106,8 @@ fn patroni_02_the_balancer_adds_two_good_checks_to_a_failover() {
     assert_all_within(&added, 2.9 - INTERVAL..=6.0 + INTERVAL);
 }
 
-/// The range is wider than the measured one, because five real runs cannot cover the 3 s between
-/// two health checks.
+/// The asserted range is wider than the measured range, because five real runs cannot cover the 3 s
+/// between two health checks.
 #[test]
 fn patroni_02_the_balancer_adds_six_to_eight_seconds_to_a_switchover() {
     let added = over_seeds(|seed| {

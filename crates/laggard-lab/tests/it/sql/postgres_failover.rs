@@ -275,8 +275,8 @@ fn postgres_32_a_rewind_drops_lost_writes_if_the_log_reaches_back() {
     }
 }
 
-/// The rewinds measured for the rule took 1.3 to 2.0 s. Most of those in `laggard-real` took 0.7 to
-/// 2.4 s.
+/// The rewinds that were measured for the rule took 1.3 to 2.0 s. Most rewinds in runs of
+/// `laggard-real` took 0.7 to 2.4 s.
 #[test]
 fn postgres_32_a_rewind_takes_another_time_in_each_run() {
     let rewind = |seed| {

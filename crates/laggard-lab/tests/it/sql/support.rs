@@ -67,8 +67,8 @@ pub(crate) fn over_seeds<T>(run: impl FnMut(u64) -> T) -> Vec<T> {
     (1..=12).map(run).collect()
 }
 
-/// Asserts that the results for forty seeds lie in `range`, and reach both its lowest and its
-/// highest quarter.
+/// Asserts that the results for forty seeds lie in `range`, with some in its lowest quarter and
+/// some in its highest quarter.
 #[track_caller]
 pub(crate) fn assert_spread_over(range: RangeInclusive<f64>, run: impl FnMut(u64) -> f64) {
     let values: Vec<f64> = (1..=40).map(run).collect();
@@ -432,8 +432,8 @@ impl TestCluster {
         })
     }
 
-    /// Returns the percentage of stale reads at `server`, if each begins `pause` after its write
-    /// was acknowledged.
+    /// Returns the percentage of stale reads at `server`, if each read begins `pause` after the
+    /// preceding write was acknowledged.
     pub(crate) fn stale_percentage(&mut self, server: NodeId, pause: f64) -> f64 {
         let row = self.new_row();
         percentage(|| {
@@ -563,8 +563,8 @@ pub(crate) fn check_retransmissions(system: &str) {
     }
 }
 
-/// Checks that a statement timeout of 3 s does not end a commit's wait for its standby, but fails a
-/// write that is blocked behind it with `code`.
+/// Checks that a statement timeout of 3 s does not end a commit's wait for its standby. A write
+/// that is blocked behind that commit must fail with the error `code`.
 pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
     let row = cluster.insert_everywhere().row;
     cluster.isolate(DB1);

@@ -34,23 +34,25 @@ pub struct MultiRegionConfig {
     pub regions: Option<BTreeMap<String, Vec<String>>>,
     /// How regions keep each other up to date. Default: `async`.
     pub between: Option<RegionReplicationKind>,
-    /// Under `one_log`: the region that takes the writes. Default: that of the first replica.
+    /// Under `one_log`: the region that accepts the writes. Default: the region of the first
+    /// replica.
     pub write_region: Option<String>,
-    /// Under `one_log`: the level of the account. Writes pay for it, and reads may ask for weaker ones.
-    /// Default: `session`.
+    /// Under `one_log`: the consistency level of the account. Writes wait for as long as this level
+    /// requires, and reads may ask for a weaker level. Default: `session`.
     pub level: Option<ReadConsistency>,
     /// With level `bounded_staleness`: how far another region may fall behind before the write region refuses
     /// writes. Default: 100 versions or 5s, whichever comes first.
     pub bound: Option<StalenessBound>,
-    /// The level of reads that name none. Default: `eventual`; under `one_log` the level of the account.
+    /// The level of reads that do not name one. Default: `eventual`, or under `one_log` the level
+    /// of the account.
     pub read: Option<ReadConsistency>,
     /// The time without a leader after which a region elects another. Default: 10s.
     pub election: Option<ElectionConfig>,
-    /// How often leaders and replicas tell each other that they are alive, and their position: 1ms or more.
-    /// Default: 1s.
+    /// How often leaders and replicas send each other a heartbeat with their log position: 1ms or
+    /// more. Default: 1s.
     pub ack_every: Option<SimDuration>,
-    /// How long a client waits for its answer. After that it does not know whether its write was done.
-    /// Default: 2s.
+    /// How long a client waits for its answer. After a timeout, it does not know whether its write
+    /// took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
 }
 
@@ -117,7 +119,8 @@ impl ProtocolConfig for MultiRegionConfig {
 pub(crate) fn mitigations(regions: &RegionPolicy) -> Vec<PresetChange> {
     let mut change = PresetChange::new("levels=strong", "strong reads");
     if regions.one_log.is_some() {
-        // A read may not ask for more than the account's level, so that must be raised first.
+        // A read may not ask for more than the account's level, so the account's level must be
+        // raised first.
         let account_level = "cluster.replication.multi_region.level=strong";
         change.set.insert(0, account_level.to_owned());
     }

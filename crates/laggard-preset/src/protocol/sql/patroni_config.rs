@@ -16,9 +16,9 @@ const REWIND_TIME: SimDuration = SimDuration::secs(15);
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum FailoverManager {
-    /// Only an administrator.
+    /// Only an administrator promotes a standby.
     Off,
-    /// Patroni with etcd, behind a balancer that asks it every 3s.
+    /// Patroni with etcd, behind a balancer that checks Patroni's health endpoints every 3s.
     Patroni,
 }
 
@@ -27,15 +27,18 @@ pub enum FailoverManager {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PatroniConfig {
-    /// The life of the leader lock: at least `loop_wait` and twice `retry_timeout`. Default: 30s.
+    /// The lifetime of the leader lock, which must be at least `loop_wait` plus twice
+    /// `retry_timeout`. Default: 30s.
     pub ttl: Option<SimDuration>,
-    /// The time between two rounds: 1s to 1h. Default: 10s.
+    /// The time between two rounds of Patroni's main loop: 1s to 1h. Default: 10s.
     pub loop_wait: Option<SimDuration>,
     /// How long the leader tries to reach etcd before it stops its database: 1s to 1h. Default: 10s.
     pub retry_timeout: Option<SimDuration>,
-    /// A standby may take over if it lacks no more than this of the position in etcd. Default: 1MiB.
+    /// A standby may take over only if it is at most this far behind the log position that is
+    /// recorded in etcd. Default: 1MiB.
     pub maximum_lag_on_failover: Option<ByteSize>,
-    /// Whether Patroni chooses synchronous standbys: `on`, `strict` or `quorum`. Only those may take over then. Default: `off`.
+    /// Whether Patroni chooses synchronous standbys: `on`, `strict` or `quorum`. If it does, only a
+    /// synchronous standby may take over. Default: `off`.
     pub synchronous_mode: Option<PatroniSyncMode>,
     /// Whether the leader goes on without etcd as long as all members answer it. Default: false.
     pub failsafe_mode: Option<bool>,

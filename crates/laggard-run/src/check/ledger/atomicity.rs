@@ -1,4 +1,4 @@
-//! The least k that the reads of one key allow.
+//! Finds the least k for which the reads of one key could be k-atomic.
 
 use laggard_sim::RunPosition;
 
@@ -11,16 +11,18 @@ use laggard_sim::RunPosition;
 pub struct Atomicity {
     /// The number of reads that were judged.
     pub judged: u64,
-    /// The number of reads that cannot be judged: of forgotten writes, siblings, counters and sets.
+    /// The number of reads that cannot be judged, because they returned forgotten writes, siblings,
+    /// counters or sets.
     pub unjudged: u64,
     /// The least k that no judged read rules out; 0 if none was judged.
     pub k: u64,
-    /// Where the first read that needs this k was answered.
+    /// The position in the run at which the first read that needs this k was answered.
     pub at: RunPosition,
 }
 
 impl Atomicity {
-    /// Adds a read that has certainly missed `missed` writes, or `None` if it cannot be judged.
+    /// Adds a read that has certainly missed `missed` writes. `missed` is `None` if the read cannot
+    /// be judged.
     #[inline]
     pub(super) fn add_read(&mut self, missed: Option<u64>, at: RunPosition) {
         let Some(missed) = missed else {

@@ -21,16 +21,17 @@ pub(super) const PASTS: [PastKind; 2] = [PastKind::Written, PastKind::Read];
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ClientHistory {
-    /// By guarantee.
+    /// The results of the checks, with one entry for each session guarantee.
     pub(super) checks: [GuaranteeChecks; 4],
     pub(super) pasts: [ClientPast; 2],
     /// The client's latest operations that wrote or read a single version, the newest last.
     pub(super) recent: VecDeque<RecentOperation>,
-    /// Its last operation has failed.
+    /// True if the client's last operation has failed.
     pub(super) is_unserved: bool,
 }
 
-/// How often a guarantee was put to the test, how often it did not hold, and the first evidence.
+/// How often a guarantee was checked, how often it was broken, and the evidence for its first
+/// violation.
 #[derive(Debug, Clone, Default)]
 pub(super) struct GuaranteeChecks {
     pub(super) count: u64,
@@ -47,11 +48,12 @@ pub(super) struct RecentOperation {
     pub(super) answered: RunPosition,
 }
 
-/// The versions of all keys in one past that some replica may still lack, oldest first.
+/// One of a client's two pasts. It lists the versions, of any key, that some replica may still
+/// lack, oldest first.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ClientPast {
     pub(super) entries: VecDeque<PastEntry>,
-    /// The number of entries that it ever had.
+    /// The number of entries that were ever added to this past, including dropped ones.
     pub(super) length: u32,
 }
 
@@ -62,11 +64,13 @@ pub(super) struct PastEntry {
     pub(super) write: WriteId,
     /// The number of a later entry that includes this one; `u32::MAX` if there is none.
     pub(super) replaced_by: u32,
-    /// The reading of a counter or a set includes more than its newest write.
+    /// The state that the client read, if the key is a counter or a set. Such a state includes more
+    /// than its newest write.
     pub(super) reading: Option<Arc<Version>>,
 }
 
-/// The two pasts of one client for one key, without the versions that later ones include. The ledger never forgets them.
+/// The two pasts of one client for one key, without the versions that later versions include. The
+/// ledger never forgets these pasts.
 #[derive(Debug, Clone)]
 pub(super) struct KeySession {
     pub(super) client: ClientId,
@@ -81,7 +85,7 @@ pub(super) type KnownVersions = [ShortList<KnownVersion>; 2];
 #[derive(Debug, Clone)]
 pub(super) struct KnownVersion {
     pub(super) version: Arc<Version>,
-    /// Of its [`PastEntry`].
+    /// The number of this version's [`PastEntry`].
     pub(super) number: u32,
     pub(super) since: RunPosition,
 }
@@ -89,7 +93,8 @@ pub(super) struct KnownVersion {
 const MAX_EVIDENCE: usize = 8;
 const MAX_RECENT: usize = 64;
 pub(super) const MAX_PAST: usize = 64;
-/// The limit for concurrent versions of one key; the oldest is dropped.
+/// The maximum number of concurrent versions that are kept for one key. Beyond it, the oldest
+/// version is dropped.
 const MAX_KNOWN: usize = 4_096;
 
 impl ClientHistory {
@@ -133,7 +138,7 @@ impl GuaranteeChecks {
 }
 
 impl ClientPast {
-    /// The entries that it had at this length, the newest first.
+    /// Returns the entries that this past had when it had this `length`, the newest first.
     pub(super) fn at_length(&self, length: u32) -> impl Iterator<Item = &PastEntry> {
         let end = match (self.entries.front(), self.entries.back()) {
             (_, Some(newest)) if newest.number < length => self.entries.len(),

@@ -1,4 +1,5 @@
-//! Chooses the records that a key forgets. [`ForgottenWrites`](super::forgotten::ForgottenWrites) has the rule.
+//! Chooses the records of writes that a key's history forgets. The rule is stated at
+//! [`ForgottenWrites`](super::forgotten::ForgottenWrites).
 
 use std::cell::Cell;
 
@@ -10,10 +11,11 @@ use super::{
 };
 use crate::check::WriteOutcome;
 
-/// The limit for remembered writes that some replica lacks, and for all others.
+/// The maximum number of remembered writes that some replica lacks. The same limit applies
+/// separately to all other writes.
 const MAX_WRITES: usize = 512;
-/// The limit for expendable records. It is larger while a read is open, because the read may return
-/// an old version.
+/// The maximum number of expendable records. A larger limit applies while a read is in progress,
+/// because the read may return an old version.
 const MAX_SETTLED: usize = 16;
 const MAX_SETTLED_DURING_READS: usize = 128;
 
@@ -23,9 +25,9 @@ struct Quotas {
     unacknowledged: usize,
     /// Expendable records of acknowledged writes.
     acknowledged: usize,
-    /// Records beyond [`MAX_WRITES`] of writes that some replica lacks.
+    /// Records of writes that some replica lacks, in excess of [`MAX_WRITES`].
     spreading: usize,
-    /// Records beyond [`MAX_WRITES`] of all other writes.
+    /// Records of all other writes, in excess of [`MAX_WRITES`].
     settled: usize,
 }
 
@@ -65,7 +67,8 @@ impl KeyHistory {
     fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
         let key = self.key;
         let states = || simulation.node_ids().map(|node| simulation.held(node, key));
-        // A counter or a set keeps every merged update, so being held must not keep its record.
+        // A counter or a set holds every merged update for ever, so the record of an update must
+        // not be kept just because a replica holds it.
         let oldest_held = if self.is_crdt {
             None
         } else {
@@ -123,8 +126,8 @@ impl KeyHistory {
         self.writes = writes;
     }
 
-    /// Returns how many records must go. Unacknowledged writes go first, because they cannot make
-    /// a read stale.
+    /// Returns how many records must be forgotten. Unacknowledged writes are forgotten first,
+    /// because they cannot make a read stale.
     fn quotas(&self, limit: usize, is_expendable: impl Fn(&WriteRecord) -> bool) -> Quotas {
         let mut expendable: usize = 0;
         let mut unacknowledged = 0;
@@ -143,7 +146,8 @@ impl KeyHistory {
         }
     }
 
-    /// Keeps the outcome of a write whose record goes.
+    /// Adds the outcome of a write to the summary of forgotten writes, because its record is being
+    /// dropped.
     fn summarize(&mut self, record: WriteRecord) {
         let Some((_, acked)) = record.acked else {
             return;

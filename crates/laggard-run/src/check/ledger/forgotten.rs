@@ -1,9 +1,10 @@
 //! A summary of the writes of one key whose records are gone.
 //!
-//! A key forgets a record once every replica reflects the write, no replica holds it, its client
-//! has an answer, no loss is suspected, and 16 newer such records exist. Two things can still
-//! happen to a forgotten write. A replica that loses its disk lacks it again. And in a log, a
-//! counter or a set, it is lost together with the last copy of the writes built on it.
+//! A key's history forgets a record once every replica reflects the write, no replica holds it, its
+//! client has an answer, no loss is suspected, and 16 newer such records exist. Two things can
+//! still happen to a forgotten write. First, a replica that loses its disk lacks the write again.
+//! Second, in a log, a counter or a set, the write is lost when the last copy of the writes built
+//! on it is lost.
 
 use std::sync::Arc;
 
@@ -16,20 +17,21 @@ use crate::check::{WriteOutcome, WriteOutcomeCounts};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ForgottenWrites {
-    /// Also those without an acknowledgement.
+    /// The number of forgotten writes, including unacknowledged ones.
     pub(super) count: u64,
     pub(super) outcomes: WriteOutcomeCounts,
     pub(super) survivors: Option<Survivors>,
-    /// The dots of the survivors, if a later loss can still take them.
+    /// The dots of the forgotten writes that are acknowledged and not lost, if they could still be
+    /// lost later.
     dots: Vec<DotRange>,
 }
 
 /// The forgotten writes that were acknowledged and are not lost.
 #[derive(Debug, Clone)]
 pub(super) struct Survivors {
-    /// When the first was acknowledged.
+    /// When the first of these writes was acknowledged.
     pub(super) since: SimTime,
-    /// Their number, with concurrent writes counted as one.
+    /// The number of these writes, with concurrent writes counted as one.
     pub(super) versions: u64,
     pub(super) last: Arc<Version>,
 }
@@ -42,7 +44,7 @@ struct DotRange {
     last: u32,
 }
 
-/// Older ranges of dots are dropped.
+/// The maximum number of ranges of dots. Beyond it, the oldest range is dropped.
 const MAX_RANGES: usize = 64;
 
 impl ForgottenWrites {
@@ -62,7 +64,7 @@ impl ForgottenWrites {
         survivors.last = version;
     }
 
-    /// Adds the dot of a survivor that lives on in later writes.
+    /// Adds the dot of a surviving write whose effect is now contained in later writes.
     pub(super) fn add_dot(&mut self, version: &Version) {
         let actor = version.dot.node;
         let counter = version.dot.counter;

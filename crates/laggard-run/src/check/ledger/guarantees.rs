@@ -2,12 +2,13 @@
 //!
 //! Read your writes and monotonic reads are judged at each answer. A read can go back even though
 //! the timestamps are in order, because last write wins can drop the later of two writes on
-//! arrival. A write is newer than another if it was made on top of it, or if its writer had written
-//! or read the other before. The order in which a client reads two writes makes neither newer.
+//! arrival. Write B is newer than write A if B was made on top of A, or if B's writer had written
+//! or read A before. The order in which a client reads two writes makes neither newer.
 //!
-//! Monotonic writes and writes follow reads are judged at the replicas. They are broken when a replica shows a write without one
-//! that must come before it, even if no client reads there. A replica that has lost its disk is judged as any other, and so is
-//! one that gets a key because N has grown.
+//! Monotonic writes and writes follow reads are judged at the replicas. They are broken when a
+//! replica shows a write but lacks another write that must come before it, even if no client reads
+//! there. The same rule applies to a replica that has lost its disk, and to a replica that gets a
+//! key because N has grown.
 
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ use crate::check::{
 };
 
 impl PastKind {
-    /// The guarantee by which a read must reflect this past.
+    /// The guarantee that requires a read to reflect this past.
     fn read_guarantee(self) -> SessionGuarantee {
         match self {
             Self::Written => SessionGuarantee::ReadYourWrites,
@@ -40,7 +41,7 @@ impl PastKind {
         }
     }
 
-    /// The guarantee by which a write must follow this past.
+    /// The guarantee that requires a write to follow this past.
     pub(super) fn write_guarantee(self) -> SessionGuarantee {
         match self {
             Self::Written => SessionGuarantee::MonotonicWrites,
@@ -125,7 +126,7 @@ impl Ledger {
         self.judge_read(request, known, found, at, simulation);
         self.remember(request, PastKind::Read, found.versions(), at);
         let history = &mut self.keys[request.key.index()];
-        // No client knows a newer write than the key's last one.
+        // Reading the key's last write again is harmless, because no client can know a newer write.
         let is_harmless = |write: &WriteId| {
             self.anomalies.count() == anomalies
                 && known.is_none()
@@ -237,8 +238,8 @@ impl Ledger {
         }
     }
 
-    /// Returns an operation through which the client knows a newer write than the one found, and
-    /// the index of that write.
+    /// Returns an operation through which the client knows a write that is newer than the write its
+    /// read found, and the index of that newer write.
     #[inline]
     fn newer_than_found(
         &self,
@@ -298,8 +299,8 @@ impl Ledger {
     }
 
     /// Judges a read that found the earlier of two writes of one client, although the reader knows
-    /// the later. That breaks monotonic writes if a wrong clock let the earlier write win. Each
-    /// write is reported once per replica.
+    /// the later write. That breaks monotonic writes if a wrong clock let the earlier write win.
+    /// Each write is reported once per replica.
     fn judge_reversal(
         &mut self,
         request: &OperationRequest,
@@ -372,7 +373,8 @@ impl Ledger {
             else {
                 continue;
             };
-            // A replica can reflect a write long before it shows it: by a wrong clock, or as a hidden revision.
+            // A replica can reflect a write long before it shows the write, because of a wrong
+            // clock, or because the write is a hidden revision.
             let is_new = stored == Some(shown.id)
                 || record.reflected(node).is_none_or(|since| since == at.at)
                 || history.conflicts.keeps_revisions();
@@ -534,7 +536,8 @@ impl Ledger {
 }
 
 impl KeyHistory {
-    /// True if every replica reflects this write. All of them reflected the forgotten ones.
+    /// True if every replica reflects this write. A forgotten write counts too, because every
+    /// replica reflected it.
     fn is_everywhere(&self, write: WriteId) -> bool {
         match self.record(write) {
             Some(record) => {
@@ -559,7 +562,8 @@ impl KeyHistory {
         entry: &PastEntry,
         simulation: &Simulation,
     ) -> Option<WriteOrigin> {
-        // No replica lacks anything while no write spreads.
+        // If no write is still spreading, no replica has lost data and the key has no initial
+        // value, then no replica lacks anything.
         if self.spreading == 0 && self.wiped.is_empty() && self.initial.is_none() {
             return None;
         }
@@ -604,7 +608,7 @@ impl OperationRequest {
         })
     }
 
-    /// An anomaly of this operation.
+    /// Returns a note of an anomaly that this operation revealed.
     pub(super) fn note(&self, at: RunPosition, detail: AnomalyDetail) -> AnomalyNote {
         AnomalyNote {
             at,

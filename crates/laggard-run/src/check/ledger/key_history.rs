@@ -25,7 +25,7 @@ pub(super) struct KeyHistory {
     pub(super) is_crdt: bool,
     /// The value at the beginning. It counts as acknowledged before the run began.
     pub(super) initial: Option<Arc<Version>>,
-    /// In the order of their ids.
+    /// The records of the key's writes, in the order of their ids.
     pub(super) writes: Vec<WriteRecord>,
     /// A version vector that covers all writes except the last [`NEWEST_WRITES`].
     pub(super) older_dots: VersionVector,
@@ -38,11 +38,11 @@ pub(super) struct KeyHistory {
     pub(super) open_reads: usize,
     pub(super) owners: Arc<[NodeId]>,
     owner_set: NodeSet,
-    /// By replica: the digest of its state.
+    /// The digest of each replica's state, indexed by replica.
     digests: Vec<u64>,
-    /// The digest of at least one owner's state.
+    /// A digest that the state of at least one of the key's replicas has.
     common_digest: u64,
-    /// The number of owners whose state has `common_digest`.
+    /// The number of the key's replicas whose state has `common_digest`.
     common_holders: usize,
     /// The newest tombstone that a replica has purged.
     pub(super) purged_tombstone: Option<Arc<Version>>,
@@ -52,7 +52,7 @@ pub(super) struct KeyHistory {
     /// The digest of a state that misses no write. A new write resets it.
     pub(super) fresh_digest: Option<u64>,
     pub(super) atomicity: Atomicity,
-    /// In the order of their clients.
+    /// The session of each client that has used the key, in the order of the client ids.
     pub(super) sessions: Vec<KeySession>,
 }
 
@@ -71,7 +71,8 @@ pub(super) type ConsistencyTimes = ChunkedList<SimDuration, 256>;
 pub(super) const NEWEST_WRITES: usize = 3;
 
 impl KeyHistory {
-    /// A key enters the ledger before its first write, so all its replicas hold the same.
+    /// Creates the history of a key. A key enters the ledger before its first write, so all its
+    /// replicas hold the same state.
     pub(super) fn new(key: KeyId, simulation: &Simulation) -> Self {
         let owners: Arc<[NodeId]> = simulation.owners(key).collect();
         let held = owners
@@ -152,7 +153,8 @@ impl KeyHistory {
     #[inline]
     pub(super) fn session_index(&self, client: ClientId) -> Result<usize, usize> {
         match self.sessions.get(client.index()) {
-            // Every client up to this one has used the key.
+            // If every client up to this one has used the key, the session's index equals the
+            // client's index.
             Some(session) if session.client == client => Ok(client.index()),
             _ => self
                 .sessions
@@ -188,7 +190,8 @@ impl KeyHistory {
         for node in self.owners.iter() {
             let held = simulation.held(*node, self.key);
             let has_it = held.single_write() == Some(version.id);
-            // Most replicas hold the same as the previous one, so its answer is reused.
+            // Most replicas hold the same state as the previous replica, so the result for that
+            // replica is reused.
             if !has_it && held.digest() != last_digest {
                 last_digest = held.digest();
                 last_reflects = held.reflects(version, self.conflicts);
@@ -243,15 +246,17 @@ impl KeyHistory {
 
     /// Marks the earlier writes that a new one was made on top of.
     fn supersede(&mut self, version: &Version, request: Option<&WriteRequest>) {
-        // A client's later write supersedes its earlier one, even if the replicas never saw that.
-        // This does not apply to merged updates, which add up, or to a log, whose primary decides.
+        // A client's later write supersedes its earlier write, even if the replicas do not know
+        // their order. This does not apply to merged updates, which add up, or to a log, whose
+        // primary decides the order.
         let keeps_earlier = self.conflicts.uses_log_order() || self.is_crdt;
         let request = if keeps_earlier { None } else { request };
         let may_come_back = !self.wiped.is_empty() || self.purged_tombstone.is_some();
         for index in self.first_active..self.writes.len() {
             let old = &mut self.writes[index];
-            // A coordinator's vector also covers the earlier writes that it dropped for others.
-            // Those must stay lost.
+            // A coordinator's version vector also covers earlier writes that the coordinator
+            // dropped in favour of other writes. Those dropped writes must stay lost instead of
+            // counting as superseded.
             let has_vanished = !old.superseded
                 && self.conflicts.uses_timestamps()
                 && old.missing == 0
@@ -280,8 +285,9 @@ impl KeyHistory {
         }
     }
 
-    /// A replica or a hint has dropped `loser` for `winner`, which has this relation to it. Only the first drop sets the reason.
-    /// Returns true if that may be a loss.
+    /// Records that a replica or a hint has dropped `loser` in favour of `winner`. `relation` is
+    /// the causal order of `winner` relative to `loser`. Only the first drop sets the reason.
+    /// Returns true if `loser` may be lost as a result.
     #[inline]
     pub(super) fn drop_for(
         &mut self,
@@ -356,7 +362,8 @@ impl KeyHistory {
         }
     }
 
-    /// A member of a replica set has given up the writes that `held` does not reflect.
+    /// Records that a member of a replica set has rolled back the writes that `held` does not
+    /// reflect.
     pub(super) fn roll_back(&mut self, node: NodeId, held: &KeyState) {
         for record in &mut self.writes {
             if record.reflected(node).is_some()
@@ -372,7 +379,8 @@ impl KeyHistory {
         self.first_active = 0;
     }
 
-    /// A replica has lost its data: it reflects no write until [`Self::store`] says so.
+    /// Records that a replica has lost its data. It reflects no write until [`Self::store`] says
+    /// so.
     pub(super) fn wipe(&mut self, node: NodeId) {
         if !self.wiped.contains(&node) {
             self.wiped.push(node);
@@ -387,7 +395,7 @@ impl KeyHistory {
         self.first_active = 0;
     }
 
-    /// A hint with this write has begun or expired.
+    /// Records where the write is stored after a hint with it was created or has expired.
     pub(super) fn set_storage(&mut self, write: WriteId, storage: WriteStorage) {
         if let Some(record) = self
             .record_mut(write)
@@ -397,7 +405,7 @@ impl KeyHistory {
         }
     }
 
-    /// A replica has purged this tombstone.
+    /// Records that a replica has purged this tombstone.
     pub(super) fn purge(&mut self, write: WriteId) {
         self.first_active = 0;
         let Some(record) = self.record_mut(write) else {
@@ -414,7 +422,7 @@ impl KeyHistory {
         }
     }
 
-    /// N has changed, so other replicas may hold the key now.
+    /// Updates the key's replicas after N has changed, because other replicas may hold the key now.
     pub(super) fn change_owners(
         &mut self,
         at: SimTime,
@@ -425,7 +433,7 @@ impl KeyHistory {
         if owners == self.owners {
             return;
         }
-        // A new replica lacks old writes, as one with a new disk does.
+        // A new replica lacks old writes, just like a replica that has lost its disk.
         let is_new =
             |node: &&NodeId| !self.owner_set.contains(**node) && !self.wiped.contains(node);
         self.wiped
@@ -487,7 +495,8 @@ impl KeyHistory {
 }
 
 impl WriteRecord {
-    /// One more replica of its key reflects it. Returns true if that was the last.
+    /// Records that one more replica of the key reflects this write. Returns true if every replica
+    /// now reflects it.
     #[inline]
     fn count_replica(&mut self, at: SimTime, times: &mut ConsistencyTimes) -> bool {
         self.missing -= 1;

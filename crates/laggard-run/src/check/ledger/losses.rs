@@ -22,7 +22,7 @@ pub struct Loss {
     pub name: VersionName,
     /// The lost value as text.
     pub value: String,
-    /// See [`WriteRecord::dropped_for`].
+    /// The first write for which a replica dropped this one. See [`WriteRecord::dropped_for`].
     pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
     /// Why it was lost.
     pub reason: LossReason,
@@ -43,7 +43,8 @@ impl KeyHistory {
         self.is_held(version, simulation) || is_in_flight(version, simulation)
     }
 
-    /// True if a replica holds this write. A log also holds every write that its last one was made on top of.
+    /// True if a replica holds this write. A replica with a log also holds every write on top of
+    /// which its latest write was made.
     pub(super) fn is_held(&self, version: &Version, simulation: &Simulation) -> bool {
         let mut states = simulation
             .node_ids()
@@ -55,13 +56,15 @@ impl KeyHistory {
         }
     }
 
-    /// False if the write's last copy may go without a loss: a later write has replaced it, or it is a delete that is done.
+    /// Returns true if dropping the write's last copy would be a loss. It is no loss if a later
+    /// write has replaced this one, or if the write is a finished delete.
     pub(super) fn must_be_kept(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
         (!record.superseded || self.conflicts.uses_log_order())
             && !self.is_finished_delete(record, simulation)
     }
 
-    /// True for a purged tombstone, unless a replica that knew it holds a deleted value again.
+    /// True for a delete whose tombstone was purged, unless a replica that had received the delete
+    /// holds a deleted value again.
     fn is_finished_delete(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
         let delete = &record.version;
         let is_deleted =
@@ -77,8 +80,8 @@ impl KeyHistory {
         record.is_purged() && !self.owners.iter().any(has_resurrected)
     }
 
-    /// Marks as rolled back the writes that a SQL server gave up when it replaced `write` by its
-    /// primary's state `held`. The server reports only the last of them.
+    /// Marks as rolled back the writes that a SQL server discarded when it replaced `write` by its
+    /// primary's state `held`. The server itself reports only the last discarded write.
     pub(super) fn blame_rollback(
         &mut self,
         write: WriteId,

@@ -1,4 +1,5 @@
-//! How each kind of fact changes the ledger. The simulation stands right after the step of the fact.
+//! How each kind of fact changes the ledger. The simulation must be in the state right after the
+//! step that produced the fact.
 
 use std::sync::Arc;
 
@@ -49,7 +50,8 @@ impl Ledger {
         self.end_step(facts.len(), simulation);
     }
 
-    /// Looks for the writes that a step with this number of facts has lost.
+    /// Looks for the writes that were lost in the step that has just ended. `facts` is the number
+    /// of facts in that step.
     #[inline]
     pub fn end_step(&mut self, facts: usize, simulation: &Simulation) {
         if !self.suspects.all.is_empty() && self.suspects.any_is_due(facts, simulation) {
@@ -57,8 +59,8 @@ impl Ledger {
         }
     }
 
-    /// Follows one fact. `simulation` must stand right after the step of the fact. Call
-    /// [`Self::end_step`] after the last fact of each step.
+    /// Updates the ledger with one fact. `simulation` must be in the state right after the step
+    /// that produced the fact. Call [`Self::end_step`] after the last fact of each step.
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
         let at = fact.at;
@@ -162,7 +164,7 @@ impl Ledger {
                 relation,
             } => {
                 self.on_drop(key, write, winner, relation.reversed(), at);
-                // The replica reflects a version that has lost there.
+                // A replica also reflects a version that it has rejected in favour of another.
                 let digest = simulation.held(node, key).digest();
                 self.on_state(ReplicaState::new(node, key, digest, simulation), at);
             }
@@ -199,7 +201,8 @@ impl Ledger {
                     history.blame_rollback(write, simulation.held(node, key), simulation);
                 }
                 if simulation.settings().protocol.has_no_leader() {
-                    // It has fallen back to the content of its disk, and reflects the same writes as that.
+                    // The replica has fallen back to the content of its disk, so it reflects only
+                    // the writes that are on the disk.
                     history.wipe(node);
                 }
                 self.disturbed = at.at;
@@ -232,7 +235,7 @@ impl Ledger {
     }
 
     fn on_owners_changed(&mut self, at: SimTime, simulation: &Simulation) {
-        // A hint for a replica that has left its key keeps nothing.
+        // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
         self.pasts_are_incomplete = true;

@@ -103,7 +103,7 @@ impl Ledger {
         }
     }
 
-    /// Logs it once if two members of one set take writes as primaries.
+    /// Logs a split brain, only once, if two members of one replica set accept writes as primaries.
     #[inline(never)]
     fn judge_split_brain(
         &mut self,

@@ -143,7 +143,8 @@ impl Ledger {
         simulation.key_ids().find_map(|key| {
             let states = simulation.node_ids().map(|node| simulation.held(node, key));
             let mut versions = states.flat_map(KeyState::all_versions);
-            // A counter or set that was lost with its disk has the id of no write.
+            // The state of a counter or set after a disk loss has an id that belongs to no real
+            // write.
             let held = versions.find(|version| version.id == write && version.number > 0)?;
             Some(held.name())
         })
@@ -239,7 +240,8 @@ impl Ledger {
         lost
     }
 
-    /// True if no replica holds a write, but a message or a hint still does: it may come, or be lost.
+    /// True if no replica holds the write, but a message or a hint still does. Such a write may yet
+    /// arrive or be lost.
     pub fn is_only_on_its_way(&self, key: KeyId, write: WriteId, simulation: &Simulation) -> bool {
         self.record(key, write)
             .is_some_and(|WriteRecord { version, .. }| {

@@ -1,4 +1,5 @@
-//! How far a state is behind the acknowledged writes of its key, and what a read needs of k.
+//! How far a state is behind the acknowledged writes of its key, and the lower bound on k (of
+//! k-atomicity) that a read proves.
 
 use std::{cell::LazyCell, sync::Arc};
 
@@ -33,7 +34,8 @@ impl KeyHistory {
         self.measure(held, newer, acks, simulation).map(Arc::new)
     }
 
-    /// How far `held` is behind the first `acks` acknowledged writes; `None` if it is not.
+    /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
+    /// not behind them.
     pub(super) fn staleness(
         &self,
         held: &KeyState,
@@ -43,7 +45,8 @@ impl KeyHistory {
         self.measure(held, self.newer_writes(held), acks, simulation)
     }
 
-    /// An empty state stands for the last purged tombstone, if there is one.
+    /// If `held` is empty and a tombstone was purged, returns the state with that tombstone, which
+    /// the empty state stands for. Otherwise returns `None`.
     fn or_purged(&self, held: &KeyState) -> Option<KeyState> {
         match &self.purged_tombstone {
             Some(tombstone) if held.is_empty() => Some(KeyState::One(Arc::clone(tombstone))),
@@ -91,8 +94,9 @@ impl KeyHistory {
         }
     }
 
-    /// True if a write is newer than the one shown (`docs/verdicts.md#stale-lost-superseded`): it happened later, or
-    /// the two overlap in real time and the replicas will agree on it. Clocks decide only where time itself does not.
+    /// True if a write is newer than the shown version (`docs/verdicts.md#stale-lost-superseded`).
+    /// It is newer if it happened later, or if the two overlap in real time and the replicas will
+    /// agree on this write. So timestamps decide only between writes that real time does not order.
     fn is_newer(&self, record: &WriteRecord, shown: &Version) -> bool {
         if record.version.covers(shown)
             || self
@@ -168,7 +172,9 @@ impl KeyHistory {
         })
     }
 
-    /// The initial value, if `held` lacks it. Every written value is newer, but a counter or a set adds to it.
+    /// Returns the initial value if `held` lacks it. A register with any written value does not
+    /// lack it, because that value is newer. A counter or a set can lack it, because updates only
+    /// add to the initial value.
     pub(super) fn missing_initial(&self, held: &KeyState) -> Option<&Arc<Version>> {
         let is_empty = held.is_empty() && self.purged_tombstone.is_none();
         let lacks = held
@@ -193,8 +199,9 @@ impl KeyHistory {
         self.is_kept(initial, simulation) || heirs.any(|heir| self.is_kept(heir, simulation))
     }
 
-    /// The number of remembered writes that began after the acknowledgement of the one that was read, and were acknowledged
-    /// before the read began. Equal times are no order.
+    /// The number of remembered writes that began after the write in `held` was acknowledged, and
+    /// were themselves acknowledged before the read began. Events at the same time count as
+    /// unordered.
     pub(super) fn certainly_missed(
         &self,
         held: &KeyState,
@@ -237,7 +244,7 @@ fn includes(held: &KeyState, record: &WriteRecord) -> bool {
     held.contains(&record.version) || held.covers(&record.version)
 }
 
-/// Concurrent versions count as one step.
+/// Counts the versions, with concurrent versions counted as one step.
 fn count_steps<'a, I: Iterator<Item = &'a Arc<Version>>>(versions: impl Fn() -> I) -> u64 {
     let mut steps = 0;
     let mut first_of_step = 0;

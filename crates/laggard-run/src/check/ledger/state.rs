@@ -26,8 +26,8 @@ pub struct Ledger {
     pub(super) clients: Vec<ClientHistory>,
     pub(super) diverged_keys: usize,
     pub(super) open: OperationTable<OpenRequest>,
-    /// The newest read, as long as its client's known versions have not changed. Until then it
-    /// needs no copy of them.
+    /// The newest read, as long as the versions that its client knows have not changed. Until they
+    /// change, the read needs no copy of them.
     pub(super) newest_read: Option<OperationId>,
     pub(super) finished: ChunkedList<FinishedOperation, 64>,
     /// The keys and numbers of recent writes, in the order of their ids.
@@ -36,9 +36,11 @@ pub struct Ledger {
     pub(super) last_write: WriteId,
     pub(super) anomalies: Anomalies,
     pub(super) suspects: LossSuspects,
-    /// A replica has lost data or got new keys, so it may lack versions that the clients' pasts have dropped.
+    /// True once a replica has lost data or gained new keys. That replica may lack versions that
+    /// the ledger has already dropped from its record of what each client wrote and read.
     pub(super) pasts_are_incomplete: bool,
-    /// The first write of each member that took one while another member of its set was primary, too.
+    /// For each member that accepted a write while another member of its set was also primary, the
+    /// first such write.
     pub(super) rival_writes: Vec<RivalWrite>,
     pub(super) disks_lost: BTreeSet<NodeId>,
     pub(super) times_to_consistency: ConsistencyTimes,
@@ -136,7 +138,7 @@ pub(super) struct OperationRequest {
     pub(super) side: Option<usize>,
     /// The acknowledged writes of its key.
     pub(super) acks: Acknowledgements,
-    /// The lengths of its client's pasts.
+    /// The lengths of its client's two pasts: the client's earlier writes and its earlier reads.
     pub(super) pasts: [u32; 2],
 }
 
@@ -158,8 +160,8 @@ pub(super) struct LossSuspects {
     pub(super) all: Vec<LossSuspect>,
     /// Some write has had to wait for writes of other keys.
     pub(super) has_seen_dependencies: bool,
-    /// A bit for each key with a suspect. `due_keys` has the bits of those that need a check. Keys
-    /// 64 apart share a bit.
+    /// A bit for each key with a suspect. `due_keys` has the bits of the keys that need a check.
+    /// Keys whose ids differ by a multiple of 64 share a bit.
     pub(super) keys: u64,
     pub(super) due_keys: u64,
 }
@@ -167,7 +169,7 @@ pub(super) struct LossSuspects {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LossSuspect {
     pub(super) key: KeyId,
-    /// `None`: the forgotten writes of the key.
+    /// The suspected write, or `None` for all forgotten writes of the key.
     pub(super) write: Option<WriteId>,
 }
 

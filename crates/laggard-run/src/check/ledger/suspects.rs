@@ -1,6 +1,6 @@
-//! Finds the step in which a write is lost. A fact makes a write a suspect. The ledger then checks
-//! it after each step that may have changed its copies, until a replica holds it again or no copy
-//! is left.
+//! Finds the step in which a write is lost. When a fact suggests that a write may be lost, the
+//! write becomes a *suspect*. The ledger checks a suspect after each step that may have changed its
+//! copies, until a replica holds the write again or no copy is left.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ use super::{
 };
 use crate::check::anomaly_note::{AnomalyDetail, AnomalyNote, LossDetail};
 
-/// The limit for suspects that only a message or a hint keeps. The loss of an older one is counted, but gets no anomaly.
+/// The largest number of tracked suspects that only a message or a hint keeps. If an older suspect
+/// is lost, the loss is counted but no anomaly is logged.
 const MAX_SUSPECTS: usize = 128;
 
 fn key_bit(key: KeyId) -> u64 {
@@ -44,7 +45,7 @@ impl LossSuspects {
         self.due_keys |= key.map_or(u64::MAX, key_bit) & self.keys;
     }
 
-    /// `facts` is the number of facts in this step.
+    /// Returns true if any suspect needs a check. `facts` is the number of facts in this step.
     #[inline]
     pub(super) fn any_is_due(&mut self, facts: usize, simulation: &Simulation) -> bool {
         let settings = simulation.settings();

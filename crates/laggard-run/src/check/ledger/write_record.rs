@@ -28,7 +28,8 @@ pub struct WriteRecord {
     /// acknowledgement.
     pub acked: Option<(u64, SimTime)>,
     pub(super) reflected: ReflectionTimes,
-    /// The number of its replicas that have yet to reflect it. A lost disk does not raise it again from 0.
+    /// The number of the key's replicas that do not yet reflect the write. Once it has reached 0, a
+    /// lost disk does not raise it again.
     pub(super) missing: u16,
     /// When the last replica came to reflect it.
     pub consistent: Option<SimTime>,
@@ -37,13 +38,16 @@ pub struct WriteRecord {
     /// The first write for which a replica dropped this one, its causal order relative to this one,
     /// and when that happened.
     pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
-    /// Why it gave way, unless the other write was made on top of it.
+    /// Why another write replaced this one. `None` if the other write was made on top of this one.
     pub(super) overwrite_reason: Option<LossReason>,
-    /// [`LossReason::RolledBack`] or [`LossReason::TombstonePurged`], once a replica has removed it so.
+    /// [`LossReason::RolledBack`] or [`LossReason::TombstonePurged`], once a replica has removed
+    /// the write for that reason.
     pub(super) removal: Option<LossReason>,
     pub(super) storage: WriteStorage,
     pub(super) loss: LossStatus,
-    /// The lengths of its client's two pasts at its request; 0 once a replica has shown it without that past.
+    /// The lengths of the client's two pasts (its earlier writes and its earlier reads) when it
+    /// requested this write. An entry becomes 0 once a replica has shown the write without that
+    /// past.
     pub(super) unbroken_pasts: [u32; 2],
     pub(in crate::check) dropped_copies: Option<Arc<Vec<DroppedCopy>>>,
 }
@@ -78,7 +82,7 @@ pub(super) enum WriteReply {
 /// The most durable storage that a write has reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum WriteStorage {
-    /// Also after its hint has expired.
+    /// No replica or hint has stored the write, or its hint has expired.
     Nowhere,
     Hint,
     Replica,
@@ -88,7 +92,7 @@ pub(super) enum WriteStorage {
 pub(super) enum LossStatus {
     Unsuspected,
     Suspected,
-    /// The log of anomalies has its loss.
+    /// The loss is recorded in the log of anomalies.
     Reported,
 }
 
@@ -127,7 +131,7 @@ fn unshare(times: &mut Arc<[SimTime]>) -> &mut [SimTime] {
 }
 
 impl WriteRequest {
-    /// True if the same client wrote `earlier`, and had its acknowledgement.
+    /// True if the same client wrote `earlier` and had received the acknowledgement for it.
     pub(super) fn follows_own(&self, earlier: &WriteRecord) -> bool {
         earlier
             .request
@@ -147,7 +151,8 @@ impl WriteRecord {
         Some(times[node.index()]).filter(|since| *since != NEVER)
     }
 
-    /// True if it began after `other` was acknowledged. Equal times are no order, unless one client made both.
+    /// True if this write began after `other` was acknowledged. If both times are equal, this write
+    /// follows only if the same client made both.
     pub(super) fn follows(&self, other: &Self) -> bool {
         let began_later =
             |request: &WriteRequest| other.acked.is_some_and(|(_, acked)| request.at > acked);
@@ -177,7 +182,8 @@ impl WriteRecord {
         }
     }
 
-    /// Why it replaced `loser`: the replicas could not order the two, or ordered them wrongly.
+    /// Returns why this write replaced `loser`: either the replicas could not order the two, or
+    /// they ordered them wrongly.
     pub(super) fn reason_for_beating(&self, loser: &Self) -> LossReason {
         if self.replaces(loser) {
             LossReason::Rewritten

@@ -1,5 +1,6 @@
-//! The part of a run's history that models of registers can judge, and verdicts in words. The evidence is one line for
-//! each operation, with its position, and one sentence for why they are a violation.
+//! The part of a run's history that consistency models of registers can judge, and the wording of
+//! their verdicts. The evidence has one line for each operation, with its position, and one
+//! sentence that explains why these operations are a violation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,19 +28,19 @@ pub(super) const NOTHING_READ: &str = "nothing was read";
 
 /// How many operations are judged together.
 pub(super) const WINDOW: usize = 256;
-/// The steps of each search while evidence is made smaller.
+/// The limit on the steps of each search while the evidence is being minimised.
 pub(super) const STEPS_TO_SHRINK: u64 = 500;
 
 /// The operations that models of registers can judge.
 pub(super) struct CheckableHistory<'a> {
     pub(super) simulation: &'a Simulation,
     pub(super) calls: Vec<RegisterOperation>,
-    /// For each of `calls`; `None` for the write of an initial value.
+    /// The run's operation for each entry of `calls`, or `None` for the write of an initial value.
     operations: Vec<Option<&'a RunOperation>>,
     /// For each of `calls`: its number among all operations of the run.
     pub(super) numbers: Vec<u64>,
-    /// How many operations cannot be judged: on counters and sets, and reads of siblings, of forgotten writes or of
-    /// nothing for an unknown reason.
+    /// The number of operations that cannot be judged. These are operations on counters and sets,
+    /// and reads that returned siblings, a forgotten write, or nothing for an unknown reason.
     pub(super) unjudged: u64,
     /// How many operations are no longer remembered.
     pub(super) forgotten: u64,
@@ -53,7 +54,8 @@ impl<'a> CheckableHistory<'a> {
         missed: &BTreeSet<KeyId>,
     ) -> BTreeMap<WriteId, usize> {
         let mut writes = BTreeMap::new();
-        // Initial values have the first ids. One that a read missed is a write before all others, in a session of its own.
+        // Initial values have the first ids. An initial value that some read missed is modelled as
+        // a write before all others, in a session of its own.
         for (id, (key, _)) in (0..).zip(&self.simulation.scenario().initial) {
             if missed.contains(key) {
                 writes.insert(WriteId(id), self.calls.len());
@@ -119,7 +121,8 @@ impl<'a> CheckableHistory<'a> {
         };
         let deleted = first_deletes(history);
         // An empty result is the value before the first write, unless a delete may have caused it.
-        // That can be a forgotten delete, but not one that was accepted after the read.
+        // A forgotten delete may have caused it, but a delete that was accepted after the read
+        // cannot have.
         let found_no_write = |read: &RunOperation| {
             let delete = deleted.get(&read.key);
             matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
@@ -183,7 +186,8 @@ impl<'a> CheckableHistory<'a> {
             || self.calls.windows(2).all(|pair| pair[0].key == pair[1].key)
     }
 
-    /// Which of the three guarantees that make up PRAM is broken by operations that break PRAM.
+    /// Returns which of the three session guarantees that make up PRAM is violated by `evidence`, a
+    /// set of operations that violates PRAM.
     pub(super) fn violated_guarantee(&self, evidence: &[u32]) -> SessionGuarantee {
         let calls = || evidence.iter().map(|index| &self.calls[*index as usize]);
         let reader = calls()
@@ -212,7 +216,7 @@ impl<'a> CheckableHistory<'a> {
         };
         let half = WINDOW as u64 / 2;
         let mut starts: Vec<u64> = (first / half * half..=*last).step_by(WINDOW / 2).collect();
-        // A last window within the one before it is not needed.
+        // The last window is not needed if it lies entirely within the previous window.
         while starts.len() > 1 && starts[starts.len() - 2] + WINDOW as u64 > *last {
             starts.pop();
         }
@@ -226,7 +230,8 @@ impl<'a> CheckableHistory<'a> {
             .then(|| self.calls[index as usize])
     }
 
-    /// The fewest operations on one key that rule k out, as indices into `calls` of this history.
+    /// Returns a minimal set of operations on one key that shows that the key is not k-atomic, as
+    /// indices into `calls` of this history.
     pub(super) fn minimal_evidence(calls: &RegisterHistory, k: usize) -> Vec<u32> {
         let steps = STEPS_TO_SHRINK + 2 * calls.all.len() as u64;
         let violated =
@@ -271,7 +276,8 @@ impl<'a> CheckableHistory<'a> {
         )))
     }
 
-    /// A violation by these of `calls`, located where the last of them returned.
+    /// Returns a violated verdict whose evidence is the `calls` at `indices`. It is located where
+    /// the last of those operations returned.
     pub(super) fn violated(
         &self,
         subject: VerdictSubject,
@@ -371,7 +377,8 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
     first
 }
 
-/// The most operations in the evidence. There are more only if the search for fewer was given up.
+/// The most operations that the evidence lists. A violation has more only if the search for a
+/// smaller set gave up.
 const MAX_LINES: usize = 12;
 
 fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {

@@ -17,7 +17,7 @@ use crate::check::{
     Ledger, PropertyVerdict, Verdict, VerdictSubject, run_history::RunHistory, summary::MAX_KEYS,
 };
 
-/// The steps of each search.
+/// The limit on the steps of each search.
 const STEPS: u64 = 4_000;
 /// The largest k that is checked.
 const MAX_K: usize = 4;
@@ -28,11 +28,11 @@ const MAX_K: usize = 4;
 pub struct ConsistencyChecker {
     /// The last verdicts, with the generation and the revision of their history.
     cached: Option<((u64, u64), Vec<PropertyVerdict>)>,
-    /// By the number of the window's first operation.
+    /// The cached results of each window, by the number of the window's first operation.
     windows: BTreeMap<u64, Cached<[OrderSearchResult; 3]>>,
     keys: BTreeMap<KeyId, Cached<SmallestK>>,
-    /// Every violation found on this line. It stays a violation for all later positions, even once its operations are
-    /// forgotten.
+    /// Every violation found on this branch of the timeline. A violation remains valid at all later
+    /// positions, even once its operations are forgotten.
     violations: Vec<PropertyVerdict>,
 }
 
@@ -76,7 +76,8 @@ impl ConsistencyChecker {
                 *known = judged;
                 continue;
             }
-            // The models follow the guarantees, the weakest first.
+            // The verdicts on models are listed after those on session guarantees, with the weakest
+            // model first.
             let precedes = |other: &PropertyVerdict| {
                 is_model(other) || matches!(other.subject, VerdictSubject::Guarantee(_))
             };
@@ -90,8 +91,9 @@ impl ConsistencyChecker {
         all
     }
 
-    /// Makes the verdicts on session guarantees agree with that on PRAM. PRAM combines three of
-    /// them as clients observe them, whereas the ledger also judges them at the replicas.
+    /// Makes the verdicts on session guarantees agree with the verdict on PRAM. PRAM combines three
+    /// of the guarantees as clients observe them, whereas the ledger also judges them at the
+    /// replicas.
     fn reconcile(&self, all: &mut [PropertyVerdict], now: RunPosition) {
         let is_part = |judged: &PropertyVerdict| matches!(judged.subject, VerdictSubject::Guarantee(it) if it != SessionGuarantee::WritesFollowReads);
         let pram = all

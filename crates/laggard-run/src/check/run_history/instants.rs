@@ -31,7 +31,8 @@ impl FirstReturns {
         Self(first)
     }
 
-    /// The operation comes after all that returned before this number, also those of other clients.
+    /// Returns the earliest point in the history at which `operation` counts as invoked. It follows
+    /// every operation, of any client, that returned before that point.
     pub(in crate::check) fn earliest(&self, operation: &RunOperation) -> u64 {
         let invoked = operation.invoked;
         if !operation.act.writes_value() {
@@ -42,7 +43,8 @@ impl FirstReturns {
     }
 }
 
-/// The replica at which a client wrote, if it counts as another writer at each replica.
+/// Returns the replica at which a client wrote, if the client counts as a different writer at each
+/// replica.
 pub(in crate::check) fn writer_at(
     operation: &RunOperation,
     simulation: &Simulation,

@@ -39,7 +39,8 @@ pub struct Modelled {
 /// One line of a history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
-    /// Its number among the invocations, returns and faults of the run. `None`: it is about what a key held at first.
+    /// The event's number among the invocations, returns and faults of the run. `None` for the
+    /// write of a key's initial value.
     pub order: Option<u64>,
     /// When it happened.
     pub at: SimTime,
@@ -85,7 +86,7 @@ pub enum Unmodelled {
     Nothing,
 }
 
-/// What one operation is to a model.
+/// One operation as a model sees it.
 struct Draft {
     function: &'static str,
     argument: HistoryValue,
@@ -99,7 +100,7 @@ struct Thread {
     client: ClientId,
     /// How many of its processes have ended.
     ended: u64,
-    /// When it is free again; `None`: never.
+    /// When the thread is free again, or `None` if it never is.
     free: Option<u64>,
 }
 
@@ -311,7 +312,7 @@ pub(super) fn term(value: &Value) -> HistoryValue {
     }
 }
 
-/// The writes of the first values, for keys that clients ask for.
+/// Returns the writes of the initial values of those keys that `operations` use.
 fn first_values(
     operations: &[&RunOperation],
     model: ObjectModel,
@@ -342,7 +343,8 @@ fn invocations(
     first: &FirstReturns,
     simulation: &Simulation,
 ) -> Vec<u64> {
-    // By client: its returns, each with the replica at which it counted as a writer of its own.
+    // Each client's returns. If the client counts as a different writer at each replica, a return
+    // also has that replica.
     let mut returns = BTreeMap::new();
     for operation in operations {
         let writer = writer_at(operation, simulation);

@@ -46,12 +46,13 @@ impl Recorder {
         &self.history
     }
 
-    /// How much a copy costs, in things of about fifty bytes.
+    /// Returns the size of a clone, in units of about fifty bytes.
     pub fn weight(&self) -> u64 {
         self.history.operations.weight() + self.history.faults.weight()
     }
 
-    /// Follows one fact. `simulation` and `ledger` must stand right after the step of the fact.
+    /// Records one fact. `simulation` and `ledger` must be in the state right after the step that
+    /// produced the fact.
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
         match &fact.kind {
@@ -301,7 +302,7 @@ impl Recorder {
             && matches!(outcome, OperationOutcome::Found(_))
             && operation.asked.is_empty()
         {
-            // Answered from what the coordinator holds.
+            // The coordinator answered from its own data.
             let contact = operation.contacts.last().copied();
             operation.coordinator = operation.coordinator.or(contact);
             if let Some(node) = operation.coordinator {

@@ -54,7 +54,8 @@ pub struct RunOperation {
     /// The replicas that were asked to read or to store the write, including the coordinator if it
     /// is one of them. With a primary, only the coordinator is listed.
     pub asked: Nodes,
-    /// Those of them that had answered the coordinator when the client had its answer.
+    /// The replicas in `asked` that had answered the coordinator when the client received its
+    /// answer.
     pub answered: Nodes,
     /// The version that a write created, even if its client had given up by then.
     pub accepted: Option<Accepted>,
@@ -152,8 +153,8 @@ impl RunHistory {
 }
 
 impl RunOperation {
-    /// `Fail` if certainly nothing was done, `Unknown` if that is uncertain: no answer in time, the coordinator
-    /// crashed, or the run ended first.
+    /// Returns the outcome. It is `Fail` if the operation certainly had no effect. It is `Unknown`
+    /// if no answer came in time, the coordinator crashed, or the run ended first.
     pub fn outcome(&self) -> HistoryOutcome {
         match &self.answer {
             Some(answer) if answer.is_ok() => HistoryOutcome::Ok,
@@ -190,7 +191,7 @@ pub enum Standing<'a> {
     Acknowledged,
     /// It did not happen.
     Refused,
-    /// It may have happened, may still happen, or never.
+    /// The operation may have happened, may still happen, or may never happen.
     Unknown,
 }
 

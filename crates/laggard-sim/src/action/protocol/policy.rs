@@ -47,7 +47,7 @@ pub trait ProtocolPolicy {
         true
     }
 
-    /// Returns the resolution of concurrent versions, or `None` if the key decides.
+    /// Returns how concurrent versions are resolved, or `None` if that depends on the key.
     fn conflicts(&self) -> Option<ConflictResolution> {
         Some(ConflictResolution::LogOrder)
     }

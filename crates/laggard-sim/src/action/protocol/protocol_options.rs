@@ -1,4 +1,4 @@
-//! The protocols, and those of their options that have a fixed set of values. The table at the end
+//! The protocols, and the protocol options that have a fixed set of values. The table at the end
 //! gives each option's name in presets and the protocols that have it.
 
 use std::ops::Deref;
@@ -29,7 +29,7 @@ macro_rules! protocols {
             )*
         }
 
-        /// Every step asks these questions, so they avoid a virtual call.
+        /// These methods are called in every step, so they avoid a virtual call.
         impl Protocol {
             /// See [`ProtocolPolicy::has_no_leader`].
             #[inline]

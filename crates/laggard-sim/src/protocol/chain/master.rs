@@ -1,10 +1,11 @@
 //! The master of a chain: it watches every replica and decides which ones are in the chain, and in
 //! which order.
 //!
-//! In the paper the master is a replicated service that does not fail. This is the simplest model
-//! of such a service: no partition or crash separates it from a replica, and each replica reads its
-//! decision before it acts. The master removes a replica that shuts down or is silent for too long.
-//! So there is one chain at any time, and no replica wrongly believes that it is the tail.
+//! In the paper the master is a replicated service that does not fail. This module is the simplest
+//! model of such a service. No partition or crash separates the master from a replica, and each
+//! replica reads the master's decision before acting. The master removes a replica that shuts down
+//! or is silent for too long. So there is one chain at any time, and no replica wrongly believes
+//! that it is the tail.
 
 use crate::base::{NodeId, SimDuration, SimTime};
 

@@ -16,7 +16,8 @@ use crate::{
 pub struct ChainMessage {
     /// The number of the sender's configuration. Data from another configuration is ignored.
     pub configuration: u64,
-    /// The seed key, if it differs from that of the request or timer that caused the message.
+    /// The message's seed key, if it differs from the seed key of the request or timer that caused
+    /// the message.
     pub own_cause: Option<u64>,
     pub body: ChainMessageBody,
 }

@@ -7,11 +7,13 @@ use crate::{
     base::SimDuration,
 };
 
-/// Chain replication (van Renesse and Schneider, 2004). The order of the chain is that of the replicas.
+/// Chain replication (van Renesse and Schneider, 2004). The chain has the replicas in the order in
+/// which they are listed.
 ///
-/// A master decides which replicas are in the chain. It watches all of them and is never isolated itself. It
-/// removes a replica that crashes or freezes, and adds it again at the end. A replica that is only
-/// partitioned from its neighbour stays, and writes wait until the partition heals.
+/// A master decides which replicas are in the chain. The master watches all replicas and is never
+/// isolated itself. It removes a replica that crashes or freezes, and adds it at the end of the
+/// chain when it returns. A replica that is only partitioned from its neighbour stays in the chain,
+/// and writes wait until the partition heals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]

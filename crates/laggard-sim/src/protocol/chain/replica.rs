@@ -63,7 +63,8 @@ pub(super) struct JoinState {
     pub(super) has_prefix: bool,
     /// On the tail: the replicas that received a snapshot, and every write since.
     pub(super) joining_replicas: Vec<NodeId>,
-    /// On the tail: the time since which it pauses new writes, so that the next tail can catch up.
+    /// On the tail: the time at which it began to pause new writes, so that the next tail can catch
+    /// up.
     pub(super) paused_since: Option<SimTime>,
     /// On the tail: the clients' writes that wait for the end of the pause.
     pub(super) paused_requests: Vec<Arc<ClientRequest>>,
@@ -369,8 +370,8 @@ impl ChainReplica {
         self.send(from, None, Body::Acknowledge { writes }, ctx);
     }
 
-    /// Handles the report of a joining replica that it has all writes up to number `writes`. It
-    /// becomes the tail once it lacks none.
+    /// Handles a joining replica's report that it has all writes up to number `writes`. That
+    /// replica becomes the tail once it has every write.
     pub(super) fn on_joining_progress(
         &mut self,
         joining: NodeId,

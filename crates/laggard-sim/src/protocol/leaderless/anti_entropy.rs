@@ -6,8 +6,8 @@
 //! push-pull   A ── contents ──► B ── what A lacks ──► A
 //! ```
 //!
-//! The contents travel in full, unless the rules say that replicas compare digests first. Then only
-//! keys that differ follow.
+//! Replicas send their full contents, unless the rules say that they compare digests first. In that
+//! case they then send only the keys that differ.
 //!
 //! ```text
 //! vector   A ── the digest of each key ──► B                                 then the keys that differ

@@ -48,7 +48,8 @@ pub(super) fn parts(held: &KeyState) -> Vec<KeyState> {
 
 /// Returns true if `held` includes `dependency` or something newer.
 fn has_seen(held: &KeyState, dependency: &Version, settings: &ClusterSettings) -> bool {
-    // A vector that siblings share may cover a dropped sibling, which no replica can send any more.
+    // The shared vector of a set of siblings may cover a dropped sibling, which no replica can send
+    // any more.
     let is_covered =
         matches!(held, KeyState::VectorSiblings(_)) && held.history().covers(dependency.dot);
     is_covered || held.reflects(dependency, settings.conflict_resolution(dependency.key))
@@ -383,7 +384,7 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
         return;
     };
     if ctx.store.held(key).is_empty() && is_purgeable(held, ctx.inputs.clock, ctx.inputs.settings) {
-        // The next compaction would purge it again.
+        // The next compaction would purge this tombstone again, so it is not stored.
         return;
     }
 

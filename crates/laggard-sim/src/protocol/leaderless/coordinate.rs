@@ -253,7 +253,8 @@ impl LeaderlessReplica {
         let Some(write) = self.pending_writes.get_mut(op) else {
             return;
         };
-        // A hint counts at level ANY, and if its holder is a stand-in under sloppy quorums.
+        // An acknowledgement for a hint counts at level ANY. It also counts if the hint's holder is
+        // a stand-in in a sloppy quorum.
         let counts = write.block_for.counted == CountedReplicas::AllAndHints
             || placement.is_owner(from, write.key)
             || write.stand_ins.contains(&from);
@@ -355,13 +356,15 @@ fn new_version(
             counter: version.dot.counter - 1,
         };
         if !version.context.covers(previous_dot) {
-            // This actor's last write lost, or is held back. The next must not seem to follow it.
+            // This actor's previous write lost a conflict or is held back. The new write must not
+            // appear to descend from it, so a new actor epoch begins.
             ctx.store.start_actor_epoch();
             version.dot = ctx.store.next_dot(ctx.me, ctx.inputs.placement.nodes, key);
         }
     }
 
-    // Under last-write-wins a context only shows which writes were concurrent, so it stays whole.
+    // Under last-write-wins a context only shows which writes were concurrent, so it is not
+    // truncated.
     if conflicts.keeps_siblings()
         && let Some(max) = ctx.inputs.settings.truncate_at
     {
@@ -371,8 +374,8 @@ fn new_version(
     version
 }
 
-/// Returns the clock's next timestamp. Even if the clock is behind, the result is later than those
-/// of the write's dependencies on the same key.
+/// Returns the clock's next timestamp. Even if the clock is behind, the result is later than the
+/// timestamps of the write's dependencies on the same key.
 fn stamp_after(request: &ClientRequest, ctx: &mut ReplicaContext) -> Timestamp {
     let dependencies = request
         .dependencies

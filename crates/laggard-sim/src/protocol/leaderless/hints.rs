@@ -1,4 +1,5 @@
-//! Hinted handoff: a replica keeps writes that another could not receive, until that one is back.
+//! Hinted handoff: a replica keeps the writes that another replica could not receive, until that
+//! replica is back.
 //!
 //! ```text
 //!   write ──► coordinator ── target believed down ───────────────► hint        Dynamo §4.6,
@@ -6,9 +7,10 @@
 //!                   └─ hint ── believed up again: send it ──► target ── ack ──► hint deleted
 //! ```
 //!
-//! A coordinator keeps new hints in memory and writes them to a file in its next round, so an
-//! earlier crash loses them. It closes the file in one round in which the target is up, and sends
-//! it in the next (`docs/rules.md#hints`). A stand-in has its hints on disk at once.
+//! A coordinator keeps new hints in memory and writes them to a file in its next round, so a crash
+//! before then loses them. The coordinator closes the file in a round in which the target is up,
+//! and sends the file in the following round (`docs/rules.md#hints`). A stand-in writes its hints
+//! to disk at once.
 //!
 //! A hint keeps the timestamp and context of its write, so a late or repeated hint replaces nothing
 //! newer. Hints for the same key and target are merged, as the target would merge them. Cassandra
@@ -55,7 +57,8 @@ impl LeaderlessReplica {
         if let MergeOutcome::Stored { over } = hint.held.merge(held, conflicts) {
             hint.cause = cause;
             hint.attempt = 0;
-            // Where siblings stay beside the new write, the hint keeps the age of the oldest.
+            // If siblings remain alongside the new write, the hint keeps the age of its oldest
+            // write.
             if conflicts.uses_timestamps() {
                 hint.since = since;
             }

@@ -96,8 +96,8 @@ pub enum LeaderlessMessage {
         /// The outcome of the operation.
         answer: OperationOutcome,
     },
-    /// Opens a round of anti-entropy. In a push the receiver stores the contents. In a pull it
-    /// sends back what they lack.
+    /// Opens a round of anti-entropy. In a push the receiver stores the contents. In a pull the
+    /// receiver sends back the data that the contents lack.
     Sync {
         /// The id of the round.
         round: u64,
@@ -294,7 +294,8 @@ pub enum Digests {
 pub enum KeySubset {
     /// These keys, sorted.
     Keys(Arc<[KeyId]>),
-    /// All keys below these nodes that both sides replicate. The nodes are sorted.
+    /// All keys that both sides replicate and that lie below these nodes of the Merkle tree. The
+    /// nodes are sorted.
     Subtrees {
         depth: u8,
         level: u8,

@@ -96,8 +96,9 @@ pub enum ReadTargets {
     // Dynamo §4.5, and the model of PBS.
     #[default]
     All,
-    /// As many as the level says: one for its contents, the others for a digest of theirs. Where digests
-    /// differ, the contents of all that were asked are fetched.
+    /// Only as many replicas as the level requires. One sends its contents, and the others send a
+    /// digest. If the digests differ, the read fetches the contents from every replica that it
+    /// asked.
     // Cassandra's manual, "Dynamo: tunable consistency".
     Exactly,
 }
@@ -140,11 +141,12 @@ pub enum LateRequests {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ReadRepair {
-    /// It sends them the data that they lack, and answers once as many replicas as the level says hold the
-    /// result.
-    // So quorum reads never go back (Cassandra's `read_repair: BLOCKING`).
+    /// The read sends the stale replicas the data that they lack. It answers once the number of
+    /// replicas that its level requires hold the result.
+    // So a quorum read never returns older data than an earlier quorum read (Cassandra's
+    // `read_repair: BLOCKING`).
     Blocking,
-    /// It answers, and then sends them the data that they lack.
+    /// The read answers first, and then sends the stale replicas the data that they lack.
     // Late answers count too (Dynamo §4.5).
     Async,
     /// Nothing.
@@ -160,10 +162,11 @@ pub enum ReadRepair {
 pub enum CoordinatorRule {
     /// The replica that the client asks. Only writes of siblings, counters and sets are forwarded to a
     /// replica of the key.
-    // Their history must have no gaps.
+    // These writes are forwarded because their history must have no gaps.
     #[default]
     Any,
-    /// A replica of the key. Any other replica forwards the request to the first one that it believes up.
+    /// Only a replica of the key. Any other replica forwards the request to the first replica of
+    /// the key that it believes to be up.
     // Dynamo §4.5.
     Replica,
 }
@@ -197,9 +200,9 @@ pub struct AntiEntropy {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AntiEntropyMode {
-    /// To the replica that was picked.
+    /// Data moves to the peer that was picked for the round.
     Push,
-    /// From the replica that was picked.
+    /// Data moves from the peer that was picked for the round.
     Pull,
     /// Both ways.
     #[default]
@@ -228,14 +231,15 @@ pub enum DigestKind {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct HintRules {
-    /// How long after a replica went down others still store new hints for it. Default: 3h.
+    /// How long the other replicas keep storing new hints for a replica after it has gone down.
+    /// Default: 3h.
     // Cassandra's `max_hint_window`.
     pub window: SimDuration,
-    /// Which replica keeps them. Default: `coordinator`.
+    /// Which replica keeps the hints. Default: `coordinator`.
     pub holder: HintHolder,
     /// How often a replica looks for targets that are back, and sends them their hints: 1ms or more. Default:
     /// 10s.
-    // As Cassandra's dispatcher.
+    // Cassandra's hint dispatcher does the same.
     pub replay_every: SimDuration,
 }
 
@@ -244,12 +248,13 @@ pub struct HintRules {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum HintHolder {
-    /// The replica that coordinates the write: in memory until the next round, then in a file. It closes the
-    /// file in one round and sends it in the next.
-    // Cassandra.
+    /// The replica that coordinates the write. It keeps the hint in memory until the next round,
+    /// and then in a file. It closes the file in one round and sends the file in the next.
+    // Cassandra works this way.
     #[default]
     Coordinator,
-    /// The next replica of the preference list, where quorums are sloppy; else the coordinator.
+    /// The next replica of the preference list if quorums are sloppy, and otherwise the
+    /// coordinator.
     // It stands in for the other replica (Dynamo §4.6).
     Next,
 }
@@ -264,8 +269,8 @@ pub enum HintHolder {
 pub struct FailureDetectorRules {
     /// After this time without a new heartbeat a replica is believed down. Default: 10s.
     pub timeout: SimDuration,
-    /// How often a replica sends all heartbeats that it knows to one other at random: 1ms or more. Default:
-    /// 1s.
+    /// How often a replica sends all heartbeats that it knows to one other replica, chosen at
+    /// random: 1ms or more. Default: 1s.
     pub gossip_every: SimDuration,
 }
 
@@ -274,7 +279,8 @@ pub struct FailureDetectorRules {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct TombstoneRules {
-    /// The time after the delete, by the replica's own clock. Default: 864000s, ten days.
+    /// How long a tombstone is kept after the delete, by the replica's own clock. Default: 864000s,
+    /// ten days.
     // Cassandra's `gc_grace_seconds`.
     pub gc_grace: SimDuration,
     /// How often a replica purges old tombstones: 1ms or more. Default: 1h.

@@ -2,8 +2,8 @@
 //! kept for others?
 //!
 //! The ledger of `laggard-run` asks this about single writes at every step, even while clients
-//! write. The answer must allow for later commands such as a restart, so running the simulation
-//! ahead cannot give it.
+//! write. The answer must allow for later commands such as a restart, so it cannot be found by
+//! running the simulation ahead.
 
 use crate::{
     base::{KeyId, NodeId},
@@ -109,7 +109,7 @@ impl Simulation {
     }
 
     /// Returns true if a replica has a read that may repair others, or keeps data for a reachable
-    /// replica that holds something else.
+    /// replica whose state of the key differs from that data.
     pub(crate) fn has_pending_deliveries(&self) -> bool {
         self.node_ids()
             .any(|node| self.is_up(node) && self.has_pending_delivery_at(node))

@@ -27,8 +27,8 @@ fn count_in_zone(nodes: impl Iterator<Item = NodeId>, zone: ZoneId, placement: P
     u16::try_from(count).unwrap_or(u16::MAX)
 }
 
-/// Returns how many of `nodes` count towards `block_for`. If each zone must have a quorum, no zone
-/// counts for more than that.
+/// Returns how many of `nodes` count towards `block_for`. If each zone must have a quorum, a zone
+/// contributes at most its quorum.
 pub(super) fn count_eligible(
     block_for: RequiredResponses,
     nodes: impl Iterator<Item = NodeId> + Clone,
@@ -77,7 +77,7 @@ pub(super) fn is_enough_alone(request: &ClientRequest, ctx: &ReplicaContext) -> 
 }
 
 /// Returns the shortage if the `alive` replicas are too few. If each zone must have a quorum, the
-/// numbers are those of the first zone without one.
+/// shortage describes the first zone that lacks a quorum.
 pub(super) fn shortage(
     block_for: RequiredResponses,
     alive: &(impl Iterator<Item = NodeId> + Clone),

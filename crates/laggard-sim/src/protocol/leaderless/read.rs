@@ -116,7 +116,8 @@ impl LeaderlessReplica {
         self.continue_read(op, ctx);
     }
 
-    /// Handles the read of another coordinator, or an answer to a read or a repair of this one.
+    /// Handles a read request from another coordinator, or an answer to a read or a repair that
+    /// this replica coordinates.
     pub(super) fn on_read_message(
         &mut self,
         from: NodeId,
@@ -349,7 +350,7 @@ impl LeaderlessReplica {
         }
     }
 
-    /// Sends the merged result to each replica that answered with less.
+    /// Sends the merged result to each replica whose answer lacked part of it.
     fn repair_stale_replicas(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
         let Some(read) = self.pending_reads.get_mut(op) else {
             return;

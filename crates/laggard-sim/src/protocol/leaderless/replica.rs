@@ -316,8 +316,9 @@ impl PendingRead {
 }
 
 impl LeaderlessReplica {
-    /// Tracks the acknowledgements of a write that was just sent. Depending on the settings, a
-    /// silent replica gets a hint at the timeout (Cassandra, "Hints"), or the write again.
+    /// Tracks the acknowledgements of a write that was just sent. If a replica stays silent, then
+    /// depending on the settings the coordinator stores a hint for it at the timeout (Cassandra,
+    /// "Hints") or sends the write again.
     pub(super) fn track_acks(
         &mut self,
         op: OperationId,

@@ -5,8 +5,8 @@
 //! old value. No tombstone is left to contradict it, so anti-entropy resurrects the value. A repair
 //! within the grace period prevents that.
 //!
-//! A tombstone among siblings is never purged, because it still takes part in the conflict. Lamport
-//! timestamps do not measure time, so under them tombstones stay for ever.
+//! A tombstone among siblings is never purged, because it still takes part in the conflict. With
+//! Lamport clocks no tombstone is ever purged, because their timestamps do not measure time.
 //!
 //! With a journal all data survives a crash, because each write is on disk before it is
 //! acknowledged. By default Cassandra syncs the disk only every 10 s (`commitlog_sync: periodic`).

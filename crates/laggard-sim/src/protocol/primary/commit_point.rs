@@ -1,9 +1,9 @@
 //! The commit point, and reads that return nothing beyond it (MongoDB: read concern `majority`).
 //!
 //! The commit point is the offset up to which a majority of the members has the log. The primary
-//! computes it from acknowledgements, and replicas learn it from its pings. Where members elect
-//! their primary, no write before it is ever rolled back. A read at the commit point asks no other
-//! member, so it may be stale.
+//! computes it from acknowledgements, and replicas learn it from the primary's pings. If members
+//! elect their primary, no write before the commit point is ever rolled back. A read at the commit
+//! point asks no other member, so it may be stale.
 
 use std::cmp::Reverse;
 

@@ -77,8 +77,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Continues the data set of the primary. Replicas that know the old id may still use it up to
-    /// this offset (Redis: replid2).
+    /// Adopts the primary's data set as the continuation of this member's own. Replicas that know
+    /// the old replication id may still use that id up to the current offset (Redis: replid2).
     pub(super) fn adopt(&mut self, data: &DataSetInfo) {
         if data.identity.replid != self.identity.replid {
             self.identity.shift(data.identity.replid, self.log.end());
@@ -86,7 +86,7 @@ impl ReplicaSetMember {
         self.lineage = data.lineage.clone();
     }
 
-    /// Replaces all data by that of the primary.
+    /// Replaces all of this member's data with the primary's data.
     pub(super) fn install_snapshot(&mut self, answer: &ResyncAnswer, ctx: &mut MemberContext) {
         let data = &answer.data;
         let common = self
@@ -99,7 +99,7 @@ impl ReplicaSetMember {
         self.identity = ReplicationIdPair::new(data.identity.replid);
         self.lineage = data.lineage.clone();
         if self.disk.is_some() {
-            // Redis receives the data as a snapshot file, and keeps that.
+            // Redis receives the data as a snapshot file, and keeps that file on disk.
             self.disk = Some(self.snapshot(ctx));
         }
     }

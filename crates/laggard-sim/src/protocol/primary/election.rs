@@ -2,21 +2,22 @@
 //! election).
 //!
 //! A member waits for the election timeout (`settings.electionTimeoutMillis`, 10 s) plus a random
-//! 15 % at most. If no primary has contacted it by then, it asks whether the others would elect it
-//! (the pre-vote, or dry run). Only after that does it start a new term, so a member that was cut
-//! off deposes no primary when it returns.
+//! extra of at most 15 %. If no primary has contacted it by then, it asks whether the others would
+//! elect it (the pre-vote, or dry run). Only after that does it start a new term, so a member that
+//! was cut off does not depose the primary when it returns.
 //!
 //! Each member votes once in a term, and only for a candidate whose log is at least as new as its
 //! own. A new primary writes a no-op in its term, so its log is the newest at once. A majority of
 //! votes makes a primary, so a write that a majority has is in the log of every later primary
 //! (Ongaro & Ousterhout 2014, §5.4).
 //!
-//! A primary that shuts down cleanly lets another member stand at once. MongoDB first waits for
-//! that member to catch up. Here the order to stand simply follows the last write on the
-//! connection.
+//! A primary that shuts down cleanly tells another member to stand for election at once. MongoDB
+//! first waits for that member to catch up. Here the order is simply sent after the last write, on
+//! the same connection.
 //!
-//! With `pre_vote: false` a member stands at once. Its new term deposes the primary as soon as any
-//! member passes it on, also if the candidate cannot win (Ongaro 2014, §9.6).
+//! With `pre_vote: false` a member stands for election without asking first. Its new term deposes
+//! the primary as soon as any member passes the term on, even if the candidate cannot win (Ongaro
+//! 2014, §9.6).
 //!
 //! The model is simplified: the primary's pings are the only heartbeats, and all priorities above 0
 //! are equal.

@@ -14,7 +14,7 @@ use std::{collections::VecDeque, sync::Arc};
 use super::LogPosition;
 use crate::data::Version;
 
-/// The length of an entry, in offsets and in the backlog.
+/// The length of every entry in bytes, as offsets and the backlog count it.
 pub(super) const ENTRY_BYTES: u64 = 100;
 
 /// The number of entries in a chunk. Clones of a log share chunks.

@@ -18,7 +18,8 @@ use super::{MemberTimer, RegionMessage, ReplicaSetMessage, ReplicationEvent};
 pub(super) struct MemberContext<'c, 'd, 'a> {
     pub(super) replica: &'c mut ReplicaContext<'d, 'a>,
     pub(super) policy: &'a PrimaryPolicy,
-    /// Messages between the member and the monitor beside it. They do not travel over the network.
+    /// Messages between the member and the monitor on the same machine. They do not travel over the
+    /// network.
     pub(super) local_messages: VecDeque<ReplicaSetMessage>,
 }
 

@@ -127,8 +127,9 @@ pub enum ReplicaSetMessage {
     /// The primary shuts down, so the receiver may stand for election at once. This message travels
     /// behind all writes, so the receiver has them.
     StepUp { term: u64 },
-    /// Sent to the primary of `term`, this says that an administrator wants the sender to take
-    /// over. Sent by the primary, it says that the receiver has every write and may lead in `term`.
+    /// A step of a planned handover. When sent to the primary of `term`, it says that an
+    /// administrator wants the sender to take over. When sent by the primary, it says that the
+    /// receiver has every write and may lead in `term`.
     TakeOver { term: u64 },
     /// A monitor orders a member to become primary in `term`.
     Promote { term: u64 },
@@ -154,7 +155,7 @@ pub struct MemberReport {
 /// The kind of an election.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ElectionKind {
-    /// Monitors elect the one that performs a failover.
+    /// Monitors elect the monitor that performs a failover.
     Monitor,
     /// Members elect their primary.
     Member,

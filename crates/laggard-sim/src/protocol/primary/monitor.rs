@@ -1,4 +1,5 @@
-//! The monitor beside a member (Redis Sentinel; redis.io, "High availability with Redis Sentinel").
+//! The monitor that runs on the same machine as a member (Redis Sentinel; redis.io, "High
+//! availability with Redis Sentinel").
 //!
 //! ```text
 //! the primary is silent for `down_after`   → this monitor believes it down (subjectively down)
@@ -8,8 +9,8 @@
 //! ```
 //!
 //! Monitors use the same network as the members, and a monitor freezes and crashes with the machine
-//! on which it runs. Terms, votes and the primary survive a crash, as Sentinel rewrites its
-//! configuration file.
+//! on which it runs. A monitor's terms, its votes and its belief about the primary survive a crash,
+//! because Sentinel saves them in its configuration file.
 //!
 //! The model is simplified. One probe returns all that Sentinel learns from PING, INFO and the
 //! hello channel, and monitors learn of a failover by probing the new primary. A monitor retries a
@@ -62,7 +63,7 @@ pub(super) struct Monitor {
     /// True if a quorum of monitors agrees that the primary is down.
     is_objectively_down: bool,
     attempt: Option<FailoverAttempt>,
-    /// It starts no attempt before this time.
+    /// The monitor starts no failover attempt before this time.
     not_before: SimTime,
     round: u64,
     last_run: SimTime,
@@ -77,7 +78,7 @@ struct MonitoredMember {
     /// When the monitor last checked the member's role, or `None` if it has not since the last
     /// change of primary.
     last_role_check: Option<SimTime>,
-    /// Since when the member wrongly believes that it is primary.
+    /// The time since which the member has wrongly believed that it is primary.
     claims_primary_since: Option<SimTime>,
 }
 
@@ -184,7 +185,8 @@ impl Monitor {
         primary.map_or(Liveness::Up, |member| member.opinion)
     }
 
-    /// Handles a member's answer to a probe, and adopts its primary if that has a later term.
+    /// Handles a member's answer to a probe. Adopts the primary that the member reports if that
+    /// primary has a later term.
     fn on_report(&mut self, from: NodeId, report: MemberReport, ctx: &mut MemberContext) {
         let Some(index) = self.members.iter().position(|member| member.node == from) else {
             return;
@@ -212,8 +214,8 @@ impl Monitor {
         self.check_role(from, index, report, ctx);
     }
 
-    /// Demotes a member that has wrongly claimed to be primary for a while. Until then it accepts
-    /// writes, and all of them are lost.
+    /// Demotes a member that has wrongly claimed to be primary for a while. Until its demotion the
+    /// member accepts writes, and all of those writes are lost.
     fn check_role(
         &mut self,
         node: NodeId,
@@ -351,7 +353,8 @@ impl Monitor {
         self.fail_over_if_authorised(ctx);
     }
 
-    /// Delays this monitor's next attempt, after it has started one or voted for another's.
+    /// Delays this monitor's next failover attempt, after it has started an attempt or voted for
+    /// another monitor's attempt.
     fn delay_next_attempt(&mut self, term: u64, ctx: &MemberContext) {
         let jitter = ctx
             .draws(RandomPurpose::ElectionDelay, term << 1 | 1)

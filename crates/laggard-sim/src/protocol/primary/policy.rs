@@ -25,8 +25,8 @@ pub use regions::{ReadConsistency, RegionPolicy, SingleWriteRegion, StalenessBou
 pub struct PrimaryPolicy {
     /// The replica sets. Each has its own primary and its own log. Usually all replicas form one.
     pub groups: Vec<ReplicaSet>,
-    /// The bytes of the stream that a member can resend to one that lost its connection (Redis:
-    /// `repl-backlog-size`, 1 MiB by default; MongoDB: the size of the oplog).
+    /// The number of bytes of the stream that a member can resend to another member that lost its
+    /// connection (Redis: `repl-backlog-size`, 1 MiB by default; MongoDB: the size of the oplog).
     pub backlog: u64,
     /// How often a replica acknowledges its offset, and the primary pings (Redis: 1 s).
     pub ack_every: SimDuration,
@@ -49,8 +49,9 @@ pub struct PrimaryPolicy {
     pub writes_elsewhere: NonPrimaryWrites,
     /// Whether the primary accepts writes (MySQL: `read_only`).
     pub access: PrimaryAccess,
-    /// The priority of each node. The lowest number is promoted first, and 0 never (Redis:
-    /// `replica-priority`, 100). When members elect their primary, all numbers above 0 are equal.
+    /// The priority of each node. The node with the lowest number is promoted first, and a node
+    /// with 0 is never promoted (Redis: `replica-priority`, 100). When members elect their primary,
+    /// all numbers above 0 are equal.
     pub priorities: Vec<u16>,
     /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
@@ -89,9 +90,9 @@ pub enum ReadPreference {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ReadConcern {
-    /// All that the replica has. A failover may roll them back.
+    /// All writes that the replica has. A failover may roll them back.
     Local,
-    /// Only those that a majority has, as far as the replica knows.
+    /// Only the writes that a majority has, as far as the replica knows.
     Majority,
 }
 
@@ -108,7 +109,7 @@ pub enum DisconnectedReads {
     Refuse,
 }
 
-/// What another replica does with a request that only the primary may serve.
+/// What a replica other than the primary does with a request that only the primary may serve.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -117,7 +118,8 @@ pub enum NonPrimaryWrites {
     // Redis: `READONLY`.
     Refuse,
     /// It forwards the request to the primary.
-    // To the primary that it knows, as a driver would.
+    // The request goes to the primary that the replica knows, which is where a client driver would
+    // send it.
     Redirect,
 }
 
@@ -138,7 +140,7 @@ pub enum PrimaryAccess {
 pub enum FailoverMode {
     /// Only an administrator.
     Manual,
-    /// Monitors beside the members (Redis Sentinel).
+    /// Monitors that run on the members' machines (Redis Sentinel).
     Monitors(MonitorRules),
     /// The members elect their primary by majority (MongoDB).
     Members {
@@ -219,7 +221,7 @@ impl PrimaryPolicy {
         }
     }
 
-    /// Returns the index of the replica set of `node`, which is also that of its region. Every
+    /// Returns the index of the replica set of `node`, which is also the index of its region. Every
     /// replica is in a set.
     pub(super) fn group_index(&self, node: NodeId) -> usize {
         self.groups
@@ -336,8 +338,8 @@ impl ProtocolPolicy for PrimaryPolicy {
         Some(u16::try_from(majority(members)).unwrap_or(u16::MAX))
     }
 
-    /// Members that elect their primary close a connection as soon as they believe the other end
-    /// down.
+    /// Returns `None` for members that elect their primary, because they close a connection as soon
+    /// as they believe the other end to be down.
     fn connection_timeout(&self) -> Option<SimDuration> {
         let elects =
             matches!(self.failover, FailoverMode::Members { .. }) || self.regions.is_some();
@@ -356,7 +358,8 @@ impl ProtocolPolicy for PrimaryPolicy {
                 .down_after
                 .0
                 .saturating_add(SimDuration::secs(25).0),
-            // The primary steps down, then a member stands.
+            // The primary steps down after one timeout, and a member stands for election after
+            // another.
             FailoverMode::Members { timeout } => timeout.0.saturating_mul(2),
         };
         // A leader tries the members of another region one by one, and each attempt takes a period.

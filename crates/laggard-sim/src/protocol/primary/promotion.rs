@@ -46,7 +46,7 @@ impl ReplicaSetMember {
     pub(super) fn on_follow(&mut self, term: u64, primary: NodeId, ctx: &mut MemberContext) {
         if term >= self.term && primary != ctx.me {
             // A former primary's offset includes its pings and the monitors' messages, so its log
-            // is no longer a prefix of any other.
+            // is no longer a prefix of any other member's log.
             self.identity.has_unshared_offset |= self.is_primary();
             self.follow(Some(primary), term, ctx);
         }

@@ -1,9 +1,10 @@
-//! The identity of a member's data set, and the question where a replica can resume.
+//! The identity of a member's data set, and the offset at which a replica can resume replication.
 //!
-//! A data set has two descriptions. [`ReplicationIdPair`] is that of Redis: a replication id and,
-//! after a promotion, the previous one. [`EpochHistory`] is that of MongoDB and Raft: which primary
-//! wrote which part of the log. Each system decides by its own where a replica can resume. For
-//! both, the epoch history shows which writes a resynchronisation discards.
+//! A data set has two descriptions. Redis uses [`ReplicationIdPair`], which holds a replication id
+//! and, after a promotion, the previous id. MongoDB and Raft use [`EpochHistory`], which records
+//! which primary wrote which part of the log. Each system uses its own description to decide where
+//! a replica can resume. In both cases, the epoch history shows which writes a resynchronisation
+//! discards.
 
 use std::{fmt, ops::Range, sync::Arc};
 
@@ -36,8 +37,9 @@ pub struct ReplicationIdPair {
     pub replid: ReplicationId,
     /// The id before the last promotion, and the first offset for which it is no longer valid.
     pub previous: Option<(ReplicationId, u64)>,
-    /// True if the offset includes bytes that no other member has, even if no write is among them.
-    /// Pings advance the offset too, and a restart from an append-only file loses it.
+    /// True if the offset includes bytes that no other member has, even if those bytes contain no
+    /// write. This can happen because pings also advance the offset, and because a restart from an
+    /// append-only file loses the offset.
     pub has_unshared_offset: bool,
 }
 
@@ -83,16 +85,17 @@ pub struct LastEntry {
 /// The part of the log that one primary wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct LeaderEpoch {
-    /// The actor under which the primary wrote. Each leadership has its own.
+    /// The actor under which the primary wrote. A member uses a new actor each time it becomes
+    /// primary.
     pub(super) actor: NodeId,
     pub(super) term: u64,
     /// The offset before the first entry.
     pub(super) start: u64,
 }
 
-/// The leaderships that wrote a log, oldest first; never empty. All entries of one epoch come from
-/// one primary in one order, so two logs agree as far as their epochs do (Raft's log matching;
-/// Kafka's leader epochs).
+/// The epochs of the primaries that wrote a log, oldest first. The list is never empty. All entries
+/// of one epoch come from one primary in one order, so two logs agree as far as their epochs do
+/// (Raft's log matching; Kafka's leader epochs).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EpochHistory(Arc<[LeaderEpoch]>);
 

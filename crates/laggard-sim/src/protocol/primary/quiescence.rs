@@ -33,10 +33,11 @@ pub struct MemberView {
     pub offset: u64,
     /// The state of its connection to the primary.
     pub link: ConnectionState,
-    /// The number of bytes by which its log is behind its primary's. It is `None` if it follows no
-    /// primary, or if the logs have diverged.
+    /// The number of bytes by which the member's log is behind its primary's log. `None` if the
+    /// member follows no primary, or if the logs have diverged.
     pub behind: Option<u64>,
-    /// The time since the primary last received its offset; `None` if the primary does not know it.
+    /// The time since the primary last received this member's offset. `None` if the primary has no
+    /// record of this member.
     pub lag: Option<SimDuration>,
     /// The number of writes that it has rolled back.
     pub rolled_back_count: u64,
@@ -57,7 +58,7 @@ pub struct RegionView {
     pub upstreams: Vec<UpstreamView>,
 }
 
-/// A region's connection to another from which it takes writes.
+/// A region's connection to another region, from which it receives writes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UpstreamView {
     /// The name of the region that sends the writes.
@@ -194,7 +195,8 @@ impl Simulation {
             .find(|other| is_later(*other) || promoted_at(*other) > promoted_at(node))
     }
 
-    /// Returns true if this acknowledgement brings its receiver an offset that it does not know.
+    /// Returns true if `message` is an acknowledgement of a higher offset than its receiver has
+    /// recorded for the sender.
     pub(crate) fn is_awaited(&self, message: &NetworkMessage) -> bool {
         let ProtocolMessage::Primary(body) = &message.body else {
             return false;
@@ -264,8 +266,8 @@ impl Simulation {
         })
     }
 
-    /// Returns an entry of a member's log. A full copy of the data comes without its entries, so
-    /// this function also looks into the logs that share the entry.
+    /// Returns an entry of a member's log. A full resync brings the data without its log entries,
+    /// so this function also searches the logs of other members that share the entry.
     fn member_entry(&self, member: &ReplicaSetMember, number: u64) -> Option<LogEntryView> {
         let offset = number * ENTRY_BYTES;
         let version = member.log.version_at(offset).or_else(|| {
@@ -280,7 +282,7 @@ impl Simulation {
         })
     }
 
-    /// Returns the beliefs of the monitor beside `node`, or `None` if there is no monitor.
+    /// Returns the beliefs of the monitor that runs on `node`, or `None` if there is no monitor.
     pub fn monitor_view(&self, node: NodeId) -> Option<MonitorView> {
         self.member(node)?.monitor.as_ref().map(Monitor::view)
     }

@@ -25,7 +25,7 @@ pub(super) struct RegionalState {
     pub(super) region_offsets: Vec<u64>,
     /// The offset up to which a majority of this region has the log. Only the leader knows it.
     pub(super) committed: u64,
-    /// The offset up to which every region is known to have the one log.
+    /// The offset up to which every region is known to have the shared log.
     pub(super) global_offset: u64,
     /// The writes that some region may lack, oldest first. Kept only under bounded staleness.
     pub(super) unreplicated: Vec<UnreplicatedWrite>,

@@ -117,7 +117,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Returns a region that another write would push beyond the staleness bound, in writes or in
+    /// Returns a region that one more write would push beyond the staleness bound, in writes or in
     /// time. The write region refuses writes until that region has caught up.
     pub(super) fn throttled_by(&self, ctx: &MemberContext) -> Option<usize> {
         let regional = &self.regional;
@@ -141,7 +141,7 @@ impl ReplicaSetMember {
             .map(|(region, _)| region)
     }
 
-    /// Records since when other regions lack the write that was just appended.
+    /// Records the time since which other regions have lacked the write that was just appended.
     pub(super) fn track_unreplicated(&mut self, ctx: &MemberContext) {
         let is_bounded = ctx
             .one_log()

@@ -29,7 +29,8 @@ pub(crate) struct ReplicaSetMember {
 
     // These fields survive a crash.
     pub(crate) role: MemberRole,
-    /// The term of the primary that it is or follows, as far as it knows.
+    /// The term of the current primary, as far as this member knows. The primary may be this member
+    /// itself.
     pub(super) term: u64,
     pub(super) log: ReplicationLog,
     /// The offset up to which a majority has the log, as far as this member knows. It never exceeds
@@ -41,12 +42,12 @@ pub(crate) struct ReplicaSetMember {
     pub(super) disk: Option<DiskSnapshot>,
     pub(super) election: ElectionState,
     pub(super) monitor: Option<Monitor>,
-    /// Empty unless several regions hold one table.
+    /// The state of replication between regions. It is empty unless several regions hold one table.
     pub(super) regional: RegionalState,
     /// The last writes rolled back, newest last. MongoDB keeps them in files.
     pub(super) rolled_back: Vec<WriteId>,
     pub(super) rolled_back_count: u64,
-    /// The entries that it discarded last. Only the screen reads them.
+    /// The log entries that this member discarded last. Only the screen reads them.
     pub(super) discarded: Option<Arc<DiscardedBranch>>,
 
     // These counters only grow, so their values never repeat.
@@ -77,15 +78,15 @@ pub(super) struct DiskSnapshot {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ElectionState {
-    /// The newest term in which it has voted. It survives a crash.
+    /// The newest term in which the member has voted. This field survives a crash.
     pub(super) voted_term: u64,
     /// When the member last received a message from a primary, or voted.
     pub(super) last_heard: SimTime,
-    /// The number of times that it has asked for pre-votes.
+    /// The number of times that the member has asked for pre-votes.
     pub(super) pre_vote_round: u32,
-    /// The members that would elect it.
+    /// The members that would elect this member, according to their pre-votes.
     pub(super) pre_votes: Option<Ballot>,
-    /// The members that voted for it.
+    /// The members that voted for this member.
     pub(super) votes: Option<Ballot>,
 }
 
@@ -209,7 +210,7 @@ impl ReplicaSetMember {
         self.start_election_timer(ctx);
     }
 
-    /// Loses all that is volatile, and the writes since the last snapshot.
+    /// Discards all state that is only in memory, including the writes since the last snapshot.
     pub(super) fn crash(&mut self, ctx: &mut MemberContext) {
         self.replicating_writes = OperationTable::default();
         self.disconnect();
@@ -232,8 +233,8 @@ impl ReplicaSetMember {
         self.disk = None;
     }
 
-    /// Restarts the process. If members elect their primary, it returns as a replica. Otherwise it
-    /// resumes the role in its configuration file.
+    /// Restarts the process. If members elect their primary, this member returns as a replica.
+    /// Otherwise it resumes the role that its configuration file names.
     pub(super) fn restart(&mut self, ctx: &mut MemberContext) {
         self.starts += 1;
         self.run_id = run_id(ctx.inputs.seed, ctx.me, self.starts);
@@ -243,7 +244,8 @@ impl ReplicaSetMember {
         } else if self.is_primary() {
             self.become_primary(self.term, PromotionCause::Restarted, ctx);
         } else {
-            // Redis reads id and offset from a snapshot, but not if there is an append-only file.
+            // Redis restores its replication id and offset from a snapshot, but not if there is an
+            // append-only file.
             self.identity.has_unshared_offset |= ctx.policy.durability == Durability::Journal;
             self.connect(ctx);
         }
@@ -400,8 +402,8 @@ impl ReplicaSetMember {
         self.upstream = ConnectionState::Down;
     }
 
-    /// Returns a new actor, and the id of the data set that begins with it. Each leadership has its
-    /// own actor, so that it never reuses the dots of discarded writes.
+    /// Returns a new actor, and the id of the data set that begins with that actor. Each period as
+    /// primary has its own actor, so that the member never reuses the dots of discarded writes.
     pub(super) fn next_leadership(&mut self, ctx: &MemberContext) -> (NodeId, ReplicationId) {
         let actor = actor(ctx.me, ctx.inputs.placement.nodes, self.leaderships);
         self.leaderships = self.leaderships.saturating_add(1);

@@ -9,7 +9,7 @@ use crate::{
 
 use super::ReplicationId;
 
-/// An event of a member, or of the monitor beside it.
+/// An event of a member, or of the monitor that runs on the member's machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplicationEvent {
     /// The member became the primary.
@@ -57,12 +57,12 @@ pub enum ReplicationEvent {
         /// The offset up to which this region has the other's log.
         offset: u64,
     },
-    /// The monitor believes a member down, because it has been silent for too long.
+    /// The monitor believes that a member is down, because the member has been silent for too long.
     Suspected {
         /// The member that the monitor watches.
         node: NodeId,
     },
-    /// The monitor believes a member up again.
+    /// The monitor believes that a member is up again.
     Trusted {
         /// The member that the monitor watches.
         node: NodeId,
@@ -108,11 +108,11 @@ pub enum PromotionCause {
     Promoted,
     /// A monitor promoted it.
     FailedOver,
-    /// The earlier primary handed over, once this one had every write.
+    /// The earlier primary handed its role over, once this member had every write.
     TookOver,
     /// The members elected it.
     Elected,
-    /// It was primary before it crashed, and knows of no later one.
+    /// It was primary before it crashed, and knows of no later primary.
     Restarted,
 }
 

@@ -64,7 +64,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Returns true if the primary has been silent for longer than a connection is kept.
+    /// Returns true if the primary has been silent for so long that the connection times out.
     fn has_lost_its_primary(&self, primary: NodeId, ctx: &MemberContext) -> bool {
         let index = self.group.iter().position(|node| *node == primary);
         let silent = index.map_or(SimDuration::ZERO, |index| {
@@ -89,8 +89,8 @@ impl ReplicaSetMember {
         members.filter(is_in_contact).count() < majority(self.group.len())
     }
 
-    /// Tells the followers that the primary is alive. Without monitors it tells every other member,
-    /// too.
+    /// Tells the followers that the primary is alive. If the replica set has no monitors, the
+    /// primary also pings all other members.
     pub(super) fn ping(&mut self, ctx: &mut MemberContext) {
         self.drop_crashed(ctx);
         let pings_all = !matches!(ctx.policy.failover, FailoverMode::Monitors(_));
@@ -115,7 +115,7 @@ impl ReplicaSetMember {
             .retain(|follower| ctx.is_believed_up(follower.node));
     }
 
-    /// Opens a new connection to the primary, if that is believed up.
+    /// Opens a new connection to the primary, if this member believes that the primary is up.
     pub(super) fn connect(&mut self, ctx: &mut MemberContext) {
         let MemberRole::Replica { of: Some(primary) } = self.role else {
             return;
@@ -175,7 +175,8 @@ impl ReplicaSetMember {
             return ctx.send(from, refusal);
         }
 
-        // A new connection aborts the copy that was begun for an old one.
+        // A new connection aborts any full resync that was begun for an older connection of the
+        // same replica.
         self.running_resyncs
             .retain(|resync| resync.link.node != from || resync.link == link);
 
@@ -230,8 +231,8 @@ impl ReplicaSetMember {
         self.followers.sort_by_key(|follower| follower.node);
     }
 
-    /// Returns true if a message belongs to the connection to the primary. Otherwise answers it
-    /// with a reset.
+    /// Returns true if a message belongs to the current connection to the primary. Otherwise
+    /// answers the message with a reset.
     pub(super) fn accepts(&mut self, link: PeerLink, term: u64, ctx: &mut MemberContext) -> bool {
         let is_accepted = self.is_upstream(link) && term >= self.term;
         if is_accepted {
@@ -395,8 +396,8 @@ impl ReplicaSetMember {
         }
 
         let is_newer = match self.role {
-            // An administrator promoted two members in one term: the one with the lower number
-            // stays primary.
+            // If an administrator has promoted two members in the same term, the member with the
+            // lower id stays primary.
             MemberRole::Primary => term > self.term || from < ctx.me,
             MemberRole::Replica { of } => term > self.term || of.is_none(),
         };
@@ -431,8 +432,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Handles the answer of `from` that it is not the primary, or that this primary's term is
-    /// over.
+    /// Handles an answer in which `from` says that it is not the primary, or that this primary's
+    /// term is over.
     pub(super) fn on_not_primary(
         &mut self,
         from: NodeId,
@@ -444,15 +445,16 @@ impl ReplicaSetMember {
             self.on_newer_term(term, primary, ctx);
         } else if self.follows(from) {
             self.upstream = ConnectionState::Down;
-            // An administrator promoted two members in one term, and this one followed the one that
-            // gave way.
+            // An administrator promoted two members in the same term, and this member was following
+            // the primary that has since stepped down.
             if term == self.term && ctx.policy.failover == FailoverMode::Manual {
                 self.on_newer_term(term, primary, ctx);
             }
         }
     }
 
-    /// Follows the primary of a later term. If there are monitors, only they may order that.
+    /// Follows the primary of a later term. If there are monitors, only a monitor may make a member
+    /// change its primary.
     fn on_newer_term(&mut self, term: u64, primary: Option<NodeId>, ctx: &mut MemberContext) {
         let primary = primary.filter(|primary| *primary != ctx.me);
         match ctx.policy.failover {

@@ -22,8 +22,8 @@ use super::{
     member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
 };
 
-/// The time after which a primary forgets a forwarded write. It does not learn when the client
-/// gives up, so this is longer than any client waits.
+/// The time after which a primary forgets a forwarded write. The primary does not learn when the
+/// client gives up, so this limit is longer than any client waits.
 const FORWARDED_WAIT_LIMIT: SimDuration = SimDuration::secs(3_600);
 
 impl ReplicaSetMember {
@@ -120,7 +120,8 @@ impl ReplicaSetMember {
 
         let timeout = match write.request.wait {
             Some(wait) => wait.timeout,
-            // If the client asked this member, the member learns when it gives up.
+            // If the client asked this member directly, the member learns when the client gives up,
+            // and so needs no limit.
             None if write.request.client == ctx.me => SimDuration::ZERO,
             None => FORWARDED_WAIT_LIMIT,
         };
@@ -142,13 +143,15 @@ impl ReplicaSetMember {
             self.leaderships.saturating_sub(1),
         );
         if ctx.uses_timestamps() {
-            // The leader's previous write precedes this one, even if it lost to another region's.
+            // The leader's previous write precedes this one, even if that write lost to a write
+            // from another region.
             version
                 .context
                 .raise(version.dot.node, version.dot.counter - 1);
-            // The other regions would ignore a write that is older than the one it replaces. The
-            // service does not document what it does if a clock is behind. Here the leader uses a
-            // later timestamp than that of the stored version.
+            // The other regions would ignore a write whose timestamp is older than that of the
+            // version that it replaces. The real service does not document what it does if a clock
+            // is behind. The simulated leader chooses a timestamp that is later than the stored
+            // version's.
             let has_own_stamp =
                 matches!(*request.action, KeyOperation::Write { stamp: Some(_), .. });
             if !has_own_stamp && let Some(last) = ctx.store.held(request.key).versions().first() {
@@ -216,7 +219,7 @@ impl ReplicatingWrite {
     }
 }
 
-/// Answers a client, through the member that it asked.
+/// Answers a client through the member to which the client sent its request.
 pub(super) fn reply(request: &ClientRequest, answer: OperationOutcome, ctx: &mut MemberContext) {
     let ClientRequest { op, client, .. } = *request;
     if client == ctx.me {

@@ -1,5 +1,5 @@
-//! Applying the log on a standby. It receives entries at once, stores them soon, and applies them
-//! later. Only then do its readers see them.
+//! Applying the log on a standby. A standby receives entries at once, stores them on disk soon
+//! afterwards, and applies them later. Its readers see an entry only after it has been applied.
 
 use super::{
     ApplyState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
@@ -18,7 +18,8 @@ const DISK_FLUSH: DurationRange = DurationRange {
     shortest: SimDuration::micros(200),
     longest: SimDuration::micros(600),
 };
-/// The shortest wait between receiving and applying a write that is reported as an event.
+/// If a write waits at least this long between being received and being applied, the wait is
+/// reported as an event.
 const NOTICEABLE_DELAY: SimDuration = SimDuration::millis(50);
 
 impl SqlServer {
@@ -149,9 +150,9 @@ impl SqlServer {
         false
     }
 
-    /// Waits for a long query, then cancels it. The time counts from the receipt of the entry, not
-    /// from the start of the query (PostgreSQL rules 33 and 34). Returns true once no query blocks
-    /// the entry.
+    /// Waits for a long query that blocks an entry of the log, and then cancels the query. The
+    /// waiting time counts from the receipt of the entry, not from the start of the query
+    /// (PostgreSQL rules 33 and 34). Returns true once no query blocks the entry.
     fn resolve_conflict(&mut self, received_at: SimTime, ctx: &mut SqlContext) -> bool {
         let query_until = self.replay.query_until;
         let deadline = received_at + ctx.policy.postgres.max_standby_delay;

@@ -23,16 +23,17 @@ use crate::{
     },
 };
 
-/// PostgreSQL prunes the page of a row after this many updates: 5 s at ten a second
-/// (PostgreSQL rule 34).
+/// PostgreSQL prunes the page of a row after this many updates, which takes 5 s at ten updates a
+/// second (PostgreSQL rule 34).
 const UPDATES_PER_CLEANUP: u32 = 50;
-/// With `synchronous_commit = off` the disk has a commit at the log writer's next turn, within 0.3
-/// s (PostgreSQL rules 12 and 24).
+/// With `synchronous_commit = off`, a commit reaches the disk when the log writer next runs, which
+/// is within 0.3 s (PostgreSQL rules 12 and 24).
 const LAZY_FLUSH: SimDuration = SimDuration::millis(300);
 /// PostgreSQL's log writer sleeps after this time without a record. The next commit wakes it, and
 /// is flushed at once.
 const WRITER_SLEEPS_AFTER: SimDuration = SimDuration::secs(10);
-/// One or two of 1,000 commits end at the boundary of a page (PostgreSQL rule 15).
+/// One in this many commits ends exactly at the boundary of a log page. That is one or two in 1,000
+/// (PostgreSQL rule 15).
 const COMMITS_PER_BOUNDARY: u64 = 667;
 
 impl SqlServer {
@@ -74,8 +75,8 @@ impl SqlServer {
     }
 
     /// Returns true if the server has not applied the log position that a read demands. Only the
-    /// numbers are compared, whoever wrote the entries (MariaDB rule 29). MariaDB counts only what
-    /// a server has applied as a replica (MariaDB rule 30).
+    /// numbers of the positions are compared, regardless of which server wrote the entries (MariaDB
+    /// rule 29). MariaDB counts only what a server has applied as a replica (MariaDB rule 30).
     fn lacks_position(&self, request: &ClientRequest, ctx: &SqlContext) -> bool {
         let is_exempt = self.role == SqlRole::Primary && ctx.policy.is_postgres();
         !is_exempt && self.replay.applied.entries < request.min_position
@@ -88,8 +89,8 @@ impl SqlServer {
         if request.is_read() && self.lacks_position(request, ctx) {
             ctx.wake_after(request.timeout, timer(SqlError::PositionNotReached));
         } else if let Some(limit) = policy.statement_timeout {
-            // This timeout ends no commit that waits for a standby (PostgreSQL rule 18, MariaDB
-            // rule 24).
+            // This timeout does not apply to a commit that waits for a standby (PostgreSQL rule 18,
+            // MariaDB rule 24).
             ctx.wake_after(limit, timer(SqlError::StatementTimeout));
         }
         if !request.is_read()
@@ -125,8 +126,9 @@ impl SqlServer {
     }
 
     /// Returns the log position that a client remembers after a write, as a number of entries. If
-    /// the commit ends a page, the insert position lies after the next page's header. A standby
-    /// gets there only with the next record (PostgreSQL rule 15).
+    /// the commit ends exactly at the end of a page, the insert position lies after the next page's
+    /// header. A standby reaches that position only when it applies the next record (PostgreSQL
+    /// rule 15).
     pub(crate) fn awaited_position(&self, policy: &SqlPolicy, seed: Seed) -> u64 {
         let end = self.log.end();
         let is_beyond = policy.postgres.awaited_position == AwaitedPosition::Insert
@@ -153,7 +155,8 @@ impl SqlServer {
         };
 
         if version.context.get(version.dot.node) + 1 != version.dot.counter {
-            // The server has lost writes of its own. This one must not claim to follow them.
+            // The server has lost some of its own writes. The new write must not claim to follow
+            // them, so it gets a new actor.
             ctx.store.start_actor_epoch();
             let nodes = ctx.inputs.placement.nodes;
             let me = ctx.me;
@@ -164,7 +167,8 @@ impl SqlServer {
         if self.role == SqlRole::Primary {
             self.commit(op, version, held, ctx);
         } else {
-            // A write that reaches a replica by mistake stays only there (MariaDB rule 25).
+            // A write that a client sends to a replica by mistake is stored only on that replica
+            // (MariaDB rule 25).
             put(&version, ctx);
             ctx.reply(op, OperationOutcome::Written(version.id));
         }
@@ -258,7 +262,8 @@ impl SqlServer {
         });
     }
 
-    /// Appends a record that changes no row, and sends it. MariaDB has none.
+    /// Appends a record that changes no row, and sends the log. MariaDB has no such records, so it
+    /// appends nothing.
     pub(super) fn write_note(&mut self, record: LogRecord, ctx: &mut SqlContext) {
         if ctx.policy.is_postgres() {
             self.append(record, ctx);
@@ -398,8 +403,8 @@ impl SqlServer {
         ctx.reply(op, answer);
     }
 
-    /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL rule 18,
-    /// MariaDB rule 24).
+    /// Ends all pending commits without waiting for standbys to confirm them. Their rows stay
+    /// (PostgreSQL rule 18, MariaDB rule 24).
     pub(super) fn end_commits(&mut self, failure: Option<SqlError>, ctx: &mut SqlContext) {
         while let Some(commit) = self.commits.pending.first() {
             let op = commit.op;

@@ -70,7 +70,7 @@ pub enum SqlEvent {
     Ready,
     /// The database has stopped, while its host keeps running.
     DatabaseStopped,
-    /// The standby does not start, as its log has diverged from its primary's.
+    /// The standby refuses to start, because its log has diverged from its primary's log.
     StartRefused,
     /// `pg_rewind` made the server's data equal to that of another server.
     Rewound {
@@ -96,12 +96,12 @@ pub enum SqlEvent {
     TooFarBehind,
     /// Patroni abandoned a switchover.
     SwitchoverRefused {
-        /// The member that was to lead.
+        /// The member that should have become the leader.
         candidate: NodeId,
     },
     /// Patroni chose the standbys that confirm commits.
     ChoseStandbys {
-        /// The first of them, if there is any.
+        /// The first of the chosen standbys, if there is one.
         first: Option<NodeId>,
         /// The number of chosen standbys.
         count: u16,
@@ -153,7 +153,8 @@ pub enum ReplicationFault {
     DuplicateKey,
     /// MariaDB error 1032: the primary changes a row that the replica lacks.
     MissingRow,
-    /// MariaDB error 1950: the replica has used the number of the next transaction itself.
+    /// MariaDB error 1950: the replica has already used the number of the next transaction for a
+    /// write of its own.
     OutOfOrder,
 }
 
@@ -217,7 +218,7 @@ impl SqlError {
     }
 }
 
-/// A timer of a SQL server. Its handler checks that it is still wanted.
+/// A timer of a SQL server. When the timer fires, its handler checks whether it is still needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SqlTimer {
     /// TCP sends unacknowledged packets to this standby again.
@@ -232,7 +233,7 @@ pub enum SqlTimer {
     Apply,
     /// The primary appends a record that changes no row, if it has been active.
     Note,
-    /// The process of this commit runs again.
+    /// The process that made this commit runs again.
     WakeWriter(OperationId),
     /// This request has waited too long for a lock or a log position, and fails with this error.
     WaitTimeout(OperationId, SqlError),
@@ -249,7 +250,7 @@ pub enum SqlTimer {
 }
 
 impl SqlTimer {
-    /// Returns true if the timer continues work that has begun and may move data.
+    /// Returns true if the timer continues work that has already begun and that may move data.
     pub(in crate::protocol) fn continues_work(self) -> bool {
         matches!(
             self,

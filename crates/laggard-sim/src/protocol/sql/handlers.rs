@@ -21,12 +21,12 @@ use crate::{
 /// The interval at which an active PostgreSQL primary appends a record that changes no row
 /// (PostgreSQL rules 3 and 29).
 const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
-/// The time until standbys notice that a virtual address has moved. With the reload, they follow
-/// its new holder after 2.5 to 3.2 s (PostgreSQL rule 28).
+/// The time until standbys notice that a virtual address has moved. Including the time to reload,
+/// they follow the address's new holder after 2.5 to 3.2 s (PostgreSQL rule 28).
 const ADDRESS_MOVE: DurationRange = DurationRange::millis(2_400, 3_000);
 
 impl SqlServer {
-    /// Runs `action`, then everything that waited for its effect.
+    /// Runs `action`, and then resumes all work that was waiting for its effect.
     fn act(&mut self, ctx: &mut ReplicaContext, action: impl FnOnce(&mut Self, &mut SqlContext)) {
         let Some(ctx) = &mut SqlContext::new(ctx) else {
             return;
@@ -73,7 +73,8 @@ impl SqlServer {
             Body::Poll => self.on_poll(from, connection, ctx),
             Body::PollReply(answer) => self.on_poll_reply(from, connection, *answer, ctx),
 
-            // The remaining messages count only on the current connection to the primary.
+            // The remaining kinds of messages are accepted only on the current connection to the
+            // primary.
             Body::Entries { .. } | Body::Accept { .. } if !is_from_upstream => {
                 self.send(from, connection, Body::CloseByStandby, ctx);
             }
@@ -177,8 +178,8 @@ impl ReplicaProtocol for SqlServer {
         });
     }
 
-    /// Kills the database and Patroni. Under Patroni the whole host fails, so nobody closes its
-    /// connections.
+    /// Kills the database and Patroni. Under Patroni a crash stops the whole host, so the host's
+    /// connections are not closed.
     fn crash(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |server, ctx| {
             server.kill(ctx);
@@ -194,7 +195,7 @@ impl ReplicaProtocol for SqlServer {
         self.lose_data();
     }
 
-    /// Starts the host, and the database unless Patroni will do so.
+    /// Starts the host. Also starts the database, unless Patroni will start it.
     fn restart(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |server, ctx| {
             server.start_host(SimDuration::secs(1), ctx);

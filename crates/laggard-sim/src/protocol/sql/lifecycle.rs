@@ -31,7 +31,8 @@ const CHANGE_MASTER: DurationRange = DurationRange::millis(100, 400);
 /// The time of a rewind, or of a copy of a small database. A rewind took 1.3 to 2.0 s (PostgreSQL
 /// rule 32), and mostly 0.7 to 2.4 s under `laggard-real`.
 const COPY_TIME: DurationRange = DurationRange::millis(700, 2_400);
-/// A rewind by Patroni takes up to this much longer than its shortest time (Patroni rule 11).
+/// A rewind by Patroni takes up to this much longer than the shortest time of a rewind (Patroni
+/// rule 11).
 const PATRONI_REWIND_SPREAD: SimDuration = SimDuration::secs(2);
 /// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes
 /// (PostgreSQL rule 32).
@@ -39,8 +40,8 @@ const REWIND_REACH: u64 = 80_000_000;
 /// A primary is under load if it has written this many entries within [`HIGH_LOAD_WINDOW`].
 const HIGH_LOAD_ENTRIES: u64 = 20;
 const HIGH_LOAD_WINDOW: SimDuration = SimDuration::millis(100);
-/// The chance that a primary killed under load has entries that no standby has. It was so in 14 of
-/// 20 runs (PostgreSQL rule 31).
+/// The chance that a primary killed under load has entries that no standby has. This happened in 14
+/// of 20 measured runs (PostgreSQL rule 31).
 const UNSENT_LOG_PERCENT: u32 = 70;
 
 impl SqlServer {
@@ -61,8 +62,8 @@ impl SqlServer {
 
     fn boot(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
         self.process = ProcessState::Starting(ctx.wake_after(duration, SqlTimer::Transition));
-        // The log has the commits that waited, and recovery shows them (PostgreSQL rule 19,
-        // MariaDB rule 23).
+        // The commits that were waiting are already in the log, so recovery makes them visible
+        // (PostgreSQL rule 19, MariaDB rule 23).
         self.end_commits(Some(SqlError::SessionTerminated), ctx);
         if self.role == SqlRole::Primary {
             self.write_note(LogRecord::Note, ctx);
@@ -234,7 +235,8 @@ impl SqlServer {
         self.write_note(LogRecord::Note, ctx);
     }
 
-    /// Makes the server a standby that follows nobody. A PostgreSQL primary stops for that.
+    /// Makes the server a standby that follows no primary. A PostgreSQL primary must stop to change
+    /// its role.
     pub(super) fn demote(&mut self, ctx: &mut SqlContext) {
         if self.role == SqlRole::Primary {
             if ctx.policy.is_postgres() {
@@ -320,7 +322,8 @@ impl SqlServer {
         self.boot(CLEAN_START, ctx);
     }
 
-    /// Returns true if `pg_rewind` can and must replace the data. Otherwise reports why not.
+    /// Returns true if the data needs a rewind and `pg_rewind` can perform it. Otherwise reports
+    /// the reason as an event.
     fn try_rewind(&mut self, copy: &DataCopy, ctx: &mut SqlContext) -> bool {
         let rules = &ctx.policy.postgres;
         let fork = self.log.history().common_prefix(copy.log.history());
@@ -351,7 +354,7 @@ impl SqlServer {
     }
 
     /// Makes the server a standby that needs a full copy, because its disk is lost. A former
-    /// primary has no server to ask for one.
+    /// primary follows no server, so it cannot ask for that copy.
     pub(super) fn lose_data(&mut self) {
         self.reset_data(SqlLog::new(self.timeline), SqlPosition::default());
         self.role = SqlRole::Standby;

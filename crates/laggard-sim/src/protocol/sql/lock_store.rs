@@ -1,5 +1,5 @@
-//! etcd, as Patroni uses it: the leader lock and a few keys. It never fails itself, and a call
-//! takes no time.
+//! etcd, as Patroni uses it: the leader lock and a few keys. The simulated etcd never fails, and a
+//! call to it takes no time.
 
 use super::{
     log::SqlPosition,
@@ -30,9 +30,10 @@ pub struct LockStore {
     pub(super) synchronous: Vec<NodeId>,
     /// The member that an administrator wants to lead.
     pub(super) candidate: Option<NodeId>,
-    /// The end of the log of the leader that has stopped for this candidate.
+    /// In a switchover, the position at which the old leader's log ended when it stopped for
+    /// `candidate`.
     pub(super) handed_over: Option<SqlPosition>,
-    /// Members that an administrator has cut off.
+    /// The members that an administrator has cut off from etcd.
     pub(super) unreachable_from: Vec<NodeId>,
 }
 
@@ -76,7 +77,7 @@ impl LockStore {
     }
 }
 
-/// Returns the synchronous standbys that Patroni has chosen before the run begins.
+/// Returns the synchronous standbys with which a run begins, as if Patroni had chosen them earlier.
 pub(super) fn initial_standbys(policy: &SqlPolicy) -> impl Iterator<Item = NodeId> {
     let count = match policy.patroni.map(|rules| rules.synchronous_mode) {
         None | Some(PatroniSyncMode::Off) => 0,

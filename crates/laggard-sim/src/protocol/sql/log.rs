@@ -17,8 +17,8 @@ pub(super) struct SqlPosition {
     pub(super) writes: u64,
 }
 
-/// The id of the period in which one primary writes. Two promotions can have the same number, but
-/// never the same id.
+/// The id of a timeline, which is the period in which one primary writes. Two promotions can create
+/// timelines with the same number, but never with the same id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct TimelineId {
     pub(super) number: u32,
@@ -97,7 +97,7 @@ impl LogHistory {
 
 #[derive(Debug, Clone)]
 pub(super) struct SqlLog {
-    /// The entries. Only the last chunk is ever short.
+    /// The entries, in chunks. Every chunk except the last is full.
     chunks: VecDeque<Arc<Vec<SqlEntry>>>,
     /// The number of entries before the first chunk.
     dropped: u64,
@@ -172,7 +172,8 @@ impl SqlLog {
         self.between(position, self.end()).next()
     }
 
-    /// Removes the oldest entries until `keep` writes are left, but none after `limit`.
+    /// Removes the oldest entries until `keep` writes are left, but never removes an entry after
+    /// `limit`.
     pub(super) fn remove_old(&mut self, keep: u64, limit: SqlPosition) {
         while self.start < limit && (keep == 0 || self.end().writes - self.start.writes > keep) {
             let Some(entry) = self.next(self.start) else {

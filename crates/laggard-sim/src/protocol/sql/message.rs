@@ -17,7 +17,7 @@ use crate::{
 /// A message between two SQL servers.
 #[derive(Debug, Clone)]
 pub struct SqlMessage {
-    /// The seed key of the message.
+    /// The seed key, which identifies the message for its random draws.
     pub(super) cause: u64,
     /// The number of the standby's connection, or of Patroni's poll.
     pub(super) connection: u64,
@@ -26,11 +26,12 @@ pub struct SqlMessage {
 
 #[derive(Debug, Clone)]
 pub(super) enum SqlMessageBody {
-    /// A standby asks for the log after its own.
+    /// A standby asks for the part of the primary's log that follows the end of its own log.
     Connect(LogHistory),
     /// A server asks for a copy of all data.
     RequestCopy,
-    /// The primary will send the log after `from`, which is `missed` writes before its end.
+    /// The primary will send its log from the position `from` on. That part contains `missed`
+    /// writes.
     Accept { from: SqlPosition, missed: u64 },
     /// The primary will not send its log.
     Refuse(ReplicationFault),
@@ -42,8 +43,8 @@ pub(super) enum SqlMessageBody {
         after: SqlPosition,
         entries: Arc<[SqlEntry]>,
     },
-    /// The standby has all packets up to `packet`. A frozen standby's kernel sends no report with
-    /// it.
+    /// The standby acknowledges all packets up to `packet`. If the standby is frozen, its kernel
+    /// sends the acknowledgement without a report.
     Status {
         packet: u64,
         report: Option<StandbyReport>,
@@ -70,14 +71,14 @@ pub(super) struct DataCopy {
     pub(super) log: SqlLog,
 }
 
-/// How far a standby has the log.
+/// A standby's report of how much of the log it has.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct StandbyReport {
     pub(super) received: SqlPosition,
     pub(super) stored: SqlPosition,
     pub(super) applied: SqlPosition,
-    /// When the primary wrote the entry from which it computes `replay_lag`; `None` on an idle
-    /// standby.
+    /// The time at which the primary wrote the entry that `replay_lag` is computed from. It is
+    /// `None` if the standby is idle.
     pub(super) lag_since: Option<SimTime>,
 }
 

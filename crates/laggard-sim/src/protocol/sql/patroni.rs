@@ -1,4 +1,4 @@
-//! Patroni, the process beside each PostgreSQL server that keeps the leader lock in etcd or
+//! Patroni, the process that runs on each PostgreSQL host and holds the leader lock in etcd or
 //! competes for it (`docs/rules.md#patroni`).
 //!
 //! ```text
@@ -58,8 +58,8 @@ impl SqlServer {
         self.patroni.round_at = Some(ctx.wake_after(after, SqlTimer::PatroniRound));
     }
 
-    /// Sets the expiry of the member's key and lock as if it had renewed them one round before its
-    /// first, because the run begins between two rounds.
+    /// Sets the expiry times of the member's key and lock. A run begins between two rounds, so they
+    /// are set as if Patroni had renewed them one `loop_wait` before its first round.
     pub(super) fn set_initial_key_expiry(&self, ctx: &mut SqlContext) {
         let Some((rules, next_round)) = ctx.policy.patroni.zip(self.patroni.round_at) else {
             return;
@@ -83,7 +83,7 @@ impl SqlServer {
         agent.poll = None;
     }
 
-    /// Gives up the leader lock, and tells the other members if this one held it.
+    /// Gives up the leader lock. If this member held the lock, it tells the other members.
     pub(super) fn release_lock(&mut self, ctx: &mut SqlContext) {
         let is_mine = ctx.inputs.etcd.leader(ctx.now) == Some(ctx.me);
         self.patroni.holds_lock = false;
@@ -111,8 +111,8 @@ impl SqlServer {
         }
     }
 
-    /// Asks for this member to lead, as `patronictl switchover` does, or `failover` while the lock
-    /// is free.
+    /// Asks Patroni to make this member the leader, as `patronictl switchover` does, or as
+    /// `patronictl failover` does while the lock is free.
     pub(super) fn request_switchover(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         if self.patroni.round_at.is_none() || !reaches_etcd(rules, ctx) {
             return ctx.emit(SqlEvent::SwitchoverRefused { candidate: ctx.me });
@@ -150,7 +150,8 @@ impl SqlServer {
 
         let leader = etcd.leader(now);
         let pause = match etcd.valid_lock(now) {
-            // A member watches another's lock, and wakes when it expires.
+            // If another member holds the lock, this member watches the lock and wakes as soon as
+            // it expires.
             Some(lock) if lock.holder != me => lock.expires.since(now).min(rules.loop_wait),
             _ => rules.loop_wait,
         };
@@ -306,7 +307,8 @@ impl SqlServer {
             self.patroni.standbys_since = self.log.end();
         }
 
-        // Standbys may take over only once they have the commits that others confirmed before them.
+        // Newly chosen standbys may take over only once they have all commits from before they were
+        // chosen.
         let has_all = |node: &NodeId| {
             self.links.iter().any(|link| {
                 link.standby == *node && link.report.stored >= self.patroni.standbys_since
@@ -371,7 +373,8 @@ impl SqlServer {
         }
 
         if candidate.is_some() && etcd.handed_over.is_some_and(|end| self.log.end() != end) {
-            // A switchover must lose nothing (Patroni rule 16), so the members compete as after a
+            // This candidate's log does not end where the old leader's did. A switchover must lose
+            // nothing (Patroni rule 16), so it is abandoned, and the members compete as after a
             // failure.
             etcd.candidate = None;
             ctx.emit(SqlEvent::SwitchoverRefused { candidate: me });
@@ -468,7 +471,8 @@ impl SqlServer {
             MemberAnswer::DatabaseDown => false,
         };
 
-        // Any standby of a quorum may be the only one with the last commit, so all must report.
+        // In quorum mode, any one standby may be the only one that has the last commit, so all
+        // standbys must answer the poll.
         let has_reported = |node: &NodeId| {
             let mut answers = poll.answers.iter();
             *node == me

@@ -27,14 +27,14 @@ pub struct SqlPolicy {
     pub servers: ReplicaSet,
     /// For each node, the time from storing an entry of the log until readers see it.
     pub apply: Vec<LatencyDistribution>,
-    /// A standby gives its connection up after this silence (`wal_receiver_timeout`,
-    /// `slave_net_timeout`).
+    /// A standby gives up its connection if the primary is silent for this long
+    /// (`wal_receiver_timeout`, `slave_net_timeout`).
     pub receiver_timeout: SimDuration,
     /// The pause after a failed attempt to connect (`wal_retrieve_retry_interval`,
     /// `MASTER_CONNECT_RETRY`).
     pub connect_retry: SimDuration,
-    /// Linux's `tcp_syn_linear_timeouts`: the pauses of 1 s between requests to connect, before
-    /// they begin to double.
+    /// Linux's `tcp_syn_linear_timeouts`, which is the number of pauses of 1 s between requests to
+    /// connect, before the pauses begin to double.
     pub linear_syn_timeouts: u32,
     /// True if an attempt to connect across a partition fails at once.
     pub no_route_to_host: bool,
@@ -70,7 +70,7 @@ pub enum SqlDialect {
 pub struct RoutingRules {
     /// A client reads from the primary for this long after its last write.
     pub primary_after_write: SimDuration,
-    /// The balancer skips a standby whose monitored lag is above this, or unknown.
+    /// The balancer skips a standby whose monitored lag is unknown or above this limit.
     pub max_lag: Option<SimDuration>,
     /// True if a read waits until its server has applied the log position of the client's last
     /// write.
@@ -82,7 +82,8 @@ pub struct RoutingRules {
 pub struct PostgresRules {
     /// The standbys that must confirm a commit (`synchronous_standby_names`).
     pub standby_names: StandbyNames,
-    /// The silence after which a primary gives up a standby (`wal_sender_timeout`).
+    /// A primary gives up its connection to a standby that is silent for this long
+    /// (`wal_sender_timeout`).
     pub sender_timeout: SimDuration,
     /// How long a query may block a standby's log before it is cancelled
     /// (`max_standby_streaming_delay`).
@@ -93,7 +94,7 @@ pub struct PostgresRules {
     pub lock_timeout: Option<SimDuration>,
     /// `max_wal_size` in bytes; `None` with replication slots, which keep the whole log.
     pub max_wal_size: Option<u64>,
-    /// The bytes of log that are kept in addition (`wal_keep_size`).
+    /// The bytes of log that are kept in addition to `max_wal_size` (`wal_keep_size`).
     pub wal_keep_size: u64,
     /// The bytes that one write adds to the log.
     pub write_size: u64,
@@ -167,7 +168,7 @@ pub struct PatroniRules {
     pub max_failover_lag: u64,
     /// Whether Patroni chooses synchronous standbys.
     pub synchronous_mode: PatroniSyncMode,
-    /// True if a leader without etcd keeps its role as long as all members answer it.
+    /// True if a leader that cannot reach etcd keeps its role as long as all members answer it.
     pub failsafe_mode: bool,
     /// The shortest time that a rewind takes, or `None` without `use_pg_rewind`.
     pub rewind_time: Option<SimDuration>,
@@ -187,11 +188,11 @@ pub enum SynchronousCommit {
     Off,
     /// The primary's disk.
     Local,
-    /// The synchronous standbys have received it.
+    /// The synchronous standbys have received the commit.
     RemoteWrite,
-    /// The synchronous standbys have it on disk.
+    /// The synchronous standbys have the commit on disk.
     On,
-    /// The synchronous standbys have applied it: their readers see it.
+    /// The synchronous standbys have applied the commit, so their readers see it.
     RemoteApply,
 }
 
@@ -225,7 +226,7 @@ pub enum BinlogFormat {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RejoinMode {
-    /// It follows, and keeps its extra rows without a word.
+    /// It follows the new primary, and keeps its extra rows without reporting an error.
     SlavePos,
     /// It stops at the next transaction, with error 1950.
     GtidStrictMode,
@@ -238,11 +239,12 @@ pub enum RejoinMode {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PatroniSyncMode {
-    /// It does not.
+    /// Patroni chooses no synchronous standby.
     Off,
-    /// It names one. Without any standby the primary confirms writes alone.
+    /// Patroni chooses one standby. If no standby is available, the primary confirms writes alone.
     On,
-    /// It names one. Without any standby writes wait (`synchronous_mode_strict`).
+    /// Patroni chooses one standby. If no standby is available, writes wait
+    /// (`synchronous_mode_strict`).
     Strict,
     /// Any one standby confirms a write.
     Quorum,
@@ -253,9 +255,9 @@ pub enum PatroniSyncMode {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum EtcdReach {
-    /// Those on a side with more than half of the servers.
+    /// The servers on the side of the partition that has more than half of all servers.
     MajoritySide,
-    /// All: etcd has a network of its own.
+    /// All servers, because etcd has a network of its own.
     Everywhere,
 }
 
@@ -385,9 +387,9 @@ impl ProtocolPolicy for SqlPolicy {
         true
     }
 
-    /// Returns the time in which both sides give up a connection, TCP backs off for its longest,
-    /// and the standby tries again. Under Patroni the lock must then expire, and two rounds must
-    /// pass.
+    /// Returns the longest time to reconnect. It is the sum of the time until both sides give up a
+    /// connection, TCP's longest backoff, and the standby's pause before its next attempt. Under
+    /// Patroni it also includes the lifetime of the lock, `retry_timeout` and two rounds.
     fn reaction_time(&self) -> SimDuration {
         let timeout = self.receiver_timeout.max(self.postgres.sender_timeout);
         let reconnect = total(&[timeout, SimDuration::secs(120), self.connect_retry]);

@@ -36,7 +36,8 @@ pub struct SqlServerView {
     pub received: u64,
     /// The number of writes that its readers see.
     pub applied: u64,
-    /// The oldest writes, at most 64, that it has and its readers do not see yet.
+    /// The oldest writes (at most 64) that the server has in its log but that its readers do not
+    /// see yet.
     pub hidden: Vec<(KeyId, WriteId)>,
     /// The number of commits that wait for a standby.
     pub waiting_commits: usize,
@@ -82,7 +83,8 @@ pub enum PatroniStatus {
     WithoutEtcd,
 }
 
-/// Returns true if `to` would add a write of this message to its log, or take its copy.
+/// Returns true if `to` would add a write from this message to its log, or would replace its data
+/// by the copy in the message.
 pub(crate) fn brings_new_data(
     run: &Simulation,
     from: NodeId,
@@ -127,7 +129,7 @@ impl Simulation {
             .map_while(|node| Some((node, self.sql_server(node)?)))
     }
 
-    /// Returns the SQL primary that was promoted last of all, if it runs.
+    /// Returns the SQL primary that was promoted most recently, if it is running.
     pub fn newest_primary(&self) -> Option<NodeId> {
         let primaries = self
             .sql_servers()
@@ -157,7 +159,8 @@ impl Simulation {
             .map(|(node, _)| node)
     }
 
-    /// Returns true if a server has yet to show `write`, or a later write on top of it.
+    /// Returns true if some server has `write`, or a later write that descends from it, in its log
+    /// but does not show it to readers yet.
     pub fn is_only_logged(&self, write: &Version) -> bool {
         let keeps = |hidden: &Arc<Version>| hidden.key == write.key && hidden.reflects(write);
         self.sql_servers()
@@ -189,7 +192,7 @@ impl Simulation {
         oldest.is_some_and(|commit| report.confirmed(policy) >= commit.position)
     }
 
-    /// Returns true while a standby's report is in flight that gives its primary a new
+    /// Returns true if a standby's report is in flight and will give the primary a new
     /// `replay_lag`.
     pub fn has_lag_report_in_flight(&self) -> bool {
         let reports_lag =

@@ -1,5 +1,5 @@
-//! The receiving end of replication: a standby connects to its primary, and notices when it falls
-//! silent.
+//! The receiving end of replication. A standby connects to its primary, and notices when the
+//! primary falls silent.
 
 use super::{
     ApplyState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
@@ -12,15 +12,16 @@ use crate::base::{NodeId, SimDuration, SimTime};
 
 /// Linux: `tcp_syn_retries`.
 const SYN_RETRIES: u32 = 6;
-/// The seconds after its linear timeouts at which Linux gives up an attempt to connect. That makes
-/// 133 s by default, as measured. MariaDB gives up after its `slave_net_timeout` instead.
+/// Linux gives up an attempt to connect after this many seconds, plus one second for each linear
+/// timeout. The total is 133 s by default, as measured. MariaDB gives up after its
+/// `slave_net_timeout` instead.
 const CONNECT_SECONDS: u64 = 129;
 /// PostgreSQL: `wal_receiver_status_interval`.
 const STATUS_INTERVAL: SimDuration = SimDuration::secs(10);
 
-/// Returns when Linux next repeats a request to connect that began `elapsed` ago, counted from its
-/// beginning. The times are 1, 2, 3, 4, 5, 7, 11 … 67 s with four linear timeouts, and 1, 3, 7 … 63
-/// s with none (PostgreSQL rule 4, MariaDB rule 3).
+/// Returns the time at which Linux next repeats a request to connect. Both `elapsed` and the result
+/// count from the start of the attempt. The times are 1, 2, 3, 4, 5, 7, 11 … 67 s with four linear
+/// timeouts, and 1, 3, 7 … 63 s with none (PostgreSQL rule 4, MariaDB rule 3).
 fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
     let doubling = (1..=SYN_RETRIES).map(|retry| linear + (1 << retry) - 1);
     let seconds = elapsed.0 / SimDuration::secs(1).0;
@@ -187,7 +188,8 @@ impl SqlServer {
         self.upstream.fault = None;
 
         if start < self.log.end() {
-            // An old primary of MariaDB keeps the rows of its extra transactions.
+            // A former MariaDB primary drops its extra transactions from the log, but keeps their
+            // rows.
             self.close_links(ctx);
             self.truncate_log(start, ctx.now);
             self.stored = start;
@@ -238,7 +240,8 @@ impl SqlServer {
         ctx: &mut SqlContext,
     ) {
         if self.upstream.state != ReceiverState::Streaming {
-            // The answer to its request was lost.
+            // The primary's answer to the request to connect was lost, so the standby connects
+            // again.
             return self.connect(ctx);
         }
         let end = self.log.end();

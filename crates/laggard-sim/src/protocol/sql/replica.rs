@@ -23,7 +23,7 @@ pub(crate) struct SqlServer {
     pub(super) process: ProcessState,
     /// When the database last stopped answering.
     pub(super) away_since: SimTime,
-    /// The timeline on which it writes, or wrote last.
+    /// The timeline on which the server writes, or on which it last wrote.
     pub(super) timeline: TimelineId,
     pub(super) log: SqlLog,
     /// The position up to which the log is on disk. The server sends nothing beyond it.
@@ -36,9 +36,10 @@ pub(crate) struct SqlServer {
     /// Requests that wait for a row lock, a table lock or a log position.
     pub(super) waiting: Vec<ClientRequest>,
     pub(super) patroni: PatroniAgent,
-    /// The entries that it discarded last. Only the screen reads them.
+    /// The log entries that the server discarded last. Only the screen reads them.
     pub(super) discarded: Option<Arc<DiscardedBranch>>,
-    /// The number of messages sent, which is the seed key of the last one.
+    /// The number of messages sent so far. Each message uses its number as the seed key for its
+    /// random draws.
     messages_sent: u64,
 }
 
@@ -105,7 +106,8 @@ pub(super) enum CommitStage {
     Hidden,
     /// It waits for a replica, and others see its row (`AFTER_COMMIT`).
     Shown,
-    /// It waits only for its own process, and still hides its row.
+    /// The commit needs no more confirmations. It only waits until its own process runs again, and
+    /// still hides its row.
     Confirmed,
 }
 
@@ -130,7 +132,8 @@ pub(super) struct StandbyLink {
     pub(super) replay_lag: Option<SimDuration>,
     /// The time since which MariaDB's send buffer is full.
     pub(super) blocked_since: Option<SimTime>,
-    /// The next connection of a MariaDB replica, which is served only once this one has ended.
+    /// A newer connection of the same MariaDB replica. The primary serves it only after this
+    /// connection has ended.
     pub(super) successor: Option<NewConnection>,
 }
 
@@ -195,7 +198,7 @@ pub(super) struct UpstreamLink {
 /// The state of a standby's connection to its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ReceiverState {
-    /// It follows nobody, or has given up.
+    /// The standby follows no primary, or has given up connecting.
     #[default]
     Idle,
     /// An administrator has stopped it.
@@ -268,11 +271,12 @@ pub(super) struct PatroniAgent {
     pub(super) known_members: Vec<NodeId>,
     pub(super) poll: Option<MemberPoll>,
     pub(super) polls_begun: u64,
-    /// The standbys of which one must confirm a commit.
+    /// The synchronous standbys. One of them must confirm each commit.
     pub(super) standbys: Vec<NodeId>,
     /// The end of the log when Patroni chose `standbys`.
     pub(super) standbys_since: SqlPosition,
-    /// The leader's position for which it has reported that it is too far behind.
+    /// The leader's position at the time when Patroni last reported that this standby is too far
+    /// behind. It keeps the report from being repeated.
     pub(super) reported_lag: Option<SqlPosition>,
 }
 

@@ -20,8 +20,8 @@ const MIN_RTO: SimDuration = SimDuration::millis(208);
 const MAX_RTO: SimDuration = SimDuration::secs(120);
 /// The number of retransmissions after which Linux gives up a connection (`tcp_retries2`).
 const MAX_RETRIES: u32 = 15;
-/// MariaDB's send buffer holds this many small writes, or up to twice as many. In two of nine
-/// measured runs it was full before 3,600 (MariaDB rule 5).
+/// MariaDB's send buffer holds between this many small writes and twice as many. In two of nine
+/// measured runs, the buffer was full before 3,600 writes (MariaDB rule 5).
 const SEND_BUFFER_WRITES: u64 = 3_000;
 /// How long MariaDB waits for a full send buffer (`net_write_timeout`).
 const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
@@ -47,7 +47,8 @@ impl SqlServer {
         self.links.iter().position(|link| link.standby == standby)
     }
 
-    /// Answers a standby that asks for the log after its own, on its new connection `number`.
+    /// Answers a standby that asks, on its new connection `number`, for the entries that follow the
+    /// end of its own log.
     pub(super) fn on_connect(
         &mut self,
         from: NodeId,
@@ -68,8 +69,8 @@ impl SqlServer {
             return self.send(from, number, Body::CloseByPrimary, ctx);
         }
 
-        // An old primary of MariaDB asks only for what it has not applied as a replica
-        // (MariaDB rule 31).
+        // A former MariaDB primary asks for the log from the position that it has applied as a
+        // replica, and ignores its own writes (MariaDB rule 31).
         let ignores_own_writes = !ctx.policy.is_postgres()
             && ctx.policy.mariadb.rejoin != RejoinMode::CurrentPos
             && log.last_timeline().primary == from;
@@ -97,7 +98,8 @@ impl SqlServer {
         };
         let old = &mut self.links[index];
         old.successor = Some(connection);
-        // MariaDB first waits for the thread of the old connection (MariaDB rules 5 and 6).
+        // MariaDB first waits until the thread of the old connection has ended (MariaDB rules 5 and
+        // 6).
         let is_semi_sync = ctx.policy.semi_sync != SemiSyncMode::Off;
         if old.blocked_since.is_none() && !(is_semi_sync && old.retries > 0) {
             self.end_link(index, ctx);
@@ -222,7 +224,8 @@ impl SqlServer {
             packets_sent: packet,
             ..
         } = self.links[index];
-        // An empty packet shows the standby a gap, if the log no longer has these entries.
+        // If the log no longer has these entries, send an empty packet, from which the standby
+        // learns that there is a gap.
         let after = if after < self.log.start() {
             sent
         } else {
@@ -292,7 +295,8 @@ impl SqlServer {
         link.check_at = ctx.wake_at(due, SqlTimer::CheckStandby(link.standby));
     }
 
-    /// Gives up a silent standby, or sends a keepalive to an idle one.
+    /// Closes the connection to a standby that has been silent for too long, or sends a keepalive
+    /// on an idle connection.
     pub(super) fn check_link(&mut self, standby: NodeId, ctx: &mut SqlContext) {
         let is_due = |index: &usize| self.links[*index].check_at <= ctx.now;
         let Some(index) = self.link_index(standby).filter(is_due) else {
@@ -378,8 +382,8 @@ fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> boo
         .is_some_and(|excess| excess >= extra())
 }
 
-/// Returns the time at which the sender gives up a connection. MariaDB does so only if it cannot
-/// write.
+/// Returns the time at which the sender gives up a connection. MariaDB gives up only if its send
+/// buffer stays full.
 fn link_deadline(link: &StandbyLink, ctx: &SqlContext) -> Option<SimTime> {
     if ctx.policy.is_postgres() {
         Some(link.last_heard + ctx.policy.postgres.sender_timeout)

@@ -54,8 +54,8 @@ impl PresetChange {
         scenario.node_named(other)
     }
 
-    /// Extends the change to those of `commands` that would undo it, so that it holds for the whole
-    /// run.
+    /// Adds an assignment for each of `commands` that would otherwise undo the change, so that the
+    /// change holds for the whole run.
     #[must_use]
     pub fn overriding<'a>(mut self, commands: impl Iterator<Item = &'a Command>) -> Self {
         for command in commands {
@@ -129,7 +129,7 @@ fn step_value<'a>(set: &'a str, key: &str) -> Option<&'a str> {
     let (path, value) = set.split_once('=')?;
     let (_protocol, setting) = path.strip_prefix("cluster.replication.")?.split_once('.')?;
     match (setting, key) {
-        // The diagnosis tries a majority and all replicas.
+        // The diagnosis tries only two values of `acks`: a majority and all replicas.
         ("acks", "write") => Some(if value == "majority" { "quorum" } else { "all" }),
         _ => (setting == key).then_some(value),
     }

@@ -73,7 +73,7 @@ impl<'a> Balancer<'a> {
     }
 
     /// Returns the log position that `node` must have applied before it answers a read of `client`.
-    /// An application does not wait if it has chosen the primary on purpose.
+    /// The read waits for no position if the application has sent it to the primary on purpose.
     pub(super) fn min_position(self, client: ClientId, node: NodeId) -> u64 {
         let Some(commit) = self.simulation.clients[client.index()].last_commit else {
             return 0;
@@ -112,8 +112,8 @@ impl<'a> Balancer<'a> {
             .map_while(move |node| Some((node, simulation.sql_server(node)?)))
     }
 
-    /// Returns the server that gets writes. With health checks it is the one that has passed them
-    /// for the longest time, and without them it is the newest primary.
+    /// Returns the server that gets writes. With health checks, this is the server that has passed
+    /// them for the longest time. Without health checks, it is the newest primary.
     fn primary(self) -> Option<NodeId> {
         if self.checks_health() {
             let offered_since =

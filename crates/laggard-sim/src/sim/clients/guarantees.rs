@@ -28,8 +28,8 @@ pub(super) fn broken_by_read(
         .find(|guarantee| token.first_missing(*guarantee, &held, conflicts).is_some())
 }
 
-/// Returns the guarantee that keeps the coordinator from accepting a write, because it lacks a
-/// version on which the write depends.
+/// Returns the guarantee that keeps the coordinator from accepting a write, if the coordinator
+/// lacks a version on which the write depends.
 pub(super) fn unmet_by_write(simulation: &Simulation, op: OperationId) -> Option<SessionGuarantee> {
     let open = simulation.open.get(op)?;
     let dependencies = open.dependencies.as_deref()?;

@@ -23,8 +23,8 @@ pub(super) fn choose_replica(simulation: &mut Simulation, client: ClientId) -> N
     }
 }
 
-/// Returns the running replica with the lowest typical latency from `from`, which is `from` itself
-/// if that runs. The lower id wins a tie.
+/// Returns the running replica with the lowest typical latency from `from`. This is `from` itself
+/// if `from` is running. The lower id wins a tie.
 pub(super) fn nearest_up(
     simulation: &Simulation,
     from: NodeId,
@@ -42,7 +42,8 @@ fn accepts_connections(simulation: &Simulation, node: NodeId) -> bool {
     simulation.status(node) != NodeStatus::Crashed
 }
 
-/// Returns the replica of a sticky session. If that is down, the session moves to the nearest one.
+/// Returns the replica of a sticky session. If that replica is down, the session moves to the
+/// nearest running replica.
 fn sticky_replica(simulation: &mut Simulation, client: ClientId) -> NodeId {
     let state = &simulation.clients[client.index()];
     let from = state.bound_to;
@@ -63,7 +64,8 @@ fn sticky_replica(simulation: &mut Simulation, client: ClientId) -> NodeId {
     to
 }
 
-/// Returns the next running replica in turn, or the one whose turn it is if none runs.
+/// Returns the next running replica in round-robin order. If no replica is running, returns the
+/// replica whose turn it is.
 fn next_in_turn(simulation: &mut Simulation, client: ClientId) -> NodeId {
     let count = simulation.nodes.len();
     let state = &simulation.clients[client.index()];

@@ -47,7 +47,8 @@ pub(in crate::sim) struct OpenOperation {
     pub(in crate::sim) level: ConsistencyLevel,
     pub(in crate::sim) required: u16,
     pub(in crate::sim) action: SharedOperation,
-    /// Identifies its messages for their random draws, apart from the attempt.
+    /// Identifies the operation in the random draws for its messages. Each attempt combines this
+    /// key with the attempt's number.
     pub(in crate::sim) seed_key: u64,
     /// The versions that the answer of a read must reflect, if its client's guarantees are checked.
     pub(super) token: Option<SessionToken>,
@@ -55,7 +56,7 @@ pub(in crate::sim) struct OpenOperation {
     pub(in crate::sim) dependencies: CausalDependencies,
     /// Ineligible replicas that a redirected operation has tried.
     pub(super) tried: Vec<NodeId>,
-    /// The number of times that a replica has started to work on it.
+    /// The number of times that a replica has started to work on the operation.
     pub(super) attempts: u8,
     pub(in crate::sim) wait: Option<ReplicaWait>,
     /// Set while the operation waits at its replica for this guarantee.
@@ -89,15 +90,16 @@ impl ClientState {
         }
     }
 
-    /// Identifies the client's next commanded operation for the random draws of its messages. The
-    /// key depends on the client and its own count only, so other clients' operations change no
-    /// draw. The workload's operations have the keys below 2^40.
+    /// Returns the seed key of the next operation that a command submits for this client. The key
+    /// identifies the operation in the random draws for its messages. It depends only on the client
+    /// and its own count of operations, so other clients' operations change no draw. Keys below
+    /// 2^40 belong to the workload's operations.
     pub(in crate::sim) fn next_seed_key(&mut self, id: ClientId) -> u64 {
         self.operation_count += 1;
         ((u64::from(id.0) + 1) << 40) | self.operation_count
     }
 
-    /// Returns the level of an operation that names none itself.
+    /// Returns the consistency level for an operation that does not specify its own.
     #[inline]
     pub(super) fn level(
         &self,

@@ -12,12 +12,14 @@ use crate::{
 #[derive(Debug, Clone)]
 pub(in crate::sim) struct WorkloadGenerator {
     seed: Seed,
-    /// The stream of the next operation, after its gap.
+    /// The random stream of the next operation, from which the gap before that operation has
+    /// already been drawn.
     stream: RandomStream,
     pub(in crate::sim) running: bool,
     /// The number of operations so far.
     pub(super) submitted: u64,
-    /// Counts the starts, so that timers of an earlier start are ignored.
+    /// Counts how often the workload has been started, so that timers from an earlier start are
+    /// ignored.
     pub(in crate::sim) era: u32,
 }
 
@@ -71,7 +73,7 @@ impl WorkloadGenerator {
         let drawn = stream.index(count);
         let node = NodeId::at(stream.index(scenario.replicas.len()));
 
-        // The next client replaces one that has left.
+        // If the drawn client has left, the next client takes its place.
         let client = if clients[drawn].has_left {
             (drawn..count)
                 .chain(0..drawn)

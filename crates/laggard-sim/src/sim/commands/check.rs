@@ -20,7 +20,8 @@ use crate::{
     sim::{CommandError, Simulation},
 };
 
-/// The most disks that one replica may go through. Each adds an entry to the version vectors.
+/// The most disks that one replica may use in a run. Each disk adds an entry to the version
+/// vectors.
 const MAX_DISKS: usize = 32;
 
 /// Returns true for names that people can see and use: no line breaks, and no characters that
@@ -286,8 +287,8 @@ impl<'a> CommandChecker<'a> {
         }
     }
 
-    /// Checks a new N. It cannot switch between one ring and a ring for each zone, because the
-    /// consistency levels in use depend on that.
+    /// Checks a new replication factor N. The change must not switch between a single ring and a
+    /// ring for each zone, because the consistency levels in use depend on that layout.
     fn check_copies(&self, copies: &ReplicationFactor) -> Result<(), CommandError> {
         let (fits, zones) = match copies {
             ReplicationFactor::InAll(n) => (
@@ -313,7 +314,8 @@ impl<'a> CommandChecker<'a> {
         )
     }
 
-    /// Checks a client that wants to join. The client `leaving` frees its name and its slot first.
+    /// Checks a client that wants to join. The name and the slot of the client `leaving` count as
+    /// free.
     pub(super) fn check_newcomer(
         &self,
         newcomer: &ClientSpec,
@@ -342,7 +344,8 @@ impl<'a> CommandChecker<'a> {
         )?;
         self.check_node(newcomer.node)?;
 
-        // Where every write waits for a majority, a client's level applies only to its reads.
+        // If the protocol makes every write wait for a majority, a client's level applies only to
+        // its reads.
         if let Some(level) = newcomer.write_level
             && self
                 .simulation
@@ -492,8 +495,8 @@ impl<'a> CommandChecker<'a> {
                 .held_messages()
                 .find(|message| message.id == id)
         }) {
-            // Requests, answers, votes and probes each stand for themselves: others may overtake
-            // them.
+            // Requests, answers, votes and probes are independent messages, which others may
+            // overtake. Messages of a replication stream must stay in order.
             let header = message.body.header();
             ensure(
                 !header.is_on_replication_channel(),
@@ -505,7 +508,8 @@ impl<'a> CommandChecker<'a> {
             )?;
         }
 
-        // Other messages have overtaken a held one already, so the link's order does not matter.
+        // A held message has already been overtaken by others, so the link's delivery order does
+        // not matter.
         let Some(message) = in_flight else {
             return Ok(());
         };

@@ -106,7 +106,7 @@ pub enum CommandError {
         "conditional writes need a leader to check them; lightweight transactions are not modelled"
     )]
     NoConditionalWrites,
-    /// A write is conditional on the client's last read, but there was none.
+    /// A write is conditional on the client's last read, but the client has not read the key.
     #[error("that client has neither read nor written the key yet")]
     NoKnownVersion,
     /// The replica to promote is the primary.
@@ -127,7 +127,8 @@ pub enum CommandError {
     /// The message is not in flight.
     #[error("that message is no longer in flight")]
     NoSuchMessage,
-    /// The message is on a replication connection, which allows no faults of single messages.
+    /// The message is part of a replication stream, and faults cannot be applied to single messages
+    /// of a stream.
     #[error(
         "the replication connection keeps its messages in order: partition its link or slow it down"
     )]

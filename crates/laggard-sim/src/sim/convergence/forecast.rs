@@ -1,5 +1,5 @@
-//! A cache of the last look-aheads. An answer is kept until the run passes its range or gets a
-//! command.
+//! A cache of the results of the last look-aheads. A result is kept until the run passes the
+//! position up to which it is valid, or until the run gets a command.
 
 use std::{
     fmt,
@@ -22,7 +22,7 @@ pub(super) enum AwaitedChange {
 pub(super) struct ChangeForecast {
     /// False only if the change never comes without a command.
     pub(super) may_come: bool,
-    /// A new look-ahead gives the same answer before this step and before this time.
+    /// Until the run reaches this step or this time, a new look-ahead would give the same answer.
     pub(super) valid_before: RunPosition,
 }
 

@@ -6,12 +6,13 @@
 //!
 //! A round lasts until all pending messages and one-time timers are due, plus the protocol's
 //! reaction time. Replicas repeat gossip, hints and unacknowledged writes forever, so each of these
-//! gets through eventually, but no bound says when. So the last rounds are ideal: links neither
-//! lose nor delay messages, and each replica gossips with all others.
+//! gets through eventually, but there is no bound on how long that takes. The last rounds therefore
+//! run under ideal conditions, in which links neither lose nor delay messages, and each replica
+//! gossips with all others.
 //!
-//! All queries before one checkpoint reach the same state there, so the answer depends only on the
-//! run and not on earlier queries. If the copy runs out of steps, the answer is that something may
-//! still happen.
+//! The copy first runs to the next checkpoint. All queries that are made before the same checkpoint
+//! reach the same state there, so the answer depends only on the run and not on earlier queries. If
+//! the copy runs out of steps, the answer is that something may still happen.
 
 use std::mem;
 
@@ -29,15 +30,15 @@ const CHECKPOINT_STEPS: u64 = 4_096;
 const CHECKPOINT_TIME: SimDuration = SimDuration::secs(1);
 /// The steps that a copy may take after its checkpoint.
 const STEP_BUDGET: u64 = 40_000;
-/// The budget when looking for data changes under a leader. The rounds are short then, but every
-/// monitor probes every member all the time.
+/// The budget of steps when looking for data changes under a protocol with a leader. Its rounds are
+/// short but take many steps, because every monitor probes every member all the time.
 const STEP_BUDGET_WITH_LEADER: u64 = 4_000_000;
 /// The steps that each pending event adds to the budget.
 const STEPS_PER_EVENT: u64 = 16;
-/// The number of ideal rounds. A hint needs two, because its holder closes the file before sending
-/// it. A full resync also needs two, one for its delay and one for the copy.
+/// The number of ideal rounds. A hint needs two rounds, because its holder closes the hint file
+/// before sending it. A full resync also needs two, one for its delay and one for the copy.
 const IDEAL_ROUNDS: usize = 3;
-/// A century in nanoseconds: longer than the grace of any tombstone.
+/// A century in nanoseconds, which is longer than the grace period of any tombstone.
 const CENTURY: i64 = 100 * 365 * 86_400 * 1_000_000_000;
 
 impl AwaitedChange {
@@ -124,7 +125,8 @@ impl LookAhead {
             if !is_due {
                 return false;
             }
-            // This check may cost as much as many steps, so it is made less and less often.
+            // This check may cost as much as many steps, so it runs only when the number of steps
+            // taken is a power of two.
             if (copy.step - start).is_power_of_two() && self.awaited.is_ruled_out(copy) {
                 return false;
             }

@@ -1,6 +1,6 @@
 //! Replication streams use TCP connections, which outlive a partition. TCP sends the first packet
-//! again at doubling intervals until it arrives, and later packets wait behind it. So after the
-//! heal a stream stays silent once more, for about as long as the partition lasted.
+//! again at doubling intervals until it arrives, and later packets wait behind it. So a stream
+//! stays silent after the partition has healed, for about as long as the partition lasted.
 
 use std::iter;
 
@@ -85,8 +85,9 @@ impl StalledConnections {
             .is_some_and(|index| self.0[index].next == due)
     }
 
-    /// Returns the later time to which a message that is due now must be put off, if any. It waits
-    /// while earlier messages of its connection wait, and while the partition lasts.
+    /// Returns the later time to which a message that is due now must be postponed, if any. A
+    /// message waits as long as earlier messages of its connection wait, and as long as the
+    /// partition lasts.
     pub(super) fn retry_time(
         &mut self,
         message: &NetworkMessage,

@@ -1,5 +1,5 @@
-//! An index from writes to the messages in flight that carry them. The first question builds it,
-//! and it is dropped when no more questions come, so runs without such questions do not pay for it.
+//! An index from writes to the messages in flight that carry them. The index is built at the first
+//! query and dropped when queries stop, so runs without such queries do not pay for it.
 
 use std::{
     fmt,
@@ -19,7 +19,7 @@ use crate::{
 pub(in crate::sim) struct LazyMessageIndex(OnceLock<MessageIndex>);
 
 struct MessageIndex {
-    /// The entries only grow. Readers skip those whose messages have arrived.
+    /// Entries are only added, never removed. Readers skip the entries whose messages have arrived.
     entries: Vec<IndexEntry>,
     /// For each value of the low bits of a write id, the number of the newest entry, counted from
     /// 1. The length is also the capacity for entries.
@@ -37,7 +37,7 @@ pub(in crate::sim) struct IndexEntry {
     previous: u32,
 }
 
-/// Stands for the write id of messages that carry several writes.
+/// The placeholder that is used as the write id of a message that carries several writes.
 const MULTIPLE_WRITES: WriteId = WriteId(u32::MAX);
 
 impl Clone for LazyMessageIndex {

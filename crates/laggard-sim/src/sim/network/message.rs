@@ -14,7 +14,7 @@ pub(crate) struct NetworkMessage {
     pub(crate) to: NodeId,
     pub(in crate::sim) sent: SimTime,
     pub(crate) lost: bool,
-    /// The operation or round that caused the message. It identifies the message for its random
+    /// The operation or round that caused the message. It identifies the message in its random
     /// draws.
     pub(in crate::sim) cause: u64,
     /// The sender's last timestamp.
@@ -39,7 +39,7 @@ impl NetworkMessage {
             && self.body.carries_write(write)
     }
 
-    /// Identifies the message for its random draws, apart from its link.
+    /// Returns the key that, together with the link, identifies the message in its random draws.
     pub(in crate::sim) fn seed_key(&self) -> MessageSeedKey {
         let Self {
             label, cause, body, ..

@@ -1,10 +1,10 @@
 //! What a replica knows of the others: the last state that it received from each. This is only for
 //! display, and no protocol reads it. A crash erases it.
 //!
-//! A message reveals its sender's state (the answer to a read, gossip) or a state to store (a
-//! write, a repair, a hint). An acknowledgement shows that such a state has arrived. A digest
-//! reveals a state only if it matches the receiver's own. The message that arrived last counts,
-//! even if it was sent earlier than others.
+//! A message reveals either its sender's state (the answer to a read, gossip) or a state to store
+//! (a write, a repair, a hint). An acknowledgement shows that a state to store has arrived. A
+//! digest reveals a state only if it matches the digest of the receiver's own state. The message
+//! that arrived last counts, even if it was sent earlier than others.
 
 use std::collections::VecDeque;
 
@@ -30,7 +30,8 @@ pub struct PeerKnowledge {
 }
 
 impl PeerKnowledge {
-    /// Returns the last state of `key` that it reported, and when.
+    /// Returns the last state of `key` that the peer reported, and the time at which the report
+    /// arrived.
     pub fn last_state(&self, key: KeyId) -> Option<&(SimTime, KeyState)> {
         self.last_states.get(key.index())?.as_ref()
     }

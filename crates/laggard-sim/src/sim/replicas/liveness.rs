@@ -22,7 +22,8 @@ impl PeerLiveness {
         }
     }
 
-    /// Sets the belief about `node`. A repeated belief that it is down keeps the first time.
+    /// Sets the belief about `node`. If the node is already believed to be down, `down_since` keeps
+    /// its earlier time.
     pub(in crate::sim) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {
         let was_up = std::mem::replace(&mut self.up[node.index()], belief == Liveness::Up);
         if was_up && belief == Liveness::Down {

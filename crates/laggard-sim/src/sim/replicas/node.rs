@@ -19,7 +19,8 @@ pub(crate) struct SimulatedNode {
     pub(crate) inbox: Vec<NetworkMessage>,
     /// Timers that fired while it was frozen, in order.
     pub(in crate::sim) fired_timers: Vec<Timer>,
-    /// The number of crashes: timers from before a crash are ignored.
+    /// The number of times that the process has crashed. Timers from before the last crash are
+    /// ignored.
     pub(in crate::sim) life: u32,
     /// Its own beliefs about the others, if the protocol has a failure detector.
     pub(in crate::sim) liveness: Option<Box<PeerLiveness>>,

@@ -49,14 +49,15 @@ fn without_repair(mut plan: Plan) -> Plan {
 }
 
 /// Returns the policies whose result does not depend on the order of merging, each with its index.
-/// That excludes one version vector for all siblings.
+/// That excludes `VectorSiblings`, which keeps one version vector for all siblings.
 fn order_independent_policies() -> impl Iterator<Item = (u64, MergePolicy)> {
     (0..)
         .zip(POLICIES)
         .filter(|(_, policy)| policy.conflicts != ConflictResolution::VectorSiblings)
 }
 
-/// The coordinator resends a write until every replica has it, which is enough unless it crashes.
+/// The coordinator resends a write until every replica has it. That is enough for convergence
+/// unless the coordinator crashes.
 #[test]
 fn retransmission_alone_converges_where_no_coordinator_goes_down() {
     for (index, policy) in order_independent_policies() {
@@ -179,8 +180,8 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
                 kept += 1;
                 let held = simulation.held(target, key);
                 let conflicts = simulation.settings().conflict_resolution(key);
-                // The hint may have arrived and still be held back, because a write that it depends
-                // on had no hint.
+                // The hinted write may have arrived and still be held back, because no hint was
+                // stored for a write that it depends on.
                 let came = simulation
                     .held_back(target)
                     .any(|waiting| waiting.write == write);

@@ -46,7 +46,8 @@ fn missed_write() -> Vec<Move> {
     ]
 }
 
-/// A clone has no cached answers, so it must agree with an original that has.
+/// A clone of the simulation has no cached answers. It must give the same answers as the original,
+/// which has cached them.
 #[test]
 fn earlier_questions_do_not_change_the_answer() {
     for_plans(60, 7_950, 25, |mut plan| {
@@ -129,8 +130,8 @@ fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
     }
 }
 
-/// Only a hint can bring the write, and that takes two hours. Heartbeats use up the copy's steps
-/// long before then.
+/// Only a hint can deliver the write, and that takes two hours. The look-ahead copy of the
+/// simulation uses up its steps on heartbeats long before then.
 #[test]
 fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
     let mut scenario = Scenario::with_replicas(3);

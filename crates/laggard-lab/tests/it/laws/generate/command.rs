@@ -134,7 +134,8 @@ fn operation_with(
     ClientOperation {
         client: any_client_id(dice, scenario),
         node: dice.one_in(2).then(|| node(dice, scenario)),
-        // The key may be one past the scenario's last. It exists only if an `AddKey` came earlier.
+        // The key id may be one greater than the scenario's last key id. That key exists only if an
+        // `AddKey` came earlier.
         key: KeyId(u32::from(dice.small(
             u16::try_from(scenario.keys.len()).expect("a small number") + 1,
         ))),

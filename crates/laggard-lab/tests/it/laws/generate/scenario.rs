@@ -67,7 +67,8 @@ pub(super) fn any_level(
     }
 }
 
-/// Returns a random replication factor. It is per zone if the scenario's is.
+/// Returns a random replication factor. It is given per zone if the scenario's replication factor
+/// is given per zone.
 pub(super) fn any_copies(dice: &mut Dice<'_>, scenario: &Scenario) -> ReplicationFactor {
     let count = scenario.replicas.len();
     if scenario.settings.per_zone.is_empty() {
@@ -272,7 +273,8 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
     scenario
 }
 
-/// Returns a random leaderless policy. Each optional mechanism is off in most of them.
+/// Returns a random leaderless policy. Each optional mechanism is off in most of the generated
+/// policies.
 fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
     let hints = dice.one_in(3).then(|| some_hints(dice));
     let rules = LeaderlessPolicy {
@@ -451,8 +453,8 @@ fn any_workload(dice: &mut Dice<'_>, keys: usize) -> WorkloadSpec {
     }
 }
 
-/// Returns a random kind for each key. The first key is always a plain value, and so are all keys
-/// unless every replica has a copy.
+/// Returns a random kind for each key. The first key is always a plain value. The other keys may
+/// have other kinds only if every replica has a copy of every key.
 fn any_kinds(dice: &mut Dice<'_>, scenario: &Scenario) -> Arc<[ValueKind]> {
     let everywhere = usize::from(scenario.settings.copies) == scenario.replicas.len();
     if !everywhere || dice.one_in(2) {

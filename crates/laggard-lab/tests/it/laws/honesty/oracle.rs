@@ -29,7 +29,8 @@ pub(super) struct Write {
     /// The first step in which a replica rejected the write because it had a newer one.
     pub(super) beaten: Option<u64>,
     pub(super) spread: Spread,
-    /// The step in which another write was made on top of this one, if that was before it vanished.
+    /// The step in which another write was made on top of this write, if that happened before this
+    /// write vanished.
     pub(super) superseded: Option<u64>,
     /// True if the write was superseded and vanished in the same step. The oracle looks only
     /// between steps, so it cannot tell which came first.
@@ -38,7 +39,7 @@ pub(super) struct Write {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Acknowledgement {
-    /// The position among the acknowledgements of the key, counted from 1.
+    /// The position of this acknowledgement among all acknowledgements for the key, counted from 1.
     number: usize,
     at: SimTime,
     step: u64,
@@ -60,7 +61,7 @@ pub(super) struct JudgedRead {
 
 #[derive(Debug, Default, Clone, Copy)]
 pub(super) struct GuaranteeCounts {
-    /// The reads to which the guarantee applied.
+    /// The number of reads to which the guarantee applied.
     pub(super) times: u64,
     pub(super) broken: u64,
 }
@@ -89,7 +90,7 @@ struct Access {
 pub(super) enum Spread {
     UnderWay,
     Everywhere,
-    /// Every replica has a newer version and none holds this one, so it cannot come back.
+    /// Every replica has a newer version and no replica holds this version, so it cannot come back.
     Vanished,
 }
 
@@ -452,8 +453,9 @@ impl Oracle {
     /// Returns the guarantee that `read` breaks if its client already knew a newer version than
     /// `held`, regardless of the timestamps.
     ///
-    /// A version is newer if the client wrote it after seeing the returned one, if it was written
-    /// on top of the returned one, or if the same writer made it later.
+    /// A version is newer than the returned version in three cases: the client wrote it after
+    /// seeing the returned version, it was written on top of the returned version, or the same
+    /// writer made it later.
     fn goes_back(&self, read: &Read, held: &KeyState) -> Option<SessionGuarantee> {
         let KeyState::One(found) = held else {
             return None;
@@ -593,7 +595,8 @@ impl Oracle {
             newer.first()?.acked?.at
         };
 
-        // Concurrent writes count as one version. A write on top of one of them begins the next.
+        // Concurrent writes count as one version. A write on top of one of them begins the next
+        // version.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
         for write in newer {
             let on_top = |other: &&Write| write.version.context.covers(other.version.dot);

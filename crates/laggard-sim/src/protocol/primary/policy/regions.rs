@@ -43,14 +43,14 @@ pub struct SingleWriteRegion {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct StalenessBound {
-    /// The number of writes. Default: 100.
+    /// The number of writes by which a region may be behind. Default: 100.
     pub versions: u64,
-    /// The time. Default: 5s.
+    /// The time by which a region may be behind. Default: 5s.
     pub time: SimDuration,
 }
 
 /// How fresh a read is, the strongest first.
-// DynamoDB has only the first and the last.
+// DynamoDB has only `Strong` and `Eventual`.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
 )]
@@ -58,11 +58,11 @@ pub struct StalenessBound {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ReadConsistency {
-    /// It misses no write that was acknowledged before it began: in its own region under `async`, anywhere
-    /// under `one_log`.
+    /// The read misses no write that was acknowledged before the read began. Under `async` this
+    /// covers the writes of its own region, and under `one_log` the writes of all regions.
     // DynamoDB has the first meaning, and Cosmos DB the second.
     Strong,
-    /// It is at most as far behind as the bound says.
+    /// The read is no further behind than the staleness bound allows.
     #[serde(rename = "bounded_staleness")]
     #[strum(serialize = "bounded_staleness")]
     Bounded,
@@ -96,9 +96,9 @@ impl ReadConsistency {
         Self::ALL.into_iter().find(|level| level.name() == text)
     }
 
-    /// Returns how many of a region's `members` a read asks. A level that covers other clients'
-    /// writes must overlap every majority (Cosmos DB: 2 of 4). For the others, one member is
-    /// enough.
+    /// Returns how many of a region's `members` a read asks. If the level covers other clients'
+    /// writes, the asked members must overlap every majority (Cosmos DB: 2 of 4). For the other
+    /// levels, one member is enough.
     pub(crate) fn replicas_to_read(self, members: usize) -> usize {
         match self {
             Self::Strong | Self::Bounded => members + 1 - majority(members),

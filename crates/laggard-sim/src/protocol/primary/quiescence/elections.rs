@@ -1,5 +1,5 @@
-//! Whether a future election may still move data. Elections depend on random draws, so the next one
-//! may end differently from all before it, and no bounded look-ahead can rule that out.
+//! Whether a future election may still move data. Elections depend on random draws, so the next
+//! election may end differently from all earlier ones, and no bounded look-ahead can rule that out.
 
 use crate::{
     action::{FailoverMode, PrimaryPolicy, majority},
@@ -81,8 +81,8 @@ impl Simulation {
     }
 
     /// Returns true if this member is primary, or may become primary without a command. A short log
-    /// does not exclude it, because it may first follow a primary with a later term, and votes
-    /// compare terms before offsets.
+    /// does not rule the member out, because it may first follow a primary with a later term, and
+    /// votes compare terms before offsets.
     fn may_lead(&self, node: NodeId, policy: &PrimaryPolicy) -> bool {
         let group = self.group(node);
         let has_voters = if let Some(monitors) = policy.monitors() {

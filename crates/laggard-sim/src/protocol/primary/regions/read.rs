@@ -8,9 +8,10 @@
 //! strong (DynamoDB)             the leader, once a majority confirms that it still leads
 //! ```
 //!
-//! DynamoDB's leader holds a lease. Here it asks a majority instead, which gives the same guarantee
-//! and costs a round trip. In Cosmos DB every member holds a prefix of the shared log, so
-//! `eventual` behaves like `consistent_prefix` without guaranteeing it.
+//! In DynamoDB, the leader serves strong reads under a lease. The simulated leader asks a majority
+//! instead, which gives the same guarantee but costs a round trip. In Cosmos DB every member holds
+//! a prefix of the shared log, so `eventual` behaves like `consistent_prefix` without guaranteeing
+//! it.
 
 use std::sync::Arc;
 
@@ -29,7 +30,8 @@ use super::super::{
 };
 use super::RegionMessage;
 
-/// After this time without enough answers a member asks all others of its region.
+/// If a read has too few answers after this time, the member asks all remaining members of its
+/// region.
 const RETRY_AFTER: SimDuration = SimDuration::secs(1);
 
 impl ReplicaSetMember {
@@ -82,8 +84,8 @@ impl ReplicaSetMember {
             .collect()
     }
 
-    /// Asks the next member of the region. If none is left, a session read goes to the leader of
-    /// the write region: it has all data that any client has seen.
+    /// Asks the next member of the region. If no member is left, a session read goes to the leader
+    /// of the write region, because that leader has all data that any client has seen.
     fn ask_next(&mut self, op: OperationId, ctx: &mut MemberContext) {
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
             return;
@@ -165,7 +167,7 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Answers the reads that waited until every region has more of the log.
+    /// Answers the waiting reads whose results have now reached every region.
     pub(super) fn answer_ready_reads(&mut self, ctx: &mut MemberContext) {
         for op in self.regional.pending_reads.ids(|_| true) {
             self.answer_if_ready(op, ctx);
@@ -182,8 +184,8 @@ impl ReplicaSetMember {
         };
         read.attempt += 1;
         if read.answered.len() >= read.required {
-            // Enough members have answered, so they are asked again whether every region has the
-            // data by now.
+            // Enough members have answered, so the read only waits for its result to reach every
+            // region. Ask all members again, to learn whether it has.
             read.answered.clear();
         }
         candidates.retain(|node| !read.answered.contains(node));
@@ -219,8 +221,8 @@ impl ReplicaSetMember {
         self.regional.unconfirmed_reads.insert(op, read);
 
         if !is_committed {
-            // No client waits for writes of other regions, so the leader has not asked for
-            // acknowledgements of them.
+            // No client waits for the writes that came from other regions, so the leader has not
+            // yet asked its followers to acknowledge them.
             self.request_acks(ctx);
         }
         self.answer_confirmed_reads(ctx);

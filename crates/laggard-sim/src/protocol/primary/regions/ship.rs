@@ -3,8 +3,9 @@
 //!
 //! A write leaves its region only once a majority of the region has it, so no election there can
 //! undo a write that another region has seen. A new leader fetches all data of the other regions,
-//! and so does a leader that is too far behind for their logs. Under last-write-wins it merges that
-//! data. With one log it replaces its own data.
+//! and so does a leader that is too far behind to catch up from their logs. Under last-write-wins,
+//! the leader merges that data into its own. If the regions share one log, the fetched data
+//! replaces the leader's own.
 
 use std::sync::Arc;
 
@@ -25,8 +26,8 @@ use super::super::{
 };
 use super::{LogPosition, RegionMessage, WriteBatch};
 
-/// After this many silent periods a leader looks for another leader of the region from which it
-/// takes writes.
+/// If the leader of another region has been silent for this many periods, this region's leader
+/// tries another member of that region.
 const MAX_SILENT_PERIODS: u64 = 3;
 
 /// Whether to send a message without any writes.
@@ -37,7 +38,7 @@ enum EmptyBatch {
 }
 
 impl ReplicaSetMember {
-    /// Connects to the other regions, because the member has become the leader of its own.
+    /// Connects to the other regions, because the member has become the leader of its own region.
     pub(in super::super) fn start_leading_region(&mut self, ctx: &mut MemberContext) {
         self.regional.reset_connections();
         self.regional.committed = 0;
@@ -135,8 +136,8 @@ impl ReplicaSetMember {
         ctx.send_to_region(members[upstream.contact], message);
     }
 
-    /// Returns the position up to which this region has the writes of `region`. With one log, that
-    /// is the end of this member's log.
+    /// Returns the position up to which this region has the writes of `region`. If the regions
+    /// share one log, that is the end of this member's log.
     fn position_in(&self, region: usize, ctx: &MemberContext) -> Option<LogPosition> {
         if ctx.one_log().is_none() {
             return self.regional.upstreams[region].position;
@@ -163,7 +164,8 @@ impl ReplicaSetMember {
         let region = ctx.policy.group_index(from);
         let known = have.filter(|have| self.log.position_at(have.offset) == Some(*have));
         if let Some(have) = known {
-            // A write that has left the region was on a majority of it.
+            // A write leaves this region only after a majority here has it, so all that the other
+            // region has is committed.
             self.regional.committed = self.regional.committed.max(have.offset);
         }
         let committed = self.regional.committed;
@@ -201,7 +203,7 @@ impl ReplicaSetMember {
         contents.into()
     }
 
-    /// Sends `region` the writes that it lacks and a majority of this region has.
+    /// Sends `region` the writes that it lacks, but only those that a majority of this region has.
     fn send_writes(&mut self, region: usize, empty: EmptyBatch, ctx: &mut MemberContext) {
         let home = self.regional.home;
         let committed = self.regional.committed;
@@ -239,8 +241,8 @@ impl ReplicaSetMember {
         ctx.send_to_region(downstream.node, message);
     }
 
-    /// Updates how much of the log a majority of the region has. Sends the new part to other
-    /// regions, and answers the operations that waited for it.
+    /// Updates how much of the log a majority of the region has. Sends the newly committed writes
+    /// to other regions, and answers the operations that waited for them.
     pub(in super::super) fn advance_commit(&mut self, ctx: &mut MemberContext) {
         if !self.is_primary() || ctx.policy.regions.is_none() {
             return;
@@ -256,7 +258,8 @@ impl ReplicaSetMember {
     }
 
     /// Tells other regions how many of their writes a majority of this region has. Outside a
-    /// periodic `round`, it does so only if the offset has grown and a write may wait for it.
+    /// periodic `round`, the acknowledgement is sent only if the offset has grown and a write may
+    /// be waiting for it.
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
         let has_one_log = ctx.one_log().is_some();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
@@ -295,8 +298,9 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Updates the offset that every region has, if this member leads the write region. In a strong
-    /// account it announces the offset, because reads wait for it.
+    /// Updates the offset up to which every region has the log, if this member leads the write
+    /// region. In an account with strong consistency, the member also announces the offset, because
+    /// reads wait for it.
     fn announce_global_offset(&mut self, ctx: &mut MemberContext) {
         let Some(log) = ctx
             .one_log()
@@ -351,8 +355,8 @@ impl ReplicaSetMember {
         self.answer_ready_reads(ctx);
     }
 
-    /// Handles the answer that a member does not lead its region. The next attempt goes to the
-    /// leader that it names, or else to the next member.
+    /// Handles a member's answer that it does not lead its region. The next attempt to connect goes
+    /// to the leader that the answer names, or else to the next member.
     pub(super) fn on_not_leader(
         &mut self,
         link: PeerLink,
@@ -471,8 +475,8 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Replaces all data, because this log is not a prefix of the write region's. The other members
-    /// of this region must then resynchronise.
+    /// Replaces all data, because this member's log is not a prefix of the write region's log. The
+    /// other members of this region must then resynchronise.
     fn replace_log(&mut self, offset: u64, contents: &[Arc<Version>], ctx: &mut MemberContext) {
         let held_before = ctx.store.digest();
         replace_all(contents, DiscardReason::Resynced, ctx);

@@ -11,7 +11,8 @@ use crate::base::{NodeId, SimDuration};
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum AdminTask {
-    /// The server follows `primary` from now on. An old primary becomes a standby; it may be down meanwhile.
+    /// The server follows `primary` from now on. An old primary becomes a standby, and may be down
+    /// when it gets this task.
     Follow,
     /// PostgreSQL: `pg_rewind` drops the writes that `primary` lacks. Then the server follows it.
     Rewind,
@@ -27,7 +28,8 @@ pub enum AdminTask {
     LongQuery,
     /// PostgreSQL: the primary removes old row versions, which a long query on a standby may need.
     Vacuum,
-    /// PostgreSQL: as `vacuum`, and the table gets shorter, which locks it on the standbys.
+    /// PostgreSQL: like `vacuum`, but also shortens the table, which locks the table on the
+    /// standbys.
     VacuumTruncate,
     /// The standby applies nothing more (`pg_wal_replay_pause()`, `STOP SLAVE SQL_THREAD`).
     PauseApply,
@@ -39,13 +41,14 @@ pub enum AdminTask {
     ResumeReceive,
     /// MariaDB: the primary removes its binary logs.
     PurgeLogs,
-    /// The database stops cleanly, once its standbys have the whole log or have timed out. The host goes on.
+    /// The database stops cleanly, once its standbys have the whole log or have timed out. The host
+    /// keeps running.
     StopDatabase,
-    /// The database is killed. The host goes on, and so does Patroni.
+    /// The database is killed. The host and Patroni keep running.
     KillDatabase,
     /// The database starts again.
     StartDatabase,
-    /// Patroni is killed. Its database goes on.
+    /// Patroni is killed. Its database keeps running.
     KillPatroni,
     /// Patroni starts again.
     StartPatroni,

@@ -18,10 +18,10 @@ pub struct StandbyNames {
 /// The way in which synchronous standbys are selected from the list.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StandbySelection {
-    /// The first connected ones of the list must confirm.
+    /// The first standbys in the list that are connected must confirm.
     #[default]
     First,
-    /// Any of the list may confirm.
+    /// Any standbys in the list may confirm.
     Any,
 }
 
