@@ -203,7 +203,7 @@ impl RunTarget {
                 (is_there || now.at > moment.at, false)
             }
             Self::Answer { client, since } => {
-                let waits_forever = || simulation.operations_with_timeout() == 0;
+                let waits_forever = || !simulation.has_command_with_timeout();
                 let is_waiting = simulation.is_waiting(*client);
                 (
                     !is_waiting,
@@ -567,7 +567,13 @@ fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'stati
     else {
         return &[];
     };
-    let mut newest_first = timeline.history().operations.iter().rev();
+    // The workload may have submitted an equal operation since the step did.
+    let mut newest_first = timeline
+        .history()
+        .operations
+        .iter()
+        .rev()
+        .filter(|it| timeline.logged_op(it.op).is_some());
     let last = newest_first.find(|it| (it.client, it.key) == (*client, *key) && *it.act == *action);
     last.and_then(|last| last.answer.as_ref())
         .map_or(&[], PredictionChoice::matching)

@@ -5,6 +5,7 @@
 
 mod anomalies;
 mod background;
+mod busy_clients;
 mod cases;
 mod clocks;
 mod conflicts;

@@ -21,7 +21,7 @@ pub(super) mod workload;
 
 use self::{
     balancer::Balancer,
-    state::{ClientState, LastCommit, OpenOperation},
+    state::{ClientState, LastCommit, OpenOperation, OperationSource},
 };
 use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
@@ -67,8 +67,13 @@ impl Simulation {
         self.clients[client.index()].leave();
     }
 
-    /// Starts an operation. `seed_key` identifies the operation in its random draws.
-    pub(super) fn submit(&mut self, request: &ClientOperation, seed_key: u64) {
+    /// Starts an operation. `seed_key` identifies it for its random draws.
+    pub(super) fn submit(
+        &mut self,
+        request: &ClientOperation,
+        source: OperationSource,
+        seed_key: u64,
+    ) {
         let server = self.choose_coordinator(request);
         let op = self.next_op;
         self.next_op.0 = op.0.wrapping_add(1);
@@ -105,6 +110,7 @@ impl Simulation {
 
         let state = &self.clients[client.index()];
         let open = OpenOperation {
+            source,
             client,
             node,
             key,
@@ -451,7 +457,7 @@ impl Simulation {
             if self.settings.leaderless().is_none() {
                 request.node = self.workload_node(&request);
             }
-            self.submit(&request, count);
+            self.submit(&request, OperationSource::Workload, count);
         }
         self.schedule_workload();
     }

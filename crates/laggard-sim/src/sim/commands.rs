@@ -11,7 +11,9 @@ pub(super) mod error;
 use std::sync::Arc;
 
 use self::check::{CommandChecker, matching_partitions};
-use super::{CommandError, Fact, Simulation, clients::state::ClientState};
+use super::{
+    CommandError, Fact, Simulation, clients::state::ClientState, clients::state::OperationSource,
+};
 use crate::{
     action::{Command, HealTarget, NodeFault, NodeStatus, SettingChange, WorkloadSwitch},
     base::NodeId,
@@ -64,7 +66,7 @@ impl Simulation {
         match command {
             Command::Submit(request) => {
                 let seed_key = self.clients[request.client.index()].next_seed_key(request.client);
-                self.submit(request, seed_key);
+                self.submit(request, OperationSource::Command, seed_key);
             }
             Command::AddKey(name) => {
                 Arc::make_mut(&mut self.keys).push(Arc::clone(name));

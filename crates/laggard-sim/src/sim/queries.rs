@@ -6,7 +6,7 @@ use thiserror::Error;
 
 use super::{
     ClusterView, DisplayNames, HeldBackView, HintView, MessageView, PeerKnowledge, Simulation,
-    clients::balancer::Balancer, view,
+    clients::balancer::Balancer, clients::state::OperationSource, view,
 };
 use crate::{
     action::{ClientSpec, ClusterSettings, NodeStatus},
@@ -313,9 +313,19 @@ impl Simulation {
         client == ClientId(0) && self.scenario.has_no_clients()
     }
 
-    /// Returns true if `client` waits for the answer to an operation.
+    /// Returns true if `client` waits for the answer to an operation that a command submitted.
+    /// The operations of the workload do not count, because they overlap and may never all end.
     pub fn is_waiting(&self, client: ClientId) -> bool {
-        self.open.iter().any(|(_, open)| open.client == client)
+        self.open
+            .iter()
+            .any(|(_, open)| open.client == client && open.source == OperationSource::Command)
+    }
+
+    /// Returns true if an open operation that a command submitted has a deadline.
+    pub fn has_command_with_timeout(&self) -> bool {
+        self.open
+            .iter()
+            .any(|(_, open)| open.source == OperationSource::Command && open.has_deadline())
     }
 
     /// Returns the id of the next operation.

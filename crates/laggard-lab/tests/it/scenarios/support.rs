@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard_preset::problem::RenderStyle;
 use laggard_run::RunReport;
-use laggard_sim::{KeyId, NodeId, Simulation, data::KeyState, scenario::Scenario};
+use laggard_sim::{KeyId, NodeId, Seed, Simulation, data::KeyState, scenario::Scenario};
 
 /// Parses a preset, and panics with its problems if it is invalid.
 pub(crate) fn scenario(yaml: &str) -> Scenario {
@@ -19,6 +19,22 @@ pub(crate) fn play(yaml: &str) -> RunReport {
     let report = laggard_lab::run(&Arc::new(scenario), seed, |_, _| {});
     assert_eq!(report.exit_code(), 0, "{:#?}", report.findings);
     report
+}
+
+/// Runs a preset with 20 seeds, and asserts that all its claims and expectations hold in each run.
+pub(crate) fn play_with_many_seeds(yaml: &str) -> Vec<RunReport> {
+    let scenario = Arc::new(scenario(yaml));
+    let play_seed = |seed| {
+        let report = laggard_lab::run(&scenario, Seed(seed), |_, _| {});
+        assert_eq!(
+            report.exit_code(),
+            0,
+            "seed {seed}\n{yaml}\n{:#?}",
+            report.findings
+        );
+        report
+    };
+    (0..20).map(play_seed).collect()
 }
 
 /// Returns the values of all siblings as sorted text.

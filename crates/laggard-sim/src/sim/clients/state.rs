@@ -38,9 +38,19 @@ pub(super) struct LastCommit {
     pub(super) position: u64,
 }
 
+/// What submitted an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::sim) enum OperationSource {
+    /// A command of the script or of the user.
+    Command,
+    /// The workload, which does not wait for answers.
+    Workload,
+}
+
 /// An operation that its client still waits for.
 #[derive(Debug, Clone)]
 pub(in crate::sim) struct OpenOperation {
+    pub(in crate::sim) source: OperationSource,
     pub(in crate::sim) client: ClientId,
     pub(in crate::sim) node: NodeId,
     pub(in crate::sim) key: KeyId,
