@@ -19,6 +19,7 @@ mod sessions;
 mod stories;
 mod support;
 mod verdicts;
+mod waiting_reads;
 
 #[test]
 fn every_scenario_is_found_by_its_number() {

@@ -208,6 +208,11 @@ impl Replica {
         }
     }
 
+    /// Returns the commit point that a member of a replica set knows, if any.
+    pub(crate) fn commit_point(&self) -> Option<u64> {
+        self.member()?.known_commit_point()
+    }
+
     /// Returns the state of a SQL server, or `None` under another protocol.
     pub(crate) fn sql(&self) -> Option<&SqlServer> {
         if let ProtocolState::Sql(server) = &self.protocol {

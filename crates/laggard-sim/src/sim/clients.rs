@@ -37,7 +37,8 @@ use crate::{
     },
 };
 
-/// The interval at which a waiting read tries again, if its coordinator has no copy of the key.
+/// The interval at which a waiting read tries again, if its answer does not depend on its
+/// coordinator's data alone.
 const READ_RETRY_INTERVAL: SimDuration = SimDuration::millis(50);
 
 impl Simulation {
@@ -124,6 +125,8 @@ impl Simulation {
             attempts: 0,
             wait,
             waits_for: None,
+            waited_for: None,
+            has_retry_timer: false,
             version: None,
         };
         let timeout = state.timeout.unwrap_or(self.settings.timeout);
@@ -301,10 +304,16 @@ impl Simulation {
         let Some(open) = self.open.get_mut(op) else {
             return;
         };
-        let OpenOperation { node, key, .. } = *open;
+        let OpenOperation {
+            node,
+            key,
+            required,
+            ..
+        } = *open;
         let is_read = open.action.is_read();
         let is_first_wait = open.waits_for.is_none() && open.attempts <= 1;
         open.waits_for = Some(guarantee);
+        open.waited_for = Some(guarantee);
 
         self.waiting_operations += 1;
         if is_first_wait {
@@ -314,8 +323,26 @@ impl Simulation {
                 guarantee,
             });
         }
+        if !is_read {
+            return;
+        }
         // A coordinator without a copy never stores the key, so no write would wake the read.
-        if is_read && !self.placement().is_owner(node, key) {
+        // The same holds if other replicas contribute to the answer, or if the coordinator
+        // already has the write and did not return it.
+        if !self.placement().is_owner(node, key)
+            || required > 1
+            || guarantees::can_be_served(self, op)
+        {
+            self.schedule_read_retry(op);
+        }
+    }
+
+    /// Sets the timer that repeats a waiting read, unless it is set already.
+    fn schedule_read_retry(&mut self, op: OperationId) {
+        if let Some(open) = self.open.get_mut(op)
+            && !open.has_retry_timer
+        {
+            open.has_retry_timer = true;
             self.queue.push(
                 self.now + READ_RETRY_INTERVAL,
                 ScheduledEvent::ReadRetry(op),
@@ -339,13 +366,19 @@ impl Simulation {
         }
     }
 
-    /// Repeats a read that waits at a coordinator without a copy of the key.
+    /// Repeats a waiting read whose timer has fired.
     pub(super) fn retry_read(&mut self, op: OperationId) {
-        if self
-            .open
-            .get(op)
-            .is_some_and(|open| open.waits_for.is_some())
-        {
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        open.has_retry_timer = false;
+        if open.waits_for.is_none() {
+            return;
+        }
+        if self.nodes[open.node.index()].status.queues_messages() {
+            // A frozen coordinator cannot try, so the read goes on waiting.
+            self.schedule_read_retry(op);
+        } else {
             self.send_to_coordinator(op);
         }
     }
@@ -385,6 +418,12 @@ impl Simulation {
             // The operation is still waiting for its replica to catch up, so it certainly had no
             // effect.
             return self.finish(op, OperationOutcome::NotFresh(guarantee));
+        }
+        if let Some(guarantee) = open.waited_for
+            && open.action.is_read()
+        {
+            // The deadline interrupted one of many attempts. The guarantee is why the read is late.
+            return self.give_up(op, |_, _| OperationOutcome::NotFresh(guarantee));
         }
         self.give_up(op, |received, required| OperationOutcome::TimedOut {
             received,

@@ -114,7 +114,9 @@ impl Simulation {
             partitions: &self.partitions,
             network: &self.network,
         };
+        let commit_point = replica.commit_point();
         replica.handle(event, &mut inputs, &mut outputs);
+        let has_committed = replica.commit_point() > commit_point;
 
         let mut stored = false;
         for output in outputs.drain(..) {
@@ -122,7 +124,7 @@ impl Simulation {
             self.apply_output(node, output, cause);
         }
         self.outputs = outputs;
-        if stored && self.waiting_operations > 0 {
+        if (stored || has_committed) && self.waiting_operations > 0 {
             self.resume_operations(node);
         }
     }

@@ -16,6 +16,11 @@ use crate::{
 use super::{ReplicaSetMember, link::Follower, member_context::MemberContext};
 
 impl ReplicaSetMember {
+    /// Returns the offset up to which this member knows that a majority has the log.
+    pub(crate) fn known_commit_point(&self) -> Option<u64> {
+        self.commit_point
+    }
+
     /// Answers a read from this member's own data.
     pub(super) fn read(
         &mut self,

@@ -71,6 +71,10 @@ pub(in crate::sim) struct OpenOperation {
     pub(in crate::sim) wait: Option<ReplicaWait>,
     /// Set while the operation waits at its replica for this guarantee.
     pub(in crate::sim) waits_for: Option<SessionGuarantee>,
+    /// The guarantee for which the operation last had to wait. It stays set during a new attempt.
+    pub(super) waited_for: Option<SessionGuarantee>,
+    /// True while a timer is set that repeats this read.
+    pub(super) has_retry_timer: bool,
     /// The version that a write made.
     pub(in crate::sim) version: Option<Arc<Version>>,
 }
