@@ -188,7 +188,7 @@ actions! {
     Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
         "Thaw the selected replica.",
     RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
-        "Repair now: the selected replica exchanges all it holds with every other, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
+        "Repair now: the selected replica exchanges its keys with their other replicas, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
     Promote "promote" Faults Hidden "promote" also "leader" =>
         "Promote the selected replica to primary: a failover by hand.",
     SkewClock "skew-clock" Faults Hidden "clock skew" =>

@@ -104,7 +104,7 @@ impl CommandPlan {
         check_several_replicas(snapshot)?;
         check_up(selection, snapshot)?;
         let name = selection.replica_name(snapshot);
-        let text = format!("{name} exchanges all it holds with every other, both ways");
+        let text = format!("{name} exchanges its keys with their other replicas, both ways");
         Ok(Self::new(Command::Repair(Some(selection.replica)), text))
     }
 

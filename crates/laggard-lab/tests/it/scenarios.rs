@@ -15,6 +15,7 @@ mod one_log;
 mod primary;
 mod real_systems;
 mod regions;
+mod repair;
 mod sessions;
 mod stories;
 mod support;

@@ -90,8 +90,7 @@ pub struct StepConfig {
     pub restart: Option<String>,
     /// Destroys a replica's machine with its disk: all that it held is gone. `restart` brings it back empty.
     pub destroy: Option<String>,
-    /// This replica exchanges all its data with every other replica now. With `all`, each replica
-    /// does so in turn.
+    /// One replica, or `all` of them one after the other, makes all replicas of its keys agree, now.
     pub repair: Option<String>,
     /// Halts a replica without losing anything; messages wait.
     pub freeze: Option<String>,

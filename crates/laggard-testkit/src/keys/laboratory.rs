@@ -70,7 +70,7 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Main, "thaw", "Z", &["oslo has thawed"]),
             shows(Main, "destroy", ":destroy", &["oslo has lost its disk"]),
             lead("C", &["oslo is up again"]),
-            shows(Main, "repair-now", "f", &["oslo exchanges all it holds"]),
+            shows(Main, "repair-now", "f", &["oslo exchanges its keys"]),
             shows(Main, "skew-clock", ":skew-clock", &["clock:"]),
             lead("+2s⏎", &["clock 2 s ahead"]),
             shows(Main, "link-faults", ":link-faults", &["links: loss="]),

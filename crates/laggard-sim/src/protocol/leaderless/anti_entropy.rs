@@ -33,6 +33,9 @@ use crate::{
     data::KeyState,
 };
 
+/// Set in the id of a round that belongs to a repair.
+const REPAIR_BIT: u64 = 1 << 63;
+
 /// One round of anti-entropy.
 #[derive(Clone, Copy)]
 struct Round {
@@ -61,12 +64,13 @@ impl LeaderlessReplica {
         }
     }
 
-    /// Exchanges all data with every other replica, both ways, now (Cassandra's `nodetool repair`).
+    /// Makes all replicas of this replica's keys agree (Cassandra's `nodetool repair`). It
+    /// exchanges these keys with each of them, and passes on what their replies bring.
     pub(super) fn repair(&mut self, ctx: &mut ReplicaContext) {
         // Repairs have their own range of ids, so that they do not change the peers of later
         // rounds.
         let round = Round {
-            id: (1 << 63) | (u64::from(ctx.me.0) << 40) | self.repairs,
+            id: REPAIR_BIT | (u64::from(ctx.me.0) << 40) | self.repairs,
             mode: AntiEntropyMode::PushPull,
         };
         self.repairs += 1;
@@ -74,7 +78,62 @@ impl LeaderlessReplica {
         let others = (0..usize::from(ctx.inputs.placement.nodes))
             .map(NodeId::at)
             .filter(|node| *node != me);
-        send_contents(others, round, ctx);
+        let mut contents = ctx.store.shared_contents();
+        if contents.iter().any(|(key, _)| !ctx.owns(*key)) {
+            contents = contents
+                .iter()
+                .filter(|(key, _)| ctx.owns(*key))
+                .cloned()
+                .collect();
+        }
+        for to in others {
+            let message = Message::Sync {
+                round: round.id,
+                exchange: round.mode,
+                contents: Arc::clone(&contents),
+            };
+            ctx.send(to, message);
+        }
+        self.sent_in_repair = Some(contents);
+    }
+
+    /// Handles the `reply` of `from` to a repair: sends the other replicas every key that has
+    /// changed here since the repair last sent it.
+    fn pass_on_repair(
+        &mut self,
+        from: NodeId,
+        round: u64,
+        reply: &KeyContents,
+        ctx: &mut ReplicaContext,
+    ) {
+        let Some(sent) = self.sent_in_repair.take() else {
+            return;
+        };
+        self.sent_in_repair = Some(ctx.store.shared_contents());
+        let me = ctx.me;
+        let placement = ctx.inputs.placement;
+        let unsent = missing_at(me, &sent, None, ctx);
+        if unsent.is_empty() {
+            return;
+        }
+
+        for to in (0..usize::from(placement.nodes)).map(NodeId::at) {
+            let is_needed = |(key, held): &&(KeyId, KeyState)| {
+                let has_it =
+                    to == from && !state_of(reply, *key).would_store(held, ctx.conflicts(*key));
+                to != me && placement.is_owner(to, *key) && !has_it
+            };
+            let contents: KeyContents = unsent.iter().filter(is_needed).cloned().collect();
+            if !contents.is_empty() {
+                let message = Message::Sync {
+                    // Each reply leads to a round of its own, so that the seed keys differ.
+                    round: round ^ (1 << 62) ^ (u64::from(from.0) << 24),
+                    exchange: AntiEntropyMode::Push,
+                    contents,
+                };
+                ctx.send(to, message);
+            }
+        }
     }
 
     /// Stores the data that this replica lacked, and sends the data that the other side asks for.
@@ -94,7 +153,11 @@ impl LeaderlessReplica {
                     self.apply_contents(contents, ctx);
                 }
                 if exchange.pulls() {
-                    let missing = missing_at(from, contents, None, ctx);
+                    let mut missing = missing_at(from, contents, None, ctx);
+                    if round & REPAIR_BIT != 0 {
+                        // A former replica of a key takes no part in its repair.
+                        missing.retain(|(key, _)| ctx.owns(*key));
+                    }
                     send_reply(from, *round, missing, None, ctx);
                 }
             }
@@ -104,6 +167,9 @@ impl LeaderlessReplica {
                 wanted,
             } => {
                 self.apply_contents(contents, ctx);
+                if round & REPAIR_BIT != 0 {
+                    self.pass_on_repair(from, *round, contents, ctx);
+                }
                 if wanted.is_some() {
                     let missing = missing_at(from, contents, wanted.as_deref(), ctx);
                     send_reply(from, *round, missing, None, ctx);
@@ -306,20 +372,24 @@ fn missing_at(
     ctx: &ReplicaContext,
 ) -> Vec<(KeyId, KeyState)> {
     let placement = ctx.inputs.placement;
-    let state_at_peer = |key| match theirs.binary_search_by_key(&key, |(key, _)| *key) {
-        Ok(index) => &theirs[index].1,
-        Err(_) => &KeyState::Empty,
-    };
     let is_missing = |(key, held): &(KeyId, &KeyState)| {
         placement.is_owner(peer, *key)
             && subset.is_none_or(|subset| subset.contains(*key, ctx.me, peer, placement))
-            && state_at_peer(*key).would_store(held, ctx.conflicts(*key))
+            && state_of(theirs, *key).would_store(held, ctx.conflicts(*key))
     };
     ctx.store
         .contents()
         .filter(is_missing)
         .map(|(key, held)| (key, held.clone()))
         .collect()
+}
+
+/// Returns the state of `key` in `contents`, which is sorted by key.
+fn state_of(contents: &[(KeyId, KeyState)], key: KeyId) -> &KeyState {
+    match contents.binary_search_by_key(&key, |(key, _)| *key) {
+        Ok(index) => &contents[index].1,
+        Err(_) => &KeyState::Empty,
+    }
 }
 
 impl Store {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::{
     LeaderlessMessage, OperationOutcome, Placement, ReadKind, ReplicaContext, Store, Timer,
-    quorum::count_eligible,
+    message::KeyContents, quorum::count_eligible,
 };
 use crate::{
     action::{LeaderlessPolicy, RequiredResponses},
@@ -40,6 +40,8 @@ pub struct LeaderlessReplica {
     pub(super) round: u64,
     /// Counts the full repairs.
     pub(super) repairs: u64,
+    /// The data that the last full repair has sent to the other replicas so far.
+    pub(super) sent_in_repair: Option<KeyContents>,
 }
 
 /// Appends `item`, and keeps the last `limit` items.
