@@ -32,7 +32,7 @@ pub use condition::{
 };
 use laggard_sim::scenario::{DatabaseSystem, PhoneAccess};
 pub use laggard_sim::units::{
-    ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry,
+    ByteSize, ClockDrift, DurationOrOff, DurationOrUnlimited, SignedDuration, SpeculativeRetry,
 };
 pub use lesson::{GoalConfig, Lesson};
 pub use line::to_inline_yaml;

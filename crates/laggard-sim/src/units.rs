@@ -14,12 +14,14 @@ mod spelling;
 
 use decimal::UnitScale;
 pub use duration::{
-    parse_duration, parse_duration_or_off, parse_signed_duration, parse_size, write_duration,
-    write_signed_duration,
+    parse_duration, parse_duration_or_off, parse_duration_or_unlimited, parse_signed_duration,
+    parse_size, write_duration, write_signed_duration,
 };
 use error::QuantityKind;
 pub use error::UnitError;
-pub use quantity::{ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry};
+pub use quantity::{
+    ByteSize, ClockDrift, DurationOrOff, DurationOrUnlimited, SignedDuration, SpeculativeRetry,
+};
 pub use rate::{Rate, parse_rate};
 pub use share::{parse_drift, parse_share, write_share};
 pub use spelling::{nearest, normalized};

@@ -329,7 +329,7 @@ fn longest_catch_up(simulation: &Simulation) -> SimDuration {
     SimDuration(
         connect
             .saturating_add(apply.0)
-            .saturating_add(policy.postgres.max_standby_delay.0),
+            .saturating_add(policy.postgres.max_standby_delay.unwrap_or_default().0),
     )
 }
 

@@ -6,6 +6,7 @@
 
 mod mariadb;
 mod mariadb_writes;
+mod no_limits;
 mod patroni;
 mod postgres;
 mod postgres_failover;

@@ -15,7 +15,7 @@ use serde::Deserialize;
 
 use crate::{
     document::{BorrowedPath, PathRef},
-    file::{ByteSize, LatencyConfig},
+    file::{ByteSize, DurationOrUnlimited, LatencyConfig},
     resolve::{PresetResolver, ProtocolConfig},
     systems::find_profile,
 };
@@ -117,18 +117,17 @@ sql_section! {
         /// The standbys that must confirm a commit: `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `db2` or `ANY 2 (*)`.
         /// Default: none.
         synchronous_standby_names: String,
-        /// A primary disconnects a silent standby after this time: 1s to 1h. Default: 60s.
+        /// A primary disconnects a silent standby after this time: 1s to 1h, or 0 for no limit. Default: 60s.
         wal_sender_timeout: SimDuration,
-        /// A standby disconnects from a silent primary after this time: 1s to 1h. Default: 60s.
+        /// A standby disconnects from a silent primary after this time: 1s to 1h, or 0 for no limit. Default: 60s.
         wal_receiver_timeout: SimDuration,
-        /// How long a long query may keep a standby from applying its log. Default: 30s.
-        max_standby_streaming_delay: SimDuration,
+        /// How long a long query may keep a standby from applying its log, or -1 for no limit. Default: 30s.
+        max_standby_streaming_delay: DurationOrUnlimited,
         /// Whether the primary keeps the rows that queries on its standbys need. Default: false.
         hot_standby_feedback: bool,
-        /// How long a write waits for a row that a waiting commit has locked. Default: for ever.
+        /// How long a write waits for a row that a waiting commit has locked. Default: 0, which means no limit.
         lock_timeout: SimDuration,
-        /// A statement fails if it waits this long for a lock. A commit that waits for a standby is
-        /// not affected. Default: no limit.
+        /// A statement that waits this long for a lock fails. A commit that waits for a standby does not. Default: 0, which means no limit.
         statement_timeout: SimDuration,
         /// Whether `wait_for_own_write` uses `pg_current_wal_insert_lsn()`. That position can lie after the commit, and
         /// then the read waits for the next record. Default: false.
@@ -163,8 +162,7 @@ sql_section! {
         slave_net_timeout: SimDuration,
         /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
         master_connect_retry: SimDuration,
-        /// A statement fails if it waits this long for a lock. A commit that waits for a replica is
-        /// not affected. Default: no limit.
+        /// A statement that waits this long for a lock fails. A commit that waits for a replica does not. Default: 0, which means no limit.
         max_statement_time: SimDuration,
         /// Whether replicas refuse writes. Default: false.
         read_only: bool,
@@ -174,6 +172,9 @@ sql_section! {
         rejoin: RejoinMode,
     }
 }
+
+/// The default of `wal_receiver_timeout` and of `slave_net_timeout`.
+const RECEIVER_TIMEOUT: SimDuration = SimDuration::secs(60);
 
 /// Returns the default policy of `dialect` for a cluster of `count` servers.
 fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy {
@@ -193,7 +194,7 @@ fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy
             initial_primary: primary,
         },
         apply: vec![LatencyDistribution::Quantiles(points.collect()); count],
-        receiver_timeout: SimDuration::secs(60),
+        receiver_timeout: Some(RECEIVER_TIMEOUT),
         connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
         linear_syn_timeouts: 4,
         no_route_to_host: false,
@@ -243,6 +244,30 @@ impl PresetResolver<'_> {
     /// Validates an optional limit on the duration of a statement or a commit.
     fn time_limit(&mut self, written: Option<SimDuration>, at: PathRef) -> Option<SimDuration> {
         written.map(|span| self.period(span, "a timeout", at))
+    }
+
+    /// As [`Self::time_limit`], for a setting in which 0 means no limit.
+    fn limit_unless_zero(
+        &mut self,
+        written: Option<SimDuration>,
+        at: PathRef,
+    ) -> Option<SimDuration> {
+        self.time_limit(written.filter(|span| *span != SimDuration::ZERO), at)
+    }
+
+    /// As [`Self::server_timeout`], but returns `None` for 0, with which PostgreSQL turns the
+    /// timeout off.
+    fn wal_timeout(
+        &mut self,
+        written: Option<SimDuration>,
+        default: Option<SimDuration>,
+        at: PathRef,
+    ) -> Option<SimDuration> {
+        match written {
+            None => default,
+            Some(SimDuration::ZERO) => None,
+            Some(span) => Some(self.server_timeout(written, span, at)),
+        }
     }
 
     /// Validates a timeout between servers, which must lie between 1s and 1h. A shorter one would
@@ -301,22 +326,23 @@ impl PostgresConfig {
                 .map(|size| size.0)
                 .or(default.max_wal_size)
         };
-        let sender_timeout = resolver.server_timeout(
+        let sender_timeout = resolver.wal_timeout(
             self.wal_sender_timeout,
             default.sender_timeout,
             &at.key("wal_sender_timeout"),
         );
         let delay = self
             .max_standby_streaming_delay
-            .unwrap_or(default.max_standby_delay);
+            .map_or(default.max_standby_delay, |written| written.0);
         PostgresRules {
             standby_names: names.unwrap_or_default(),
             sender_timeout,
-            max_standby_delay: resolver.span(delay, &at.key("max_standby_streaming_delay")),
+            max_standby_delay: delay
+                .map(|delay| resolver.span(delay, &at.key("max_standby_streaming_delay"))),
             hot_standby_feedback: self
                 .hot_standby_feedback
                 .unwrap_or(default.hot_standby_feedback),
-            lock_timeout: resolver.time_limit(self.lock_timeout, &at.key("lock_timeout")),
+            lock_timeout: resolver.limit_unless_zero(self.lock_timeout, &at.key("lock_timeout")),
             max_wal_size,
             wal_keep_size: self
                 .wal_keep_size
@@ -343,16 +369,12 @@ impl ProtocolConfig for PostgresConfig {
         let timeout = self.wal_receiver_timeout;
         let timeout_at = at.key("wal_receiver_timeout");
         let policy = SqlPolicy {
-            receiver_timeout: resolver.server_timeout(
-                timeout,
-                default.receiver_timeout,
-                &timeout_at,
-            ),
+            receiver_timeout: resolver.wal_timeout(timeout, default.receiver_timeout, &timeout_at),
             synchronous_commit: self
                 .synchronous_commit
                 .unwrap_or(default.synchronous_commit),
             statement_timeout: resolver
-                .time_limit(self.statement_timeout, &at.key("statement_timeout")),
+                .limit_unless_zero(self.statement_timeout, &at.key("statement_timeout")),
             postgres: self.rules(patroni, resolver, at),
             patroni,
             ..default
@@ -375,15 +397,15 @@ impl ProtocolConfig for MariadbConfig {
             rejoin: self.rejoin.unwrap_or(default.mariadb.rejoin),
         };
         let statement_timeout =
-            resolver.time_limit(self.max_statement_time, &at.key("max_statement_time"));
+            resolver.limit_unless_zero(self.max_statement_time, &at.key("max_statement_time"));
         let mut timeout =
             |written, default, key| resolver.server_timeout(written, default, &at.key(key));
         let policy = SqlPolicy {
-            receiver_timeout: timeout(
+            receiver_timeout: Some(timeout(
                 self.slave_net_timeout,
-                default.receiver_timeout,
+                RECEIVER_TIMEOUT,
                 "slave_net_timeout",
-            ),
+            )),
             connect_retry: timeout(
                 self.master_connect_retry,
                 default.connect_retry,

@@ -45,7 +45,7 @@ fn settings_error(scenario: &Scenario, policy: &SqlPolicy) -> Option<&'static st
         .is_some_and(|size| Some(size) < defaults.max_wal_size);
     let has_fraction = |span: SimDuration| !span.0.is_multiple_of(SimDuration::secs(1).0);
     let has_fractional_timeout =
-        has_fraction(policy.receiver_timeout) || has_fraction(policy.connect_retry);
+        policy.receiver_timeout.is_some_and(has_fraction) || has_fraction(policy.connect_retry);
 
     if scenario.workload.is_some() {
         Some("it has a workload, and this tool plays only scripts")

@@ -102,11 +102,13 @@ impl Mariadb {
             format!("--port={PORT}"),
             format!("--server-id={}", host.node.index() + 1),
             format!("--binlog-format={format}"),
-            format!(
-                "--slave-net-timeout={}",
-                to_duration(policy.receiver_timeout).as_secs()
-            ),
         ]);
+        if let Some(timeout) = policy.receiver_timeout {
+            server.arg(format!(
+                "--slave-net-timeout={}",
+                to_duration(timeout).as_secs()
+            ));
+        }
         if let Some(limit) = policy.statement_timeout {
             server.arg(format!("--max-statement-time={}", limit.as_secs_f64()));
         }

@@ -137,12 +137,20 @@ pub(super) fn all_settings(host: &SqlHost, policy: &SqlPolicy) -> String {
             "synchronous_standby_names",
             rules.standby_names.text(|node| &names[node.index()]),
         ),
-        ("wal_receiver_timeout", millis(policy.receiver_timeout)),
+        (
+            "wal_receiver_timeout",
+            millis(policy.receiver_timeout.unwrap_or(SimDuration::ZERO)),
+        ),
         ("wal_retrieve_retry_interval", millis(policy.connect_retry)),
-        ("wal_sender_timeout", millis(rules.sender_timeout)),
+        (
+            "wal_sender_timeout",
+            millis(rules.sender_timeout.unwrap_or(SimDuration::ZERO)),
+        ),
         (
             "max_standby_streaming_delay",
-            millis(rules.max_standby_delay),
+            rules
+                .max_standby_delay
+                .map_or_else(|| "-1".to_owned(), millis),
         ),
         (
             "hot_standby_feedback",

@@ -55,6 +55,15 @@ pub fn parse_duration_or_off(text: &str) -> Result<Option<u64>, UnitError> {
     }
 }
 
+/// As [`parse_duration`], but returns `None` for `-1`, which is PostgreSQL's value for no limit.
+pub fn parse_duration_or_unlimited(text: &str) -> Result<Option<u64>, UnitError> {
+    if text == "-1" {
+        Ok(None)
+    } else {
+        parse_duration(text).map(Some)
+    }
+}
+
 /// As [`parse_duration`], but allows a sign, as in `-250ms` or `+2s`.
 pub fn parse_signed_duration(text: &str) -> Result<i64, UnitError> {
     let decimal = Decimal::parse(SIGNED_DURATION, text)?;

@@ -11,9 +11,9 @@ use crate::{
     action::SpeculationDelay,
     base::{Probability, SimDuration},
     units::{
-        Rate, UnitError, parse_drift, parse_duration, parse_duration_or_off, parse_rate,
-        parse_share, parse_signed_duration, parse_size, write_duration, write_share,
-        write_signed_duration,
+        Rate, UnitError, parse_drift, parse_duration, parse_duration_or_off,
+        parse_duration_or_unlimited, parse_rate, parse_share, parse_signed_duration, parse_size,
+        write_duration, write_share, write_signed_duration,
     },
 };
 
@@ -24,6 +24,10 @@ pub struct SignedDuration(pub i64);
 /// A duration, or `None` for `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DurationOrOff(pub Option<SimDuration>);
+
+/// A duration, or `None` for `-1`, which means no limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct DurationOrUnlimited(pub Option<SimDuration>);
 
 /// How long a read waits before it asks one more replica, or `None` for `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,9 +66,10 @@ impl Visitor<'_> for QuantityText {
 }
 
 /// Implements `Deserialize` and `JsonSchema` for a quantity, and `Serialize` if a writer is given.
-/// The four literals are the schema's name, unit, pattern and description.
+/// The four literals are the schema's name, unit, pattern and description. A literal after `or` is
+/// a number besides 0 that needs no unit.
 macro_rules! quantity {
-    ($quantity:ty => $name:literal $unit:literal $pattern:literal $shown:literal, $read:expr $(, $write:expr)?) => {
+    ($quantity:ty => $name:literal $unit:literal $pattern:literal $shown:literal $(or $number:literal)?, $read:expr $(, $write:expr)?) => {
         impl<'de> Deserialize<'de> for $quantity {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 let read: fn(&str) -> Result<Self, UnitError> = $read;
@@ -91,7 +96,7 @@ macro_rules! quantity {
             fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
                 schemars::json_schema!({
                     "description": $shown,
-                    "anyOf": [{ "type": "string", "pattern": $pattern }, { "enum": [0] }],
+                    "anyOf": [{ "type": "string", "pattern": $pattern }, { "enum": [0 $(, $number)?] }],
                     "x-unit": $unit,
                 })
             }
@@ -123,6 +128,13 @@ quantity!(
     r"^(off|\+?([0-9]+(\.[0-9]+)? *(ns|us|µs|μs|ms|s|m|min|h|d)|0))$"
     "A span of time with its unit (ns, us, ms, s, min, h, d), such as 500ms; or `off`.",
     |text| parse_duration_or_off(text).map(|span| Self(span.map(SimDuration)))
+);
+
+quantity!(
+    DurationOrUnlimited => "DurationOrUnlimited" "duration-or-unlimited"
+    r"^(-1|\+?([0-9]+(\.[0-9]+)? *(ns|us|µs|μs|ms|s|m|min|h|d)|0))$"
+    "A span of time with its unit (ns, us, ms, s, min, h, d), such as 30s; or -1 for no limit." or -1,
+    |text| parse_duration_or_unlimited(text).map(|span| Self(span.map(SimDuration)))
 );
 
 quantity!(

@@ -155,7 +155,11 @@ impl SqlServer {
     /// (PostgreSQL rules 33 and 34). Returns true once no query blocks the entry.
     fn resolve_conflict(&mut self, received_at: SimTime, ctx: &mut SqlContext) -> bool {
         let query_until = self.replay.query_until;
-        let deadline = received_at + ctx.policy.postgres.max_standby_delay;
+        let deadline = ctx
+            .policy
+            .postgres
+            .max_standby_delay
+            .map_or(query_until, |delay| received_at + delay);
         if ctx.now < query_until.min(deadline) {
             if self.replay.state != ApplyState::BlockedByQuery {
                 self.replay.state = ApplyState::BlockedByQuery;

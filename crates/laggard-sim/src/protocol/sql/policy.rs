@@ -27,9 +27,9 @@ pub struct SqlPolicy {
     pub servers: ReplicaSet,
     /// For each node, the time from storing an entry of the log until readers see it.
     pub apply: Vec<LatencyDistribution>,
-    /// A standby gives up its connection if the primary is silent for this long
-    /// (`wal_receiver_timeout`, `slave_net_timeout`).
-    pub receiver_timeout: SimDuration,
+    /// A standby gives its connection up after this silence (`wal_receiver_timeout`,
+    /// `slave_net_timeout`). With `None` it never does.
+    pub receiver_timeout: Option<SimDuration>,
     /// The pause after a failed attempt to connect (`wal_retrieve_retry_interval`,
     /// `MASTER_CONNECT_RETRY`).
     pub connect_retry: SimDuration,
@@ -82,12 +82,12 @@ pub struct RoutingRules {
 pub struct PostgresRules {
     /// The standbys that must confirm a commit (`synchronous_standby_names`).
     pub standby_names: StandbyNames,
-    /// A primary gives up its connection to a standby that is silent for this long
-    /// (`wal_sender_timeout`).
-    pub sender_timeout: SimDuration,
+    /// The silence after which a primary gives up a standby (`wal_sender_timeout`). With `None`
+    /// only TCP gives up.
+    pub sender_timeout: Option<SimDuration>,
     /// How long a query may block a standby's log before it is cancelled
-    /// (`max_standby_streaming_delay`).
-    pub max_standby_delay: SimDuration,
+    /// (`max_standby_streaming_delay`). With `None` it is never cancelled.
+    pub max_standby_delay: Option<SimDuration>,
     /// True if the primary keeps the old rows that queries on standbys still need.
     pub hot_standby_feedback: bool,
     /// How long a write waits for a row lock. With `None` it waits for ever.
@@ -118,8 +118,8 @@ impl Default for PostgresRules {
     fn default() -> Self {
         Self {
             standby_names: StandbyNames::default(),
-            sender_timeout: SimDuration::secs(60),
-            max_standby_delay: SimDuration::secs(30),
+            sender_timeout: Some(SimDuration::secs(60)),
+            max_standby_delay: Some(SimDuration::secs(30)),
             hot_standby_feedback: false,
             lock_timeout: None,
             max_wal_size: Some(1 << 30),
@@ -391,7 +391,10 @@ impl ProtocolPolicy for SqlPolicy {
     /// connection, TCP's longest backoff, and the standby's pause before its next attempt. Under
     /// Patroni it also includes the lifetime of the lock, `retry_timeout` and two rounds.
     fn reaction_time(&self) -> SimDuration {
-        let timeout = self.receiver_timeout.max(self.postgres.sender_timeout);
+        let timeout = self
+            .receiver_timeout
+            .max(self.postgres.sender_timeout)
+            .unwrap_or_default();
         let reconnect = total(&[timeout, SimDuration::secs(120), self.connect_retry]);
         match self.patroni {
             Some(rules) => total(&[

@@ -76,10 +76,9 @@ impl SqlServer {
     fn request_connection(&mut self, ctx: &mut SqlContext) {
         let policy = ctx.policy;
         let linear = u64::from(ctx.policy.linear_syn_timeouts);
-        let limit = if policy.is_postgres() {
-            SimDuration::secs(linear + CONNECT_SECONDS)
-        } else {
-            policy.receiver_timeout
+        let limit = match policy.receiver_timeout {
+            Some(timeout) if !policy.is_postgres() => timeout,
+            _ => SimDuration::secs(linear + CONNECT_SECONDS),
         };
         let elapsed = ctx.now.since(self.upstream.since);
         let Some(primary) = self.upstream.primary else {
@@ -128,7 +127,9 @@ impl SqlServer {
             ReceiverState::Connecting => self.request_connection(ctx),
             ReceiverState::Resting => self.connect(ctx),
             ReceiverState::Streaming
-                if ctx.now.since(self.upstream.since) >= ctx.policy.receiver_timeout =>
+                if self
+                    .upstream_deadline(ctx)
+                    .is_some_and(|deadline| deadline <= ctx.now) =>
             {
                 ctx.emit(SqlEvent::TimedOut { primary });
                 self.connect(ctx);
@@ -142,13 +143,24 @@ impl SqlServer {
         }
     }
 
+    /// Returns the time at which the standby gives up a silent primary, if it ever does.
+    fn upstream_deadline(&self, ctx: &SqlContext) -> Option<SimTime> {
+        Some(self.upstream.since + ctx.policy.receiver_timeout?)
+    }
+
     pub(super) fn schedule_upstream_check(&mut self, ctx: &mut SqlContext) {
-        let mut due = self.upstream.since + ctx.policy.receiver_timeout;
+        let mut due = self.upstream_deadline(ctx);
         if ctx.policy.is_postgres() {
-            let half_timeout = SimDuration(ctx.policy.postgres.sender_timeout.0 / 2);
-            due = due.min(ctx.now + STATUS_INTERVAL.min(half_timeout));
+            let interval = match ctx.policy.postgres.sender_timeout {
+                Some(timeout) => STATUS_INTERVAL.min(SimDuration(timeout.0 / 2)),
+                None => STATUS_INTERVAL,
+            };
+            let status = ctx.now + interval;
+            due = Some(due.map_or(status, |deadline| deadline.min(status)));
         }
-        self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
+        if let Some(due) = due {
+            self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
+        }
     }
 
     /// Tells the primary how much of the log the standby has. `applied` is the time at which the

@@ -290,9 +290,10 @@ impl SqlServer {
 
     pub(super) fn schedule_link_check(&mut self, index: usize, ctx: &mut SqlContext) {
         let link = &mut self.links[index];
-        let keepalive = link.last_sent + SimDuration(ctx.policy.receiver_timeout.0 / 2);
-        let due = link_deadline(link, ctx).map_or(keepalive, |deadline| deadline.min(keepalive));
-        link.check_at = ctx.wake_at(due, SqlTimer::CheckStandby(link.standby));
+        let times = [next_keepalive(link, ctx), link_deadline(link, ctx)];
+        if let Some(due) = times.into_iter().flatten().min() {
+            link.check_at = ctx.wake_at(due, SqlTimer::CheckStandby(link.standby));
+        }
     }
 
     /// Closes the connection to a standby that has been silent for too long, or sends a keepalive
@@ -306,7 +307,7 @@ impl SqlServer {
         if link_deadline(link, ctx).is_some_and(|deadline| deadline <= ctx.now) {
             return self.drop_standby(index, ctx);
         }
-        if ctx.now.since(link.last_sent).0 >= ctx.policy.receiver_timeout.0 / 2 {
+        if next_keepalive(link, ctx).is_some_and(|due| due <= ctx.now) {
             link.last_sent = ctx.now;
             let end = link.sent;
             if link.retries == 0 {
@@ -382,11 +383,17 @@ fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> boo
         .is_some_and(|excess| excess >= extra())
 }
 
-/// Returns the time at which the sender gives up a connection. MariaDB gives up only if its send
-/// buffer stays full.
+/// Returns the time at which an idle connection needs a keepalive. A standby without a timeout
+/// needs none.
+fn next_keepalive(link: &StandbyLink, ctx: &SqlContext) -> Option<SimTime> {
+    Some(link.last_sent + SimDuration(ctx.policy.receiver_timeout?.0 / 2))
+}
+
+/// Returns the time at which the sender gives up a connection. MariaDB does so only if it cannot
+/// write.
 fn link_deadline(link: &StandbyLink, ctx: &SqlContext) -> Option<SimTime> {
     if ctx.policy.is_postgres() {
-        Some(link.last_heard + ctx.policy.postgres.sender_timeout)
+        Some(link.last_heard + ctx.policy.postgres.sender_timeout?)
     } else {
         link.blocked_since.map(|since| since + WRITE_TIMEOUT)
     }
