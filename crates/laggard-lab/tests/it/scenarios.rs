@@ -11,6 +11,7 @@ mod clocks;
 mod conflicts;
 mod coordination;
 mod joining;
+mod level_any;
 mod one_log;
 mod primary;
 mod real_systems;

@@ -22,7 +22,7 @@ use super::{
     replica::{Hint, KeptWrite},
 };
 use crate::{
-    action::HintHolder,
+    action::{CountedReplicas, HintHolder},
     base::{KeyId, NodeId, OperationId},
     data::{KeyState, MergeOutcome},
 };
@@ -164,8 +164,16 @@ impl LeaderlessReplica {
         let Some(write) = self.hints.candidates.remove(op) else {
             return;
         };
+        let mut is_kept = false;
         for target in write.replicas {
-            self.store_hint(target, write.cause, write.key, &write.held, ctx);
+            is_kept |= self.store_hint(target, write.cause, write.key, &write.held, ctx);
+        }
+        // At level ANY the hint is enough, as in Cassandra's `StorageProxy.mutate`.
+        let pending = self.pending_writes.get(op);
+        if is_kept
+            && pending.is_some_and(|write| write.block_for.counted == CountedReplicas::AllAndHints)
+        {
+            self.count_ack(op, ctx.me, ctx);
         }
     }
 
