@@ -224,6 +224,17 @@ impl Session {
         Some(Arc::new(dependencies))
     }
 
+    /// Returns the latest timestamp in the token of `key`, if the client carries a token. Its next
+    /// write needs a later one, or it would lose to a version that the client already knows.
+    pub(crate) fn latest_stamp(&self, key: KeyId, policy: &ClientPolicy) -> Option<Timestamp> {
+        if policy.mechanism != SessionMechanism::Token || policy.guarantees.is_empty() {
+            return None;
+        }
+        let token = &self.history(key)?.token;
+        let versions = token.written.iter().chain(token.seen.iter());
+        versions.map(|version| version.stamp).max()
+    }
+
     /// Returns true if `version` is an acknowledged write of this client that the session still
     /// remembers.
     pub(crate) fn has_written(&self, version: &Version) -> bool {

@@ -20,6 +20,7 @@ mod repair;
 mod sessions;
 mod stories;
 mod support;
+mod token_stamps;
 mod verdicts;
 mod waiting_reads;
 

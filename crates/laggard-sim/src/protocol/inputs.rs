@@ -6,7 +6,7 @@ use crate::{
         SharedOperation,
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
-    data::{CausalDependencies, VersionCounts, VersionVector},
+    data::{CausalDependencies, Timestamp, VersionCounts, VersionVector},
     net::{ActivePartitions, Network},
 };
 
@@ -86,6 +86,8 @@ pub struct ClientRequest {
     pub last_read: Option<WriteId>,
     /// The versions that a replica must have before it may show this write.
     pub dependencies: CausalDependencies,
+    /// The latest timestamp of the key in the client's session token. A write gets a later one.
+    pub token_stamp: Option<Timestamp>,
     /// The number of log entries that a SQL server must have applied before it answers this read.
     pub min_position: u64,
 }

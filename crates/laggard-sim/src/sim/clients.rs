@@ -201,7 +201,10 @@ impl Simulation {
         }
 
         let ClientState {
-            timeout, session, ..
+            timeout,
+            session,
+            policy,
+            ..
         } = &self.clients[client.index()];
         let context = match &*action {
             KeyOperation::Write { context, .. } => session.context_for(key, context).clone(),
@@ -222,6 +225,7 @@ impl Simulation {
             freshness,
             last_read: session.last_version(key),
             dependencies,
+            token_stamp: session.latest_stamp(key, policy),
             min_position: Balancer::of(self)
                 .map_or(0, |balancer| balancer.min_position(client, node)),
         };

@@ -374,8 +374,8 @@ fn new_version(
     version
 }
 
-/// Returns the clock's next timestamp. Even if the clock is behind, the result is later than the
-/// timestamps of the write's dependencies on the same key.
+/// Returns the clock's next timestamp. Even if the clock is behind, the result is later than those
+/// of the write's dependencies on the same key, and than those in the client's token.
 fn stamp_after(request: &ClientRequest, ctx: &mut ReplicaContext) -> Timestamp {
     let dependencies = request
         .dependencies
@@ -384,6 +384,7 @@ fn stamp_after(request: &ClientRequest, ctx: &mut ReplicaContext) -> Timestamp {
     let last = dependencies
         .filter(|version| version.key == request.key)
         .map(|version| version.stamp)
+        .chain(request.token_stamp)
         .max();
     ctx.clock
         .stamp_write_after(last, ctx.inputs.settings.clocks, ctx.inputs.clock)

@@ -157,6 +157,9 @@ impl ReplicaSetMember {
             if !has_own_stamp && let Some(last) = ctx.store.held(request.key).versions().first() {
                 version.stamp = version.stamp.max(last.stamp.next());
             }
+            if !has_own_stamp && let Some(known) = request.token_stamp {
+                version.stamp = version.stamp.max(known.next());
+            }
         }
         Some(version)
     }
