@@ -17,6 +17,7 @@ mod primary;
 mod real_systems;
 mod regions;
 mod repair;
+mod routes;
 mod sessions;
 mod stories;
 mod support;

@@ -150,7 +150,8 @@ impl Simulation {
         } else if request.node.is_some() {
             request.node
         } else {
-            Some(routing::choose_replica(self, request.client))
+            let chosen = routing::choose_replica(self, request.client);
+            Some(routing::accepting_replica(self, request, chosen))
         }
     }
 

@@ -174,16 +174,23 @@ impl Simulation {
     /// Returns the primary that `node` knows, if only the primary serves this kind of operation and
     /// other members refuse it.
     pub(crate) fn required_primary(&self, node: NodeId, kind: OperationKind) -> Option<NodeId> {
-        let policy = self
-            .settings()
-            .primary()
-            .filter(|policy| policy.regions.is_none())?;
-        let needs_primary =
-            kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
-        if !needs_primary || policy.writes_elsewhere != NonPrimaryWrites::Refuse {
+        if !self.only_primary_accepts(kind) {
             return None;
         }
         self.member(node)?.role.primary(node)
+    }
+
+    /// Returns true if all members of a replica set except its primary refuse this kind of
+    /// operation.
+    pub(crate) fn only_primary_accepts(&self, kind: OperationKind) -> bool {
+        let Some(policy) = self.settings().primary() else {
+            return false;
+        };
+        let needs_primary =
+            kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
+        needs_primary
+            && policy.regions.is_none()
+            && policy.writes_elsewhere == NonPrimaryWrites::Refuse
     }
 
     /// Returns another primary of the same set that was promoted after `node`.

@@ -4,7 +4,7 @@
 //! replica is only silent, so clients keep asking it.
 
 use crate::{
-    action::{NodeStatus, RoutingPolicy, SessionMechanism},
+    action::{ClientOperation, NodeStatus, RoutingPolicy, SessionMechanism},
     base::{ClientId, NodeId, RandomPurpose},
     protocol::EventKind,
     sim::Simulation,
@@ -23,8 +23,28 @@ pub(super) fn choose_replica(simulation: &mut Simulation, client: ClientId) -> N
     }
 }
 
-/// Returns the running replica with the lowest typical latency from `from`. This is `from` itself
-/// if `from` is running. The lower id wins a tie.
+/// Returns a primary instead of `chosen` if only a primary accepts `request`. A client with a fixed
+/// route knows no other server, so it keeps `chosen`.
+pub(super) fn accepting_replica(
+    simulation: &Simulation,
+    request: &ClientOperation,
+    chosen: NodeId,
+) -> NodeId {
+    let route = simulation.clients[request.client.index()].policy.route;
+    let kind = request.action.kind();
+    if route == RoutingPolicy::Fixed || !simulation.only_primary_accepts(kind) {
+        return chosen;
+    }
+    // The chosen replica may know no primary, or one that has been replaced.
+    simulation
+        .required_primary(chosen, kind)
+        .filter(|known| *known == chosen || simulation.is_primary(*known))
+        .or_else(|| simulation.primaries().next())
+        .unwrap_or(chosen)
+}
+
+/// Returns the running replica with the lowest typical latency from `from`, which is `from` itself
+/// if that runs. The lower id wins a tie.
 pub(super) fn nearest_up(
     simulation: &Simulation,
     from: NodeId,
