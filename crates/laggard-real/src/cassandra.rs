@@ -15,6 +15,7 @@ use std::{
     time::{Duration, Instant, SystemTime},
 };
 
+use laggard_process::Process;
 use laggard_sim::{
     KeyId, NodeId,
     action::{
@@ -34,7 +35,6 @@ use crate::{
     clock::now,
     error::{InconclusiveRun, InstallError, StartError},
     network_proxy::NetworkProxy,
-    process::Process,
     record::ServerEvent,
     run_environment::RunEnvironment,
     servers::{RealCluster, ServerReply, StepError},

@@ -21,7 +21,7 @@ use crate::{
     error::{InconclusiveRun, InstallError, StartError},
     model,
     network_proxy::NetworkProxy,
-    nondeterminism, play, process,
+    nondeterminism, play,
     record::RunRecord,
     run_environment::RunEnvironment,
     servers::RealCluster,
@@ -109,7 +109,7 @@ struct NamedPreset {
 
 /// Runs the program with the arguments of this process, and returns its exit status.
 pub fn main() -> ExitCode {
-    process::run_child_role();
+    laggard_process::run_child_role();
     let args = Args::parse();
     match run(&args) {
         Ok(code) => code,

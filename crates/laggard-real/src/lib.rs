@@ -22,8 +22,6 @@ mod model;
 mod network_proxy;
 mod nondeterminism;
 mod play;
-mod postgres_remains;
-mod process;
 mod record;
 mod redis;
 mod run_environment;

@@ -17,6 +17,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use laggard_process::Process;
 use laggard_sim::{
     KeyId, NodeId,
     action::{ClientOperation, Command, Durability, NodeFault, PromotionMethod, SettingChange},
@@ -34,7 +35,6 @@ use crate::{
     error::{InconclusiveRun, InstallError, StartError},
     model::to_duration,
     network_proxy::NetworkProxy,
-    process::Process,
     record::{ServerEvent, ServerEventKind},
     run_environment::RunEnvironment,
     servers::{RealCluster, ServerReply, StepError},

@@ -18,9 +18,8 @@ use std::{
     time::Duration,
 };
 
+use laggard_process::{CleanupProcess, Process};
 use laggard_sim::NodeId;
-
-use crate::process::{CleanupProcess, Process};
 
 /// The port that serves as a lock. The process that binds it at 127.X.0.1 owns all of 127.X.0.0/16.
 const LOCK_PORT: u16 = 7_378;

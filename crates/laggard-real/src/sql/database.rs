@@ -112,17 +112,6 @@ pub(super) trait SqlDatabase: Debug + Send + Sync {
     fn failure(&self, text: &str) -> RecordedOutcome;
 }
 
-/// Returns the first folder that has all these programs. It searches `PATH` and then `fallbacks`.
-pub(super) fn find_programs(
-    names: &[&str],
-    fallbacks: impl IntoIterator<Item = PathBuf>,
-) -> Option<PathBuf> {
-    let path = env::var_os("PATH").unwrap_or_default();
-    env::split_paths(&path)
-        .chain(fallbacks)
-        .find(|folder| names.iter().all(|name| folder.join(name).is_file()))
-}
-
 /// Runs `program --version` and returns the first word that begins with a digit.
 pub(super) fn version_number(program: &Path) -> String {
     let output = Command::new(program)

@@ -12,16 +12,15 @@ use std::{
     time::Duration,
 };
 
+use laggard_process::{
+    Process, give_to_unprivileged_user,
+    postgres_remains::{self, DATA_FOLDER},
+};
 use laggard_sim::NodeId;
 use rustix::process::Signal;
 
 use super::session::{SessionPool, SqlRow};
-use crate::{
-    clock::now,
-    postgres_remains::{self, DATA_FOLDER},
-    process::{Process, give_to_unprivileged_user},
-    run_environment::RunEnvironment,
-};
+use crate::{clock::now, run_environment::RunEnvironment};
 
 /// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
 pub(super) const PORT: u16 = 7_432;
@@ -137,7 +136,7 @@ impl<'a> SqlHost<'a> {
     pub(super) fn start(&mut self, server: &Command) -> io::Result<()> {
         self.clear_log()?;
         let log = File::options().append(true).open(self.folder.join("log"))?;
-        let mut process = Process::spawn_unprivileged(server, log)?;
+        let mut process = Process::spawn_unprivileged(server, log, Signal::KILL)?;
         wait_until(|| process.has_ended() || self.query("SELECT 1").is_ok())?;
         if !process.has_ended() {
             self.process = Some(process);

@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use laggard_process::{find_programs, run_unprivileged};
 use laggard_sim::{
     KeyId,
     protocol::sql::policy::{AdminTask, BinlogFormat, RejoinMode, SemiSyncMode, SqlPolicy},
@@ -17,14 +18,12 @@ use rustix::process::Signal;
 use super::{
     database::{
         ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay,
-        find_programs, version_number,
+        version_number,
     },
     host::{PORT, SqlHost, SqlUser, wait_until},
     session::{SessionError, SqlRow},
 };
-use crate::{
-    error::InstallError, model::to_duration, process::run_unprivileged, record::RecordedOutcome,
-};
+use crate::{error::InstallError, model::to_duration, record::RecordedOutcome};
 
 const SMALL_SERVER_OPTIONS: [&str; 3] = [
     "--skip-name-resolve",

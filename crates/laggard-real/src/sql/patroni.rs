@@ -13,13 +13,14 @@ use std::{
     time::Duration,
 };
 
+use laggard_process::{Process, find_programs, give_to_unprivileged_user};
 use laggard_sim::{
     NodeId, SimDuration,
     protocol::sql::policy::{PatroniRules, PatroniSyncMode, SqlPolicy},
 };
 
 use super::{
-    database::{apply_delay, find_programs, version_number},
+    database::{apply_delay, version_number},
     host::SqlHost,
     postgres::{self, Postgres},
 };
@@ -27,7 +28,6 @@ use crate::{
     error::{InstallError, StartError},
     model::to_duration,
     network_proxy::NetworkProxy,
-    process::{Process, give_to_unprivileged_user},
     run_environment::RunEnvironment,
 };
 
@@ -87,7 +87,8 @@ fn start_etcd(
         "--unsafe-no-fsync",
     ]);
     etcd.arg("--data-dir").arg(environment.folder.join("etcd"));
-    Process::spawn_unprivileged(&etcd, File::create(environment.folder.join("etcd.log"))?)
+    let log = File::create(environment.folder.join("etcd.log"))?;
+    Process::spawn_unprivileged(&etcd, log, Signal::KILL)
 }
 
 impl<'a> Patroni<'a> {

@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use laggard_process::{find_programs, run_unprivileged};
 use laggard_sim::{
     KeyId, NodeId, SimDuration,
     protocol::sql::policy::{AdminTask, SqlPolicy, SynchronousCommit},
@@ -17,7 +18,7 @@ use rustix::process::Signal;
 use super::{
     database::{
         ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay,
-        find_programs, version_number,
+        version_number,
     },
     host::{PORT, SqlHost, SqlUser, wait_until},
     session::{SessionError, SqlRow},
@@ -25,7 +26,6 @@ use super::{
 use crate::{
     error::InstallError,
     model::to_duration,
-    process::run_unprivileged,
     record::{NO_SERVER, RecordedOutcome},
 };
 

@@ -1,7 +1,4 @@
-//! Starts servers so that the kernel kills them when this program ends, however it ends.
-//!
-//! To do so, the program runs itself with a special first argument. That child asks the kernel for
-//! a signal on its parent's death, and then replaces itself with the server.
+//! Child processes, and the roles in which the program runs itself to start them.
 
 use std::{
     env,
@@ -18,15 +15,13 @@ use std::{
     time::Duration,
 };
 
-use rustix::{
-    process::{Gid, Pid, Signal, Uid, geteuid, kill_process, set_parent_process_death_signal},
-    thread::{set_thread_gid, set_thread_groups, set_thread_uid},
-};
+use rustix::process::{Pid, Signal, geteuid, kill_process};
 
 use crate::postgres_remains;
 
 /// The first argument that makes this program become a server. It is followed by the parent's
-/// process id, the server's program and the server's arguments.
+/// process id, the number of the signal that ends the server, the server's program and its
+/// arguments.
 const SERVER_FLAG: &str = "--serve-for";
 /// Like [`SERVER_FLAG`], for a program that must not run as root.
 const UNPRIVILEGED_FLAG: &str = "--serve-unprivileged-for";
@@ -38,14 +33,14 @@ const NOBODY: u32 = 65_534;
 
 /// If another instance of this program started this process, does the work that the first argument
 /// selects, and exits. If the user started it, returns without effect.
-pub(crate) fn run_child_role() {
+pub fn run_child_role() {
     let mut args = env::args_os().skip(1);
     let Some(role) = args.next() else { return };
     if role == SERVER_FLAG || role == UNPRIVILEGED_FLAG {
-        // Changing the user clears the parent-death signal, so the user must be changed before the
-        // signal is set.
-        let may_run = role == SERVER_FLAG || give_up_root().is_ok();
-        process::exit(if may_run { become_server(args) } else { 1 });
+        let gives_up_root = role == UNPRIVILEGED_FLAG && geteuid().is_root();
+        let error = become_server(args, gives_up_root);
+        drop(writeln!(io::stderr(), "{error}"));
+        process::exit(error.raw_os_error().unwrap_or(1));
     } else if role == CLEANUP_FLAG {
         let is_clean = args
             .next()
@@ -57,30 +52,56 @@ pub(crate) fn run_child_role() {
     }
 }
 
-/// Switches from root to `nobody`. The switch affects only the calling thread, so the process must
-/// have no other threads.
-fn give_up_root() -> io::Result<()> {
-    if geteuid().is_root() {
+/// Replaces this process with the server. It returns only if that fails.
+fn become_server(mut args: impl Iterator<Item = OsString>, gives_up_root: bool) -> io::Error {
+    let mut number = || args.next()?.to_str()?.parse::<i32>().ok();
+    let parent = number().and_then(|id| u32::try_from(id).ok());
+    let signal = number().and_then(Signal::from_named_raw);
+    let (Some(signal), Some(program)) = (signal, args.next()) else {
+        return io::ErrorKind::InvalidInput.into();
+    };
+    let mut server = Command::new(&program);
+    server.args(args);
+    if let Err(error) = prepare(&mut server, gives_up_root, signal) {
+        return error;
+    }
+    // If the parent ended before the signal was set, the signal will never come.
+    if parent != Some(parent_id()) {
+        return io::Error::other("the parent process has ended");
+    }
+
+    let error = server.exec();
+    drop(write!(io::stderr(), "{}: ", program.display()));
+    error
+}
+
+/// Switches to `nobody` if asked to, and has the kernel send `signal` when the parent ends.
+#[cfg(target_os = "linux")]
+fn prepare(_: &mut Command, gives_up_root: bool, signal: Signal) -> io::Result<()> {
+    use rustix::{
+        process::{Gid, Uid, set_parent_process_death_signal},
+        thread::{set_thread_gid, set_thread_groups, set_thread_uid},
+    };
+
+    // Changing the user clears the parent-death signal, so it comes first. The change affects only
+    // the calling thread, which is the only one in this process.
+    if gives_up_root {
         set_thread_groups(&[])?;
         set_thread_gid(Gid::from_raw(NOBODY))?;
         set_thread_uid(Uid::from_raw(NOBODY))?;
     }
-    Ok(())
+    Ok(set_parent_process_death_signal(Some(signal))?)
 }
 
-/// Replaces this process with the server. It returns, with an exit status, only if that fails.
-fn become_server(mut args: impl Iterator<Item = OsString>) -> i32 {
-    let parent = args.next().and_then(|id| id.to_string_lossy().parse().ok());
-    // If the parent ended before the signal was set, the signal will never come.
-    if set_parent_process_death_signal(Some(Signal::KILL)).is_err() || parent != Some(parent_id()) {
-        return 1;
+/// Switches to `nobody` if asked to. Only Linux has a parent-death signal, so on other systems the
+/// cleanup process alone stops the servers.
+#[cfg(not(target_os = "linux"))]
+#[expect(clippy::unnecessary_wraps, reason = "it can fail on Linux")]
+fn prepare(server: &mut Command, gives_up_root: bool, _: Signal) -> io::Result<()> {
+    if gives_up_root {
+        server.gid(NOBODY).uid(NOBODY);
     }
-    let Some(program) = args.next() else {
-        return 1;
-    };
-    let error = Command::new(&program).args(args).exec();
-    drop(writeln!(io::stderr(), "{}: {error}", program.display()));
-    error.raw_os_error().unwrap_or(1)
+    Ok(())
 }
 
 /// Waits until standard input is closed, and then removes `folder`. Returns true if it is gone.
@@ -94,6 +115,12 @@ fn clean_up(folder: &Path) -> bool {
     {
         let _ = kill_process(id, Signal::CONT);
     }
+    remove_folder(folder)
+}
+
+/// Stops the PostgreSQL servers whose hosts' folders lie in `folder`, and removes `folder`. Returns
+/// true if it is gone.
+pub fn remove_folder(folder: &Path) -> bool {
     // Servers that are still exiting may create new files, so the removal is retried.
     for _ in 0..50 {
         if let Ok(hosts) = fs::read_dir(folder) {
@@ -110,7 +137,7 @@ fn clean_up(folder: &Path) -> bool {
 }
 
 /// Makes `nobody` the owner of a file or folder if this program runs as root.
-pub(crate) fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
+pub fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
     if geteuid().is_root() {
         chown(path, Some(NOBODY), Some(NOBODY))
     } else {
@@ -120,8 +147,8 @@ pub(crate) fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
 
 /// Runs a program and waits for it, as `nobody` if this program runs as root. If it fails, the
 /// error contains its standard error.
-pub(crate) fn run_unprivileged(command: &Command) -> io::Result<()> {
-    let output = unprivileged(command)?.output()?;
+pub fn run_unprivileged(command: &Command) -> io::Result<()> {
+    let output = unprivileged(command, Signal::KILL)?.output()?;
     if output.status.success() {
         return Ok(());
     }
@@ -135,8 +162,8 @@ pub(crate) fn run_unprivileged(command: &Command) -> io::Result<()> {
     )))
 }
 
-fn unprivileged(command: &Command) -> io::Result<Command> {
-    let mut wrapper = wrap(UNPRIVILEGED_FLAG, command)?;
+fn unprivileged(command: &Command, last_signal: Signal) -> io::Result<Command> {
+    let mut wrapper = wrap(UNPRIVILEGED_FLAG, command, last_signal)?;
     // A separate process group keeps Ctrl-C from killing the program's children before they have
     // released their shared memory.
     wrapper.current_dir("/").env("LC_ALL", "C").process_group(0);
@@ -144,37 +171,38 @@ fn unprivileged(command: &Command) -> io::Result<Command> {
 }
 
 /// Returns a command that runs this program with `flag`, which in turn runs `command`.
-fn wrap(flag: &str, command: &Command) -> io::Result<Command> {
+fn wrap(flag: &str, command: &Command, last_signal: Signal) -> io::Result<Command> {
     let mut wrapper = Command::new(env::current_exe()?);
     wrapper
         .arg(flag)
         .arg(process::id().to_string())
+        .arg(last_signal.as_raw().to_string())
         .arg(command.get_program())
         .args(command.get_args());
-    wrapper
-        .envs(
-            command
-                .get_envs()
-                .filter_map(|(name, value)| Some((name, value?))),
-        )
-        .stdin(Stdio::null());
+    for (name, value) in command.get_envs() {
+        match value {
+            Some(value) => wrapper.env(name, value),
+            None => wrapper.env_remove(name),
+        };
+    }
+    wrapper.stdin(Stdio::null());
     Ok(wrapper)
 }
 
 /// A child process that is killed when this value is dropped.
 #[derive(Debug)]
-pub(crate) struct Process(Child);
+pub struct Process(Child);
 
 impl Process {
     /// Starts a server, and calls `on_line` for each line that it prints.
     ///
     /// The calling thread must outlive the server, because the kernel sends the parent-death signal
     /// when that thread ends.
-    pub(crate) fn spawn_server(
+    pub fn spawn_server(
         command: &Command,
         mut on_line: impl FnMut(&str) + Send + 'static,
     ) -> io::Result<Self> {
-        let mut child = wrap(SERVER_FLAG, command)?
+        let mut child = wrap(SERVER_FLAG, command, Signal::KILL)?
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()?;
@@ -188,10 +216,15 @@ impl Process {
         Ok(Self(child))
     }
 
-    /// Starts a server that must not run as root, and writes its output to `log`.
-    pub(crate) fn spawn_unprivileged(command: &Command, log: File) -> io::Result<Self> {
+    /// Starts a server that must not run as root, and writes its output to `log`. The server
+    /// gets `last_signal` when the calling thread ends.
+    pub fn spawn_unprivileged(
+        command: &Command,
+        log: File,
+        last_signal: Signal,
+    ) -> io::Result<Self> {
         Ok(Self(
-            unprivileged(command)?
+            unprivileged(command, last_signal)?
                 .stdout(log.try_clone()?)
                 .stderr(log)
                 .spawn()?,
@@ -199,24 +232,27 @@ impl Process {
     }
 
     /// Starts a process that removes `folder` when this program ends or the result is dropped.
-    pub(crate) fn spawn_cleanup(folder: &Path) -> io::Result<CleanupProcess> {
+    pub fn spawn_cleanup(folder: &Path) -> io::Result<CleanupProcess> {
         let mut command = Command::new(env::current_exe()?);
         // A separate process group lets the cleanup survive Ctrl-C.
         let child = command
             .arg(CLEANUP_FLAG)
             .arg(folder)
             .stdin(Stdio::piped())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
             .process_group(0)
             .spawn()?;
         Ok(CleanupProcess(child))
     }
 
-    pub(crate) fn signal(&self, signal: Signal) -> io::Result<()> {
+    /// Sends a signal to the process.
+    pub fn signal(&self, signal: Signal) -> io::Result<()> {
         Ok(kill_process(Pid::from_child(&self.0), signal)?)
     }
 
-    /// Signals the process and its children. Returns the children.
-    pub(crate) fn signal_with_children(&self, signal: Signal) -> Vec<Pid> {
+    /// Signals the process and its children, which only Linux lists. Returns the children.
+    pub fn signal_with_children(&self, signal: Signal) -> Vec<Pid> {
         // Stop the process first, so that it cannot start more children while they are listed.
         drop(self.signal(Signal::STOP));
         let id = self.0.id();
@@ -233,12 +269,13 @@ impl Process {
         children
     }
 
-    pub(crate) fn has_ended(&mut self) -> bool {
+    /// Returns true if the process has ended.
+    pub fn has_ended(&mut self) -> bool {
         !matches!(self.0.try_wait(), Ok(None))
     }
 
     /// Waits until the process has ended.
-    pub(crate) fn wait(&mut self) {
+    pub fn wait(&mut self) {
         drop(self.0.wait());
     }
 }
@@ -250,13 +287,14 @@ impl Drop for Process {
     }
 }
 
+/// A process that removes a folder. Dropping this value starts the removal and waits for it.
 #[derive(Debug)]
-pub(crate) struct CleanupProcess(Child);
+pub struct CleanupProcess(Child);
 
 impl CleanupProcess {
     /// Registers frozen processes that must be resumed when this program ends, so that they can
     /// exit.
-    pub(crate) fn thaw_at_exit(&self, processes: &[Pid]) {
+    pub fn thaw_at_exit(&self, processes: &[Pid]) {
         let Some(mut input) = self.0.stdin.as_ref() else {
             return;
         };

@@ -1,0 +1,249 @@
+//! Follows what a client sends, so that each answer of the server can be matched to its statement.
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    io,
+    sync::Arc,
+};
+
+use tokio::{io::AsyncRead, time::Instant};
+
+use crate::{
+    now,
+    sql::{Purpose, Statement},
+    wire::{Fields, MessageReader, Piece, from_client},
+};
+
+/// The most names that are remembered for one connection. A statement whose name was forgotten is
+/// still compared, but the report cannot show its text.
+const MAX_NAMES: usize = 10_000;
+const MAX_PARAMETERS: u16 = 20;
+const MAX_PARAMETER_LENGTH: usize = 100;
+
+/// One run of a statement.
+#[derive(Debug, Clone)]
+pub(crate) struct Execution {
+    pub(crate) statement: Arc<Statement>,
+    /// The first parameters as text. It is empty unless the user has asked for values.
+    pub(crate) parameters: Vec<String>,
+    pub(crate) sent_at: Instant,
+}
+
+impl Execution {
+    pub(crate) fn new(statement: Arc<Statement>) -> Self {
+        Self {
+            statement,
+            parameters: Vec::new(),
+            sent_at: now(),
+        }
+    }
+
+    fn unknown() -> Self {
+        Self::new(Statement::new("(an unknown statement)"))
+    }
+
+    /// Returns the statement on one line, with its values and parameters.
+    pub(crate) fn with_values(&self) -> String {
+        let words: Vec<&str> = self.statement.text().split_whitespace().collect();
+        let text = words.join(" ");
+        if self.parameters.is_empty() {
+            return text;
+        }
+        format!("{text} -- {}", self.parameters.join(", "))
+    }
+}
+
+/// Something for which the server owes an answer.
+#[derive(Debug)]
+enum Awaited {
+    /// A statement, which ends with a tag or an error.
+    Result(Execution),
+    /// The end of a simple query.
+    QueryEnd,
+    /// A `SYNC` message, and the last statement that was parsed before it.
+    Sync(Option<Arc<Statement>>),
+}
+
+/// What the messages that a client has just sent need before they go to the server.
+#[derive(Debug, Default)]
+pub(crate) struct Needs {
+    /// A statement may look at data.
+    pub(crate) data: bool,
+    /// A statement asks how far the standby has got.
+    pub(crate) position: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct Requests {
+    keeps_values: bool,
+    prepared: BTreeMap<Vec<u8>, Arc<Statement>>,
+    portals: BTreeMap<Vec<u8>, Execution>,
+    /// The cursors and prepared statements that were created in SQL.
+    declared: BTreeMap<String, Execution>,
+    last_parsed: Option<Arc<Statement>>,
+    awaited: VecDeque<Awaited>,
+}
+
+impl Requests {
+    pub(crate) fn new(keeps_values: bool) -> Self {
+        Self {
+            keeps_values,
+            prepared: BTreeMap::new(),
+            portals: BTreeMap::new(),
+            declared: BTreeMap::new(),
+            last_parsed: None,
+            // The server answers the login like a query.
+            awaited: VecDeque::from([Awaited::QueryEnd]),
+        }
+    }
+
+    /// Notes the messages that have arrived, and replaces the content of `bytes` with them.
+    pub(crate) fn note_all(
+        &mut self,
+        client: &mut MessageReader<impl AsyncRead + Unpin>,
+        bytes: &mut Vec<u8>,
+    ) -> io::Result<Needs> {
+        let mut needs = Needs::default();
+        bytes.clear();
+        while let Some(piece) = client.next_piece()? {
+            self.note(piece, &mut needs);
+            bytes.extend_from_slice(piece.bytes);
+        }
+        Ok(needs)
+    }
+
+    fn note(&mut self, piece: Piece<'_>, needs: &mut Needs) {
+        if !piece.is_first {
+            return;
+        }
+        let mut fields = Fields(piece.body());
+        match piece.kind {
+            from_client::QUERY => {
+                for statement in Statement::split(&String::from_utf8_lossy(fields.string())) {
+                    self.expect_result(Execution::new(statement), needs);
+                }
+                self.awaited.push_back(Awaited::QueryEnd);
+            }
+            from_client::PARSE => {
+                let name = fields.string().to_vec();
+                let statement = Statement::new(&String::from_utf8_lossy(fields.string()));
+                needs.data |= statement.purpose != Purpose::EndTransaction;
+                self.last_parsed = Some(Arc::clone(&statement));
+                remember(&mut self.prepared, name, statement);
+            }
+            from_client::BIND => self.bind(&mut fields, needs),
+            from_client::EXECUTE => {
+                let portal = self.portals.get(fields.string()).cloned();
+                self.expect_result(portal.unwrap_or_else(Execution::unknown), needs);
+            }
+            from_client::CLOSE if fields.bytes(1) == b"S" => {
+                self.prepared.remove(fields.string());
+            }
+            from_client::SYNC | from_client::FUNCTION_CALL => {
+                self.awaited
+                    .push_back(Awaited::Sync(self.last_parsed.take()));
+            }
+            // The server ignores the `SYNC` messages that arrive during `COPY FROM`.
+            from_client::COPY_DONE | from_client::COPY_FAIL => {
+                while matches!(self.awaited.back(), Some(Awaited::Sync(_))) {
+                    self.awaited.pop_back();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn bind(&mut self, fields: &mut Fields<'_>, needs: &mut Needs) {
+        let portal = fields.string().to_vec();
+        let statement = self.prepared.get(fields.string()).cloned();
+        let mut execution = statement.map_or_else(Execution::unknown, Execution::new);
+        // The server takes its snapshot of the data at this message.
+        needs.data |= execution.statement.purpose != Purpose::EndTransaction;
+        if self.keeps_values {
+            execution.parameters = parameters(fields);
+        }
+        remember(&mut self.portals, portal, execution);
+    }
+
+    fn expect_result(&mut self, mut execution: Execution, needs: &mut Needs) {
+        let purpose = execution.statement.purpose;
+        if matches!(purpose, Purpose::Declare | Purpose::RunNamed)
+            && let Some(name) = execution.statement.query_name()
+        {
+            if purpose == Purpose::Declare {
+                remember(&mut self.declared, name, execution.clone());
+            } else if let Some(declaration) = self.declared.get(&name) {
+                execution.statement = Arc::clone(&declaration.statement);
+                execution.parameters.clone_from(&declaration.parameters);
+            }
+        }
+        needs.data |= purpose != Purpose::EndTransaction;
+        needs.position |= execution.statement.asks_position;
+        self.awaited.push_back(Awaited::Result(execution));
+    }
+
+    /// Returns the statement that a tag or an error of the server has just ended.
+    pub(crate) fn finish_statement(&mut self) -> Execution {
+        match self.awaited.pop_front() {
+            Some(Awaited::Result(execution)) => execution,
+            Some(end) => {
+                // An error can also come from a statement that was only parsed.
+                let execution = match &end {
+                    Awaited::Sync(Some(parsed)) => Execution::new(Arc::clone(parsed)),
+                    _ => Execution::unknown(),
+                };
+                self.awaited.push_front(end);
+                execution
+            }
+            None => self
+                .last_parsed
+                .clone()
+                .map_or_else(Execution::unknown, Execution::new),
+        }
+    }
+
+    /// Notes that the server is ready again. It has skipped the statements that followed an error.
+    pub(crate) fn finish_batch(&mut self) {
+        while let Some(Awaited::Result(_)) = self.awaited.pop_front() {}
+    }
+
+    /// Returns true if the server owes no answer.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.awaited.is_empty()
+    }
+}
+
+fn remember<K: Ord, V>(names: &mut BTreeMap<K, V>, name: K, value: V) {
+    if names.len() >= MAX_NAMES {
+        names.clear();
+    }
+    names.insert(name, value);
+}
+
+/// Returns the parameters in the rest of a `BIND` message, as they might be written in SQL.
+fn parameters(fields: &mut Fields<'_>) -> Vec<String> {
+    let formats = usize::from(fields.u16());
+    fields.bytes(2 * formats);
+    let count = fields.u16().min(MAX_PARAMETERS);
+    (1..=count)
+        .map(|number| format!("${number} = {}", parameter_text(fields.value())))
+        .collect()
+}
+
+/// The message does not give a parameter's type, so binary values are shown as their bytes.
+fn parameter_text(value: Option<&[u8]>) -> String {
+    let Some(value) = value else {
+        return "NULL".to_owned();
+    };
+    match str::from_utf8(value) {
+        Ok(text) if !text.contains(char::is_control) => {
+            let start: String = text.chars().take(MAX_PARAMETER_LENGTH).collect();
+            format!("'{start}'")
+        }
+        _ => {
+            let start = value.iter().take(MAX_PARAMETER_LENGTH / 2);
+            let digits: Vec<String> = start.map(|byte| format!("{byte:02x}")).collect();
+            format!("0x{}", digits.concat())
+        }
+    }
+}
