@@ -57,6 +57,8 @@ mod sweep;
 mod watch;
 #[cfg(not(feature = "native"))]
 mod web;
+#[cfg(all(feature = "native", unix))]
+mod with;
 
 use std::ffi::OsString;
 
@@ -95,6 +97,9 @@ enum UsageError {
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
+    #[cfg(all(feature = "native", unix))]
+    laggard_postgres::run_child_role();
+
     let _output = OutputGuard;
     run_command_line().unwrap_or_else(|error| {
         error.print();
@@ -166,6 +171,7 @@ fn dispatch(args: &Args) -> CliResult {
         Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, *seed)),
         Some(CliCommand::Find(args)) => edition::find(args),
         Some(CliCommand::Serve(args)) => edition::serve(args),
+        Some(CliCommand::With(args)) => edition::with(args),
         Some(CliCommand::Export(args)) => export::export(args),
         Some(CliCommand::Handout(args)) => handout::handout(args),
         Some(CliCommand::Grade(args)) => edition::grade(args),

@@ -7,6 +7,7 @@ mod judge;
 mod play;
 mod staleness;
 mod sweep;
+mod with;
 
 use std::{net::SocketAddr, path::PathBuf};
 
@@ -15,6 +16,8 @@ use clap_complete::Shell;
 use laggard_lab::sweep::SeedRange;
 use strum::VariantArray;
 
+#[cfg(all(feature = "native", unix))]
+pub(super) use self::with::{AnswerArg, PortArg};
 pub(super) use self::{
     appearance::{AppearanceArgs, ColorArg, ThemeArg},
     find::FindArgs,
@@ -23,6 +26,7 @@ pub(super) use self::{
     play::PlayArgs,
     staleness::StalenessArgs,
     sweep::{CuresArgs, MergeArgs, SweepArgs},
+    with::WithArgs,
 };
 #[cfg(feature = "native")]
 pub(super) use self::{
@@ -33,6 +37,7 @@ pub(super) use self::{
 use self::{
     judge::JUDGE_HELP,
     sweep::{CURES_HELP, SWEEP_HELP},
+    with::WITH_HELP,
 };
 use super::{edition, help::CommandGroup};
 use crate::{
@@ -201,6 +206,12 @@ pub(super) enum CliCommand {
         #[arg(long)]
         json: bool,
     },
+
+    /// Run a command beside a real replica that lags, and find stale reads
+    ///
+    /// Without a command, it shows the real servers on the screen. See docs/with-postgres.md.
+    #[command(display_order = CommandGroup::Explore.order(), after_help = WITH_HELP)]
+    With(WithArgs),
 
     /// Take the course, from one write to real systems
     ///

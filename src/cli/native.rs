@@ -9,6 +9,8 @@ pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
 use laggard_lab::sweep::SeedRange;
 use laggard_sim::scenario::Scenario;
 
+#[cfg(unix)]
+pub(super) use super::with::with;
 use super::{
     args::{Args, CliCommand, RunArgs},
     error::CliResult,
@@ -29,6 +31,19 @@ pub(super) use super::{
 #[derive(Debug, thiserror::Error)]
 #[error("a link may only open a preset, a lesson or the game")]
 struct ForbiddenLink;
+
+#[cfg(not(unix))]
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "`laggard with postgres` needs Linux or macOS\n\
+     help: on Windows, install laggard and PostgreSQL inside WSL, and run your command there"
+)]
+struct NeedsUnix;
+
+#[cfg(not(unix))]
+pub(super) fn with(_: &super::args::WithArgs) -> CliResult {
+    Err(NeedsUnix.into())
+}
 
 #[expect(clippy::unnecessary_wraps, reason = "it fails in the web page")]
 pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> CliResult {

@@ -19,7 +19,7 @@ use laggard_sim::{Seed, scenario::Scenario};
 use super::{
     args::{
         AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, MergeArgs, RunArgs, ServeArgs,
-        StalenessArgs, SweepArgs,
+        StalenessArgs, SweepArgs, WithArgs,
     },
     error::CliResult,
 };
@@ -37,6 +37,8 @@ enum Unavailable {
     Grade,
     #[error("`laggard staleness` needs the installed program")]
     Staleness,
+    #[error("a web page cannot start real servers; the installed program can")]
+    RealServers,
     #[error("{}", Refusal::NeedsNativeProgram("the speaker's notes"))]
     Notes,
     #[error("{}", Refusal::NeedsNativeProgram("HTTP, and a class by phone"))]
@@ -82,6 +84,10 @@ pub(super) fn notes(_: &AppearanceArgs) -> CliResult {
 
 pub(super) fn serve(_: &ServeArgs) -> CliResult {
     Err(Unavailable::Server.into())
+}
+
+pub(super) fn with(_: &WithArgs) -> CliResult {
+    Err(Unavailable::RealServers.into())
 }
 
 pub(super) fn watcher(_: &str, _: &[String], _: Option<Seed>) -> CliResult<PresetWatcher> {

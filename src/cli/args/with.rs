@@ -1,0 +1,128 @@
+//! The arguments of `laggard with`.
+
+use std::{ffi::OsString, path::PathBuf, time::Duration};
+
+use clap::ValueEnum;
+use laggard_sim::units::{UnitError, parse_duration};
+
+use super::AppearanceArgs;
+
+pub(super) const WITH_HELP: &str = "\
+Examples:
+  laggard with postgres -- pytest     list the reads that race with the replica
+  laggard with postgres               watch a real replica lag
+
+The command gets DATABASE_URL, DATABASE_REPLICA_URL and LAGGARD_URL.
+
+Exit status: that of the command if it fails. Otherwise 0 no races, 1 races,
+2 the servers or the command did not start, 3 the run says nothing about races.";
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct WithArgs {
+    /// The database
+    #[arg(value_enum)]
+    pub(crate) database: Database,
+
+    /// The program to run, and its arguments
+    #[arg(last = true)]
+    pub(crate) command: Vec<OsString>,
+
+    /// Let the replica lag by a fixed time, such as 200ms [default: hold it until it is told to catch up; 3s on the screen]
+    #[arg(long, value_name = "TIME", value_parser = parse_lag)]
+    pub(crate) lag: Option<Duration>,
+
+    /// Which answers the replica gives [default: fresh; stale on the screen]
+    #[arg(long, value_enum)]
+    pub(crate) answer: Option<AnswerArg>,
+
+    /// Show the servers on the screen while the command runs
+    #[arg(long)]
+    pub(crate) screen: bool,
+
+    /// Also pass an address under this name, as in READ_URL=replica; may be given several times
+    #[arg(long, value_name = "NAME=primary|replica", value_parser = parse_variable)]
+    #[expect(clippy::doc_markdown, reason = "the comment is printed as help")]
+    pub(crate) env: Vec<AddressVariable>,
+
+    /// Run this SQL at the primary first
+    #[arg(long, value_name = "FILE")]
+    pub(crate) init: Option<PathBuf>,
+
+    /// The folder of PostgreSQL's programs [default: search for it]
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) bin: Option<PathBuf>,
+
+    /// Tolerate the races whose fingerprints are listed in this file
+    #[arg(long, value_name = "FILE")]
+    pub(crate) accept: Option<PathBuf>,
+
+    /// Show the values in each statement, which may be private data
+    #[arg(long)]
+    pub(crate) values: bool,
+
+    /// Also write the report as JSON
+    #[arg(long, value_name = "FILE")]
+    pub(crate) json: Option<PathBuf>,
+
+    /// Also write the report as XML for a CI service
+    #[arg(long, value_name = "FILE")]
+    pub(crate) junit: Option<PathBuf>,
+
+    /// Write the first race as a preset for `laggard cures`
+    #[arg(long, value_name = "FILE")]
+    pub(crate) preset: Option<PathBuf>,
+
+    #[command(flatten, next_help_heading = "Options of the screen")]
+    pub(crate) appearance: AppearanceArgs,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub(crate) enum Database {
+    Postgres,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub(crate) enum AnswerArg {
+    /// As if it had no lag, so that one run finds all races
+    Fresh,
+    /// The old rows, to see which races do harm
+    Stale,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum PortArg {
+    Primary,
+    Replica,
+}
+
+/// An environment variable that gets the connection string of one port.
+#[derive(Debug, Clone)]
+#[cfg_attr(
+    not(all(feature = "native", unix)),
+    expect(dead_code, reason = "the command is refused here")
+)]
+pub(crate) struct AddressVariable {
+    pub(crate) name: String,
+    pub(crate) port: PortArg,
+}
+
+#[derive(Debug, thiserror::Error)]
+#[error("write NAME=primary or NAME=replica")]
+struct InvalidVariable;
+
+fn parse_variable(text: &str) -> Result<AddressVariable, InvalidVariable> {
+    let (name, port) = match text.split_once('=') {
+        Some(("", _)) => return Err(InvalidVariable),
+        Some((name, "primary")) => (name, PortArg::Primary),
+        Some((name, "replica")) => (name, PortArg::Replica),
+        _ => return Err(InvalidVariable),
+    };
+    Ok(AddressVariable {
+        name: name.to_owned(),
+        port,
+    })
+}
+
+fn parse_lag(text: &str) -> Result<Duration, UnitError> {
+    parse_duration(text).map(Duration::from_nanos)
+}

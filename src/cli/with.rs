@@ -1,0 +1,181 @@
+//! `laggard with postgres`: runs a command beside real servers, and reports its stale reads.
+
+use std::{
+    ffi::OsString,
+    io,
+    os::unix::process::ExitStatusExt as _,
+    path::{Path, PathBuf},
+    process::{Command, ExitStatus},
+    time::Duration,
+};
+
+use laggard_postgres::{
+    AcceptError, AcceptList, Answer, Cluster, ClusterOptions, Port, Report, Verdict,
+};
+use laggard_preset::{
+    io::{describe_io_error, read_input},
+    problem::quoted,
+};
+use rustix::process::{Pid, Signal, kill_process};
+use signal_hook::{
+    consts::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM},
+    iterator::Signals,
+};
+
+use super::{
+    args::{AnswerArg, PortArg, WithArgs},
+    error::CliResult,
+    output::{print_error, write_output},
+};
+
+/// The lag on the screen, which leaves a person time to write and then read.
+const SCREEN_LAG: Duration = Duration::from_secs(3);
+const MAX_ACCEPT_FILE_SIZE: usize = 1 << 20;
+const EXIT_RACES: u8 = 1;
+const EXIT_UNKNOWN: u8 = 3;
+
+#[derive(Debug, thiserror::Error)]
+enum WithError {
+    #[error("{} cannot be read: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
+    Read { path: PathBuf, source: io::Error },
+    #[error("{}: {source}", .path.display())]
+    Accept { path: PathBuf, source: AcceptError },
+    #[error(
+        "cannot run {}: {source}\nhelp: after `--`, give a program and its arguments as separate words",
+        quoted(&.program.to_string_lossy())
+    )]
+    Command {
+        program: OsString,
+        source: io::Error,
+    },
+}
+
+pub(super) fn with(args: &WithArgs) -> CliResult {
+    let accepted = match &args.accept {
+        Some(path) => read_accept_list(path)?,
+        None => AcceptList::default(),
+    };
+    let options = cluster_options(args);
+    let cluster = Cluster::start(&options)?;
+    let command_status = match command(args, &cluster) {
+        Some(command) => exit_code(run_to_end(command)?),
+        None => 0,
+    };
+    let report = cluster.report(&accepted);
+    drop(cluster);
+
+    print_error(&format!("\n{report}"));
+    write_files(&report, args)?;
+    Ok(match report.verdict {
+        _ if command_status != 0 => command_status,
+        Verdict::NoRaces => 0,
+        Verdict::Races => EXIT_RACES,
+        Verdict::NoReads | Verdict::NoCommits | Verdict::Incomplete => EXIT_UNKNOWN,
+    })
+}
+
+fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
+    let bytes = read_input(path, MAX_ACCEPT_FILE_SIZE).and_then(|bytes| {
+        if bytes.len() > MAX_ACCEPT_FILE_SIZE {
+            return Err(io::Error::other("it is larger than 1 MB"));
+        }
+        Ok(bytes)
+    });
+    let path = path.to_owned();
+    match bytes {
+        Ok(bytes) => String::from_utf8_lossy(&bytes)
+            .parse()
+            .map_err(|source| WithError::Accept { path, source }),
+        Err(source) => Err(WithError::Read { path, source }),
+    }
+}
+
+fn cluster_options(args: &WithArgs) -> ClusterOptions {
+    let has_screen = args.screen || args.command.is_empty();
+    let answer = match args.answer {
+        Some(AnswerArg::Stale) => Answer::Stale,
+        None if has_screen => Answer::Stale,
+        Some(AnswerArg::Fresh) | None => Answer::Fresh,
+    };
+    ClusterOptions {
+        programs: args.bin.clone(),
+        lag: args.lag.or(has_screen.then_some(SCREEN_LAG)),
+        answer,
+        init: args.init.clone(),
+        keeps_values: args.values,
+        has_demo_table: has_screen,
+    }
+}
+
+/// Returns the user's command with the variables that lead it to the servers.
+fn command(args: &WithArgs, cluster: &Cluster) -> Option<Command> {
+    let (program, arguments) = args.command.split_first()?;
+    let mut command = Command::new(program);
+    command.args(arguments);
+    cluster.configure(&mut command);
+    for variable in &args.env {
+        let port = match variable.port {
+            PortArg::Primary => Port::Primary,
+            PortArg::Replica => Port::Replica,
+        };
+        command.env(&variable.name, cluster.endpoint(port).url());
+    }
+    Some(command)
+}
+
+/// Runs the command and waits for it. A signal ends the command and not this program, so that an
+/// interrupted run still has its report.
+fn run_to_end(mut command: Command) -> CliResult<ExitStatus> {
+    let mut signals = Signals::new([SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM])?;
+    let mut child = command.spawn().map_err(|source| WithError::Command {
+        program: command.get_program().to_owned(),
+        source,
+    })?;
+    let mut has_seen_interrupt = false;
+    loop {
+        if let Some(status) = child.try_wait()? {
+            return Ok(status);
+        }
+        for signal in signals.wait() {
+            let passed_on = match signal {
+                SIGCHLD => continue,
+                // The terminal sends Ctrl-C to the command too, which gets time to clean up.
+                SIGINT if !has_seen_interrupt => {
+                    has_seen_interrupt = true;
+                    continue;
+                }
+                SIGHUP => Signal::HUP,
+                _ => Signal::TERM,
+            };
+            let _ = kill_process(Pid::from_child(&child), passed_on);
+        }
+    }
+}
+
+/// Returns the status as a shell reports it, which is 128 plus the number of a fatal signal.
+fn exit_code(status: ExitStatus) -> u8 {
+    let code = status.code().or(status.signal().map(|signal| 128 + signal));
+    code.and_then(|code| u8::try_from(code).ok())
+        .unwrap_or(u8::MAX)
+}
+
+fn write_files(report: &Report, args: &WithArgs) -> CliResult<()> {
+    if let Some(path) = &args.json {
+        write_output(&report.to_json(), Some(path))?;
+    }
+    if let Some(path) = &args.junit {
+        write_output(&report.to_junit(), Some(path))?;
+    }
+    if let Some(path) = &args.preset {
+        let file = path.display();
+        let Some(race) = report.races.iter().find(|race| race.is_failure()) else {
+            print_error(&format!("\nThere is no race to write to {file}."));
+            return Ok(());
+        };
+        write_output(&race.to_preset(args.lag), Some(path))?;
+        print_error(&format!(
+            "\nTo see what each fix of the first race costs, run: laggard cures {file}"
+        ));
+    }
+    Ok(())
+}
