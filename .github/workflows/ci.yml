@@ -46,6 +46,11 @@ jobs:
           sudo apt-get install --yes --no-install-recommends postgresql redis-server fonts-dejavu-core
           npm install --no-audit --no-fund --prefix "$RUNNER_TEMP/player" asciinema-player@3.18.0
           echo "ASCIINEMA_PLAYER=$RUNNER_TEMP/player/node_modules/asciinema-player" >>"$GITHUB_ENV"
+      - name: Install the drivers with which the race detector is tested
+        run: |
+          npm install --no-audit --no-fund --prefix "$RUNNER_TEMP/drivers" pg
+          python3 -m pip install --target "$RUNNER_TEMP/drivers/python" pytest 'psycopg[binary]'
+          echo "LAGGARD_TEST_DRIVERS=$RUNNER_TEMP/drivers" >>"$GITHUB_ENV"
       - name: Allow user namespaces, which the network tests and Chromium's sandbox need
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: cargo test --locked --workspace --no-fail-fast -- --include-ignored

@@ -20,3 +20,4 @@ mod staleness;
 mod support;
 mod terminal;
 mod why;
+mod with;

@@ -39,8 +39,10 @@ impl Difference {
     pub fn fixes(self) -> &'static [&'static str] {
         const PRIMARY: &str = "read from the primary";
         const WAIT: &str = "wait until the replica has the write";
+        // The read at the replica stays stale with this fix, so it is still reported.
+        const RETRY: &str = "ask the primary after a miss, and accept this race";
         match self {
-            Self::MissingRows => &[PRIMARY, "ask the primary after a miss", WAIT],
+            Self::MissingRows => &[PRIMARY, RETRY, WAIT],
             Self::DeletedRows | Self::OldValues | Self::Error | Self::Unsure => &[PRIMARY, WAIT],
         }
     }

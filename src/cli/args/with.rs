@@ -123,6 +123,10 @@ fn parse_variable(text: &str) -> Result<AddressVariable, InvalidVariable> {
     })
 }
 
-fn parse_lag(text: &str) -> Result<Duration, UnitError> {
-    parse_duration(text).map(Duration::from_nanos)
+#[derive(Debug, thiserror::Error)]
+#[error("{0}; write a time such as 200ms or 3s")]
+struct InvalidLag(#[from] UnitError);
+
+fn parse_lag(text: &str) -> Result<Duration, InvalidLag> {
+    Ok(Duration::from_nanos(parse_duration(text)?))
 }

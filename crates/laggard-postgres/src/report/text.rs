@@ -112,7 +112,7 @@ impl Display for Race {
                 "  note    a clock or a random number may explain the difference"
             );
         }
-        writeln!(f, "  fix     {}", self.fixes.join(", or "))?;
+        writeln!(f, "  fix     {}", self.fixes.join("\n  or      "))?;
         writeln!(f, "  accept  {}", self.fingerprint)
     }
 }

@@ -1,0 +1,107 @@
+//! Nothing outlives the program.
+
+#![cfg(target_os = "linux")]
+
+use std::{fs, process::Stdio, thread, time::Duration};
+
+use rand::{RngExt as _, SeedableRng as _, rngs::Xoshiro256PlusPlus};
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::{Folder, Run, programs};
+
+/// Returns the processes that name the folder in an argument or work in it, as all processes of a
+/// server do.
+fn processes(folder: &Folder) -> Vec<(Pid, String)> {
+    let prefix = format!("{}/laggard-", folder.0.display());
+    let mut found = Vec::new();
+    for entry in fs::read_dir("/proc").expect("Linux").flatten() {
+        let id = entry.file_name().to_string_lossy().parse().ok();
+        let arguments = fs::read_to_string(entry.path().join("cmdline")).unwrap_or_default();
+        let directory = fs::read_link(entry.path().join("cwd")).unwrap_or_default();
+        if let Some(id) = id.and_then(Pid::from_raw)
+            && (arguments.contains(&prefix) || directory.to_string_lossy().starts_with(&prefix))
+        {
+            found.push((id, arguments));
+        }
+    }
+    found
+}
+
+fn await_no_processes(folder: &Folder) {
+    for _ in 0..3_000 {
+        if processes(folder).is_empty() {
+            return;
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    panic!("still running: {:?}", processes(folder));
+}
+
+#[test]
+fn if_even_the_cleanup_is_killed_the_servers_stop_and_the_next_start_removes_their_folder() {
+    let folder = Folder::new();
+    let Some(mut run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    for (id, arguments) in processes(&folder) {
+        if arguments.contains("--sweep") {
+            kill_process(id, Signal::KILL).expect("it is running");
+        }
+    }
+    run.child.kill().expect("it is running");
+    run.child.wait().expect("it ends");
+    await_no_processes(&folder);
+    let abandoned = folder.run_folders();
+    assert_eq!(abandoned.len(), 1);
+
+    let next = Run::start(&folder, &[]).expect("it ran before");
+    assert!(!abandoned[0].exists());
+
+    // The folder of a run that is still going on stays.
+    let other = folder.laggard(&["--", "true"]).output();
+    assert_eq!(other.expect("it starts").status.code(), Some(3));
+    assert_eq!(next.replica("select name from item"), "ink");
+    next.finish(&folder);
+}
+
+#[test]
+fn a_request_to_end_reaches_the_command_and_the_report_still_comes() {
+    let folder = Folder::new();
+    let Some(mut run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    let input = run.child.stdin.take();
+    kill_process(Pid::from_child(&run.child), Signal::TERM).expect("it is running");
+    let status = run.child.wait().expect("it ends");
+    drop(input);
+    assert_eq!(status.code(), Some(128 + 15));
+    assert!(run.finish(&folder).text.contains("NO READ"));
+    assert!(folder.run_folders().is_empty());
+}
+
+/// `KILLS=200` gives a longer series.
+#[test]
+#[ignore = "slow"]
+fn a_kill_at_any_moment_leaves_nothing_behind() {
+    if programs().is_none() {
+        return;
+    }
+    let kills = std::env::var("KILLS").map_or(15, |count| count.parse().expect("a number"));
+    let folder = Folder::new();
+    let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+    for _ in 0..kills {
+        let mut child = folder
+            .laggard(&["--", "sleep", "0.3"])
+            .stderr(Stdio::null())
+            .spawn()
+            .expect("the program starts");
+        thread::sleep(Duration::from_millis(random.random_range(0..2_000)));
+        child.kill().expect("it has not been waited for");
+        child.wait().expect("it ends");
+        await_no_processes(&folder);
+        // Only a kill before the cleanup has started can leave a folder, which is still empty.
+        for left in folder.run_folders() {
+            fs::remove_dir(left).expect("an empty folder");
+        }
+    }
+}

@@ -1,0 +1,222 @@
+//! Which reads are reported, and what the report says.
+
+use std::{process::Command, thread, time::Duration};
+
+use super::{Folder, Outcome, Run, programs};
+
+#[test]
+fn each_kind_of_stale_read_is_found_while_the_application_gets_fresh_answers() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    run.primary(
+        "create view shelf as select * from item
+         create function rename() returns void language sql as $$update item set name = 'pad'$$",
+    );
+
+    run.begin("insert");
+    run.primary("insert into item values (2, 'private')");
+    assert_eq!(run.replica("select name from item where id = 2"), "private");
+    run.begin("view");
+    run.primary("begin\ndelete from item where id = 2\ncommit and chain\nrollback");
+    assert_eq!(run.replica("select id from shelf"), "1");
+    run.begin("function");
+    run.primary("set synchronous_commit = off\nselect rename()");
+    assert_eq!(run.replica("begin; select max(name) from item; end"), "pad");
+    run.begin("clock");
+    run.primary("insert into item values (3, 'pen')");
+    run.replica("select random() from item where id = 1");
+
+    let outcome = run.finish(&folder);
+    assert_eq!(
+        outcome.races(),
+        [
+            "deleted_rows select id from shelf [view]",
+            "missing_rows select name from item where id = ? [insert]",
+            "old_values select max(name) from item [function]",
+            "unsure select random() from item where id = ? [clock]",
+        ]
+    );
+    assert_eq!(outcome.status, Some(1));
+    for line in [
+        "3 statements read old data (4 reads at the replica, 4 while it was behind).",
+        "  missed  insert into item values (?)",
+        "  missed  probably delete from item where id = ?",
+        "  missed  probably select rename()",
+    ] {
+        assert!(outcome.text.contains(line), "{line}\n{}", outcome.text);
+    }
+    assert!(!format!("{}{}", outcome.text, outcome.json).contains("private"));
+    assert!(folder.run_folders().is_empty());
+}
+
+#[test]
+fn correct_code_is_not_reported() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &["--answer", "stale"]) else {
+        return;
+    };
+    run.primary("insert into item values (2, 'pen')");
+    assert_eq!(run.replica("select name from item where id = 1"), "ink");
+    assert!(run.replica("delete from item").contains("read-only"));
+
+    // An application that asks for the replica's position lets it catch up.
+    let position = run.primary("select pg_current_wal_lsn()");
+    let question = format!("select pg_last_wal_replay_lsn() >= '{position}'");
+    assert_eq!(run.replica(&question), "t");
+    assert_eq!(run.replica("select count(*) from item"), "2");
+
+    // The update moves a row, so the two standbys return the rows in different orders.
+    run.primary("update item set name = name where id = 1");
+    run.replica("select * from item");
+
+    // A change of the schema is never held, and here it brings an open transaction's lock along.
+    let create = format!(r"\! {} -Xc 'create table more ()'", run.psql.display());
+    let script = format!(
+        "begin\nlock table item\n{create} {}\ncommit",
+        run.primary_url
+    );
+    run.primary(&script);
+    assert_eq!(run.replica("select count(*) from more"), "0");
+    assert_eq!(run.replica("select count(*) from item"), "2");
+
+    // The proxy's own connections come back.
+    run.primary(
+        "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'laggard'",
+    );
+    run.begin("last");
+
+    let outcome = run.finish(&folder);
+    assert_eq!(outcome.status, Some(0), "{}", outcome.text);
+    assert!(outcome.text.contains("No statement read old data (5 reads"));
+}
+
+#[test]
+fn a_step_lets_exactly_one_commit_through() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &["--answer", "stale"]) else {
+        return;
+    };
+    // Neither a read nor a rollback is a commit.
+    run.primary(
+        "insert into item values (2)
+         select count(*) from item
+         begin; insert into item values (9); rollback
+         insert into item values (9), (1 / (random() * 0)::int)
+         select count(*) from item
+         insert into item values (3); insert into item values (4)
+         insert into item values (5)",
+    );
+    for last_id in ["1", "2", "4"] {
+        assert_eq!(run.replica("select max(id) from item"), last_id);
+        assert_eq!(run.post("/step"), 204);
+    }
+    assert_eq!(run.replica("select max(id) from item"), "5");
+    assert_eq!(run.post("/step"), 409);
+    assert_eq!(run.finish(&folder).json["commits"], 3);
+}
+
+#[test]
+fn with_a_lag_a_change_of_the_schema_lags_too() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &["--lag", "1h", "--answer", "stale"]) else {
+        return;
+    };
+    run.primary("create table more ()");
+    assert!(run.replica("select * from more").contains("does not exist"));
+    let outcome = run.finish(&folder);
+    assert_eq!(outcome.races(), ["error select * from more []"]);
+    assert!(outcome.text.contains("missed  create table more ()"));
+}
+
+#[test]
+fn with_a_lag_the_replica_reaches_every_position_by_itself() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &["--lag", "50ms", "--answer", "stale"]) else {
+        return;
+    };
+    let position = run.primary("insert into item values (2)\nselect pg_current_wal_lsn()");
+    let question = format!("select pg_last_wal_replay_lsn() >= '{position}'");
+    let has_arrived = (0..600).any(|_| {
+        thread::sleep(Duration::from_millis(50));
+        run.replica(&question) == "t"
+    });
+    assert!(has_arrived);
+    assert_eq!(run.replica("select max(id) from item"), "2");
+    assert_eq!(run.finish(&folder).status, Some(0));
+}
+
+/// Runs one race, in which the read misses a deletion.
+fn one_race(folder: &Folder, options: &[&str]) -> Option<Outcome> {
+    let run = Run::start(folder, options)?;
+    run.primary("delete from item where name = 'ink'");
+    run.replica("select name from item where id < 5");
+    Some(run.finish(folder))
+}
+
+#[test]
+fn a_race_can_be_exported_and_then_accepted() {
+    let folder = Folder::new();
+    let options = ["--values", "--junit", "races.xml", "--preset", "race.yaml"];
+    let Some(found) = one_race(&folder, &options) else {
+        return;
+    };
+    assert!(found.text.contains("where name = 'ink'"), "{}", found.text);
+    let junit = folder.read("races.xml");
+    assert!(junit.contains(r#"tests="2" failures="1""#), "{junit}");
+    assert!(junit.contains("id &lt; ?"), "{junit}");
+
+    let simulated = Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .arg("run")
+        .arg(folder.0.join("race.yaml"))
+        .output()
+        .expect("the program starts");
+    let text = String::from_utf8_lossy(&simulated.stdout);
+    assert!(text.contains("1 read (1 stale)"), "{simulated:?}");
+
+    let fingerprint = found.json["races"][0]["fingerprint"].as_str();
+    folder.write("known.txt", fingerprint.expect("a string"));
+    let accepted = one_race(&folder, &["--accept", "known.txt"]).expect("it ran before");
+    assert_eq!(accepted.status, Some(0));
+    assert!(accepted.text.contains("1 race is accepted."));
+}
+
+#[test]
+fn a_run_that_proves_nothing_is_no_success() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    run.primary("insert into item values (2)");
+    run.replica("select 1\nselect version()\nselect count(*) from pg_type");
+    let outcome = run.finish(&folder);
+    assert!(outcome.text.contains("NO READ REACHED THE REPLICA"));
+    assert_eq!(outcome.status, Some(3));
+
+    let run = Run::start(&folder, &[]).expect("it ran before");
+    run.primary("begin\ninsert into item values (2)\nrollback");
+    run.replica("select * from item");
+    let outcome = run.finish(&folder);
+    assert!(outcome.text.contains("NO WRITE WAS COMMITTED"));
+    assert_eq!(outcome.status, Some(3));
+}
+
+#[test]
+fn the_command_gets_the_addresses_and_decides_the_status_if_it_fails() {
+    if programs().is_none() {
+        return;
+    }
+    let folder = Folder::new();
+    let script = r#"
+        parts=postgresql://$PGUSER:$PGPASSWORD@$DATABASE_REPLICA_HOST:$DATABASE_REPLICA_PORT/postgres
+        [ "$READ_URL" = "$parts" ] && [ "$PGPORT" = "$DATABASE_PORT" ] && [ -z "$PGHOSTADDR" ] &&
+        exit 42"#;
+    let output = folder
+        .laggard(&["--env", "READ_URL=replica", "--", "sh", "-c", script])
+        .env("PGHOSTADDR", "192.0.2.1")
+        .env("PGPORT", "1")
+        .output()
+        .expect("the program starts");
+    assert_eq!(output.status.code(), Some(42), "{output:?}");
+}

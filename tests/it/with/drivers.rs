@@ -1,0 +1,129 @@
+//! The detector with drivers of other languages. `.ci/install` puts them into the folder that
+//! `LAGGARD_TEST_DRIVERS` names, and without that variable the tests are skipped.
+
+use std::{io::Write as _, path::PathBuf};
+
+use regex_lite::Regex;
+
+use super::{Folder, Outcome, programs, repository_file};
+
+/// Returns the folder of one language's packages, or says that the calling test is skipped.
+fn packages(name: &str) -> Option<PathBuf> {
+    programs()?;
+    let folder = std::env::var_os("LAGGARD_TEST_DRIVERS").map(|all| PathBuf::from(all).join(name));
+    let folder = folder.filter(|folder| folder.is_dir());
+    if folder.is_none() {
+        let sentence = format!("skipped a test: LAGGARD_TEST_DRIVERS has no folder {name}");
+        drop(writeln!(std::io::stderr(), "{sentence}"));
+    }
+    folder
+}
+
+/// Returns the code block of a page that contains `text`.
+fn code_block(page: &str, text: &str) -> String {
+    let page = repository_file(page);
+    let mut blocks = page.split("```").skip(1).step_by(2);
+    let block = blocks.find(|block| block.contains(text));
+    let (_language, code) = block.and_then(|block| block.split_once('\n')).expect(text);
+    code.to_owned()
+}
+
+fn without_times(report: &str) -> String {
+    let time = Regex::new(r"(under )?\d+ ms").expect("a valid pattern");
+    time.replace_all(report.trim(), "some time").into_owned()
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_tutorial_finds_and_fixes_the_race_of_the_example_with_pytest_and_psycopg() {
+    const TUTORIAL: &str = "docs/tutorials/find-races.md";
+
+    let Some(packages) = packages("python") else {
+        return;
+    };
+    let folder = Folder::new();
+    for file in ["blog.py", "test_blog.py", "schema.sql"] {
+        folder.write(file, &repository_file(&format!("examples/blog/{file}")));
+    }
+    let pytest = |options: &[&str]| {
+        let output = folder
+            .laggard(options)
+            .args(["--init", "schema.sql", "--json", "report.json"])
+            .args(["--", "python3", "-B", "-m", "pytest"])
+            .env("PYTHONPATH", &packages)
+            .output()
+            .expect("the program starts");
+        let printed = String::from_utf8_lossy(&output.stdout).into_owned();
+        (printed, Outcome::of(&output, &folder))
+    };
+
+    let (printed, found) = pytest(&[]);
+    assert!(printed.contains("2 passed"), "{printed}");
+    assert_eq!(found.status, Some(1));
+    for page in [TUTORIAL, "README.md"] {
+        let block = code_block(page, "1 statement read old data");
+        let quoted = &block[block.find("1 statement").expect("it is in the block")..];
+        let report = without_times(&found.text);
+        assert!(report.starts_with(&without_times(quoted)), "{report}");
+    }
+
+    let (printed, _) = pytest(&["--answer", "stale"]);
+    assert!(printed.contains("404 Not Found"), "{printed}");
+
+    let source = folder.read("blog.py");
+    let start = source.find("def post_page").expect("the function");
+    let end = source.find("def front_page").expect("the next function");
+    let fix = code_block(TUTORIAL, "def post_page");
+    folder.write("blog.py", &source.replace(&source[start..end], &fix));
+    let (printed, fixed) = pytest(&["--answer", "stale"]);
+    assert_eq!(fixed.status, Some(0), "{printed}{}", fixed.text);
+}
+
+const NODE_SCRIPT: &str = r#"
+const { Client } = require('pg');
+const { DATABASE_URL, DATABASE_REPLICA_URL, LAGGARD_URL } = process.env;
+
+async function main() {
+  const primary = new Client(DATABASE_URL);
+  const replica = new Client(DATABASE_REPLICA_URL);
+  await Promise.all([primary.connect(), replica.connect()]);
+  await primary.query('create table orders (id int, owner text)');
+  const find = { name: 'find', text: 'select id from orders where owner = $1' };
+  for (const [test, writer, reader] of [['race', 'ann', 'ann'], ['other-row', 'bob', 'ann']]) {
+    await fetch(`${LAGGARD_URL}/catch-up`, { method: 'POST' });
+    await fetch(`${LAGGARD_URL}/mark/${test}`, { method: 'POST' });
+    await primary.query('insert into orders values (1, $1)', [writer]);
+    await replica.query(find, [reader]);
+  }
+
+  await replica.query('begin');
+  await replica.query('declare page cursor for select owner from orders');
+  await replica.query('fetch 10 from page');
+  await Promise.all([primary.end(), replica.end()]);
+}
+main();
+"#;
+
+#[test]
+#[ignore = "slow"]
+fn prepared_statements_and_cursors_of_node_postgres_are_followed() {
+    let Some(packages) = packages("node_modules") else {
+        return;
+    };
+    let folder = Folder::new();
+    let output = folder
+        .laggard(&["--values", "--json", "report.json"])
+        .args(["--", "node", "--eval", NODE_SCRIPT])
+        .env("NODE_PATH", packages)
+        .output()
+        .expect("the program starts");
+    let outcome = Outcome::of(&output, &folder);
+    assert_eq!(
+        outcome.races(),
+        [
+            "missing_rows declare ? cursor for select owner from orders [other-row]",
+            "missing_rows select id from orders where owner = ? [race]",
+        ]
+    );
+    assert!(outcome.text.contains("owner = $1 -- $1 = 'ann'"));
+}
