@@ -1,8 +1,11 @@
 //! Starts the servers and the proxy, and tells a command where to find them.
 
 use std::{
-    env, fs, io,
+    env,
+    fs::{DirBuilder, File},
+    io::{self, Write as _},
     net::{Ipv4Addr, SocketAddr},
+    os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _},
     path::{Path, PathBuf},
     process::Command,
     sync::{Arc, Mutex, MutexGuard},
@@ -261,8 +264,14 @@ impl Cluster {
 
 fn install_pytest_plugin(run_folder: &Path) -> io::Result<()> {
     let folder = run_folder.join(PYTHON_FOLDER);
-    fs::create_dir(&folder)?;
-    fs::write(folder.join(format!("{PYTEST_MODULE}.py")), PYTEST_PLUGIN)
+    // Whatever the umask is, no other user may change code that this user runs.
+    DirBuilder::new().mode(0o755).create(&folder)?;
+    let mut file = File::options()
+        .write(true)
+        .create_new(true)
+        .mode(0o644)
+        .open(folder.join(format!("{PYTEST_MODULE}.py")))?;
+    file.write_all(PYTEST_PLUGIN.as_bytes())
 }
 
 /// Adds an item to a list in the environment, and keeps the items that the user has there.

@@ -205,13 +205,16 @@ impl Statement {
     pub(crate) fn shape(&self) -> String {
         let mut shape = String::new();
         let mut previous = Token::NONE;
-        for token in Tokens::new(&self.text) {
+        let mut tokens = Tokens::new(&self.text);
+        while let Some(mut token) = tokens.next() {
             if token.offset > previous.offset + previous.text.len() && !shape.is_empty() {
                 shape.push(' ');
             }
             // Django invents a new name for each cursor.
             if token.kind == TokenKind::Value || previous.is("declare") {
                 shape.push('?');
+                // SQLAlchemy gives each value in a list a cast.
+                token = tokens.skip_cast().unwrap_or(token);
             } else {
                 shape.push_str(token.text);
             }
@@ -309,6 +312,7 @@ mod tests {
     #[test]
     fn lists_of_any_length_have_one_shape() {
         assert_eq!(shape("a in ($1, $2,$3)"), "a in (?)");
+        assert_eq!(shape("in ($1::TEXT, $2::TEXT) or b"), "in (?) or b");
         assert_eq!(shape("values (1, 'a'), (2, 'b')"), "values (?)");
         assert_eq!(shape(r#"DECLARE "c_17" CURSOR"#), "DECLARE ? CURSOR");
     }

@@ -64,6 +64,15 @@ impl<'a> Tokens<'a> {
         Self { text, offset: 0 }
     }
 
+    /// Skips a cast such as `::text` if one comes next, and returns the name of its type.
+    pub(super) fn skip_cast(&mut self) -> Option<Token<'a>> {
+        if !self.text[self.offset..].starts_with("::") {
+            return None;
+        }
+        self.offset += 2;
+        self.next()
+    }
+
     fn skip_spaces_and_comments(&mut self) {
         loop {
             let rest = &self.text.as_bytes()[self.offset..];
