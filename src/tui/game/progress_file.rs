@@ -31,7 +31,7 @@ pub struct ProgressFile {
 
 impl ProgressFile {
     /// Returns the user's file and the progress in it. A damaged file counts as empty, and
-    /// [`Self::save`] reports it later.
+    /// `save` reports it later.
     pub fn of_user() -> (Self, GameProgress) {
         let mut file = Self {
             path: state_folder().map(|folder| folder.join("play.json")),
