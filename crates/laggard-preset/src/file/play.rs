@@ -50,7 +50,8 @@ pub struct PlayConfig {
 }
 
 either! {
-    /// A move that the player may make: a word, or a map such as {do: crash, at: [oslo], for: 2s}.
+    /// A move that the player may make: a word, or a map such as
+    /// `{do: crash, at: [oslo], for: 2s}`.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum MoveConfig {
         /// A kind of move with its default details.
