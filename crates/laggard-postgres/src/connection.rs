@@ -9,7 +9,7 @@ use tokio::{
 };
 
 use crate::{
-    ServerError,
+    OWN_CLIENT, ServerError,
     servers::SUPERUSER,
     wire::{self, Fields, MessageReader, from_client, from_server},
 };
@@ -36,8 +36,9 @@ impl<S: AsyncRead + AsyncWrite> Connection<S> {
             reader: MessageReader::new(reader),
             writer,
         };
-        let options =
-            format!("user\0{SUPERUSER}\0application_name\0laggard\0options\0{SESSION_OPTIONS}\0\0");
+        let options = format!(
+            "user\0{SUPERUSER}\0application_name\0{OWN_CLIENT}\0options\0{SESSION_OPTIONS}\0\0"
+        );
         let mut request =
             wire::packet(&[&wire::PROTOCOL_3_0.to_be_bytes(), options.as_bytes()].concat());
         if let Some(password) = password {

@@ -5,17 +5,23 @@ use std::{io, sync::Arc, time::Duration};
 use tokio::{net::TcpStream, runtime::Handle};
 
 use crate::{
-    Endpoint, Port, ServerError, cluster::Shared, connection::Connection, now, requests::Execution,
-    servers::Server,
+    Endpoint, Port, ServerError, cluster::Shared, connection::Connection, findings::RecentRead,
+    gate::Lsn, now, replication::Commit, requests::Execution, servers::Server, sql::Statement,
 };
 
+/// The `application_name` of the statements that [`Control`] runs.
+pub const OWN_CLIENT: &str = "laggard";
 pub(crate) const DEMO_SETUP: &str = "create table demo (name text primary key, color text); \
     insert into demo values ('ann', 'blue')";
 pub(crate) const DEMO_READ: &str = "select color from demo where name = 'ann'";
 /// The number of commits in a [`Status`].
 const SHOWN_COMMITS: usize = 64;
+/// A statement or a value in a [`Status`] is cut after this many characters.
+const MAX_EXCERPT_LENGTH: usize = 500;
+/// How often the replica is asked again if it has moved on between two queries.
+const MAX_RETRIES: usize = 2;
 
-/// The state of the servers at one moment.
+/// The state of the servers at one moment. Its texts are shortened, but may have any characters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Status {
     /// The lag, or `None` if the replica is held until it is told to catch up.
@@ -28,38 +34,136 @@ pub struct Status {
     pub replayed: u64,
     /// The last 64 commits, the oldest first.
     pub commits: Vec<CommitStatus>,
-    /// The value in the demo table at the primary, or `None` if it has none.
-    pub primary_value: Option<String>,
-    /// The value in the demo table at the lagging replica, or `None` if it has none.
-    pub replica_value: Option<String>,
+    /// The time since the oldest commit that the replica lacks.
+    pub oldest_held_age: Option<Duration>,
+    /// The demo table at the primary.
+    pub primary: DemoState,
+    /// The demo table at the lagging replica.
+    pub replica: DemoState,
     /// The number of reads at the replica port so far.
     pub reads: u64,
     /// The number of those reads that were stale.
     pub stale_reads: u64,
-    /// The most recent read at the replica port.
-    pub last_read: Option<ReadStatus>,
+    /// The last 16 of those reads, the oldest first, after the last stale one if that is older.
+    pub recent_reads: Vec<ReadStatus>,
+}
+
+/// The content of the demo table.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct DemoState {
+    /// The value, or `None` if the table has none or cannot be read.
+    pub value: Option<String>,
+    /// The first value is version 1, and each commit that changes the value adds 1.
+    pub version: u64,
+}
+
+impl DemoState {
+    /// Returns the state with which the servers start.
+    pub fn initial() -> Self {
+        Self {
+            value: Some("blue".to_owned()),
+            version: 1,
+        }
+    }
+
+    pub(crate) fn followed_by(&self, value: Option<String>) -> Self {
+        let mut version = self.version;
+        if value != self.value {
+            version += 1;
+        }
+        Self { value, version }
+    }
 }
 
 /// A commit at the primary.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CommitStatus {
     /// The commits are numbered from 1.
     pub number: u64,
-    /// Its last write on one line, with values. It may have any length and any characters.
+    /// The `application_name` of its connection, which may be empty.
+    pub client: String,
+    /// Its last write on one line, with values.
     pub sql: String,
-    /// The value in the demo table after the commit.
+    /// The table of that write, if its text names one.
+    pub table: Option<String>,
+    /// The value that it has put into the demo table, if it has changed that value.
     pub demo_value: Option<String>,
     /// The time since the commit.
     pub age: Duration,
 }
 
+impl CommitStatus {
+    fn of(commit: &Commit) -> Self {
+        let write = commit.transaction.statements.back();
+        let sql = write.map(statement_excerpt).unwrap_or_default();
+        let mut demo_value = None;
+        if commit.changes_demo {
+            demo_value.clone_from(&commit.demo.value);
+        }
+        Self {
+            number: commit.number,
+            client: excerpt(&commit.origin.client),
+            table: Statement::new(&sql).written_tables().into_iter().next(),
+            sql,
+            demo_value,
+            age: now() - commit.at,
+        }
+    }
+}
+
 /// A read at the replica port.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ReadStatus {
-    /// The statement on one line, with values. It may have any length and any characters.
+    /// The reads are numbered from 1.
+    pub number: u64,
+    /// The `application_name` of its connection, which may be empty.
+    pub client: String,
+    /// The statement on one line, with values.
     pub sql: String,
-    /// The number of the commit that it has most likely missed, or `None` if it was not stale.
-    pub missed_commit: Option<u64>,
+    /// The number of commits at the primary port before the read.
+    pub commits_before: u64,
+    /// The commit that it has most likely missed, or `None` if it was not stale.
+    pub missed: Option<MissedCommit>,
+}
+
+impl ReadStatus {
+    fn of(read: &RecentRead) -> Self {
+        let missed = read.miss.as_ref().map(|miss| MissedCommit {
+            number: miss.commit,
+            sql: miss
+                .write
+                .as_ref()
+                .map(statement_excerpt)
+                .unwrap_or_default(),
+            gap: miss.gap,
+        });
+        Self {
+            number: read.number,
+            client: excerpt(&read.client),
+            sql: statement_excerpt(&read.execution),
+            commits_before: read.commits_before,
+            missed,
+        }
+    }
+}
+
+/// The commit that a stale read has most likely missed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MissedCommit {
+    /// The number of the commit.
+    pub number: u64,
+    /// The write that was missed, on one line, with values.
+    pub sql: String,
+    /// The time between the commit and the read.
+    pub gap: Duration,
+}
+
+/// A value that changes with each commit, each read, and each release of the log to the replica.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Activity {
+    commits: u64,
+    reads: u64,
+    released: Lsn,
 }
 
 /// A statement on the demo table that has run.
@@ -136,12 +240,27 @@ impl Control {
             let stream = TcpStream::connect(endpoint.address()).await?;
             let mut connection = Connection::open(stream, Some(endpoint.password())).await?;
             let value = connection.query(&sql).await?.into_iter().next().flatten();
+            let value = value.as_deref().map(excerpt);
             Ok(DemoQuery { sql, value })
         })
         .await
     }
 
-    /// Asks the servers for their state. It takes three short queries.
+    /// Returns a value that tells, without a query, whether a new [`Self::status`] is worth asking
+    /// for.
+    pub fn activity(&self) -> Activity {
+        let replication = &self.shared.replication;
+        let commits = replication.state().commit_count;
+        let reads = self.shared.findings().reads;
+        let released = *replication.gate_limit().borrow();
+        Activity {
+            commits,
+            reads,
+            released,
+        }
+    }
+
+    /// Asks the servers for their state. It takes a few short queries.
     pub async fn status(&self) -> Result<Status, ServerError> {
         self.run(status(Arc::clone(&self.shared))).await
     }
@@ -149,35 +268,64 @@ impl Control {
 
 async fn status(shared: Arc<Shared>) -> Result<Status, ServerError> {
     let replication = &shared.replication;
-    let position = replication.ask_position(Server::Held).await?;
-    let replica_value = replication.demo_value(Server::Held).await;
-    let primary_value = replication.demo_value(Server::Primary).await;
+    let mut position = replication.ask_position(Server::Held).await?;
+    let mut replica_value = None;
+    // The value belongs to the position only if the replica has not moved on in between.
+    for _ in 0..=MAX_RETRIES {
+        replica_value = replication.demo_value(Server::Held).await;
+        let earlier = position;
+        position = replication.ask_position(Server::Held).await?;
+        if position == earlier {
+            break;
+        }
+    }
+    // A primary that has gone must be noticed, although its value is known from its last commit.
+    replication.connection(Server::Primary).query("").await?;
 
     let log = replication.state();
     let findings = shared.findings();
+    let primary = log.commits.back().map(|commit| commit.demo.clone());
+    let primary = primary.unwrap_or_else(DemoState::initial);
+    let held = || log.commits_after(position);
+    let held_versions = held().filter(|commit| commit.changes_demo).count() as u64;
     let hidden = log.commits.len().saturating_sub(SHOWN_COMMITS);
-    let commits = log.commits.iter().skip(hidden).map(|commit| {
-        let last_write = commit.transaction.statements.back();
-        CommitStatus {
-            number: commit.number,
-            sql: last_write.map(Execution::with_values).unwrap_or_default(),
-            demo_value: commit.demo_value.clone(),
-            age: now() - commit.at,
-        }
-    });
+
+    let mut recent_reads: Vec<_> = findings.recent_reads.iter().map(ReadStatus::of).collect();
+    if let Some(stale) = &findings.last_stale_read
+        && recent_reads.iter().all(|read| read.number != stale.number)
+    {
+        recent_reads.insert(0, ReadStatus::of(stale));
+    }
     Ok(Status {
         lag: log.lag,
         is_paused: log.is_paused,
         committed: log.commit_count,
-        replayed: log.commit_count - log.commits_after(position).count() as u64,
-        commits: commits.collect(),
-        primary_value,
-        replica_value,
+        replayed: log.commit_count - held().count() as u64,
+        commits: log.commits.range(hidden..).map(CommitStatus::of).collect(),
+        oldest_held_age: held().last().map(|commit| now() - commit.at),
+        replica: DemoState {
+            value: replica_value,
+            version: primary.version.saturating_sub(held_versions),
+        },
+        primary,
         reads: findings.reads,
         stale_reads: findings.stale_reads,
-        last_read: findings.last_read.as_ref().map(|read| ReadStatus {
-            sql: read.execution.with_values(),
-            missed_commit: read.missed_commit,
-        }),
+        recent_reads,
     })
+}
+
+pub(crate) fn excerpt(text: &str) -> String {
+    text.chars().take(MAX_EXCERPT_LENGTH).collect()
+}
+
+/// Returns the beginning of a statement on one line.
+fn statement_excerpt(execution: &Execution) -> String {
+    let words = execution.statement.text().split_whitespace();
+    let letters = words.flat_map(|word| word.chars().chain([' ']));
+    let mut text: String = letters.take(MAX_EXCERPT_LENGTH).collect();
+    if !execution.parameters.is_empty() {
+        text += "-- ";
+        text += &execution.parameters.join(", ");
+    }
+    excerpt(text.trim_end())
 }

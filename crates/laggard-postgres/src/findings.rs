@@ -1,7 +1,7 @@
 //! Decides whether a read was stale, and collects the stale reads for the report.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     sync::Arc,
     time::Duration,
 };
@@ -18,6 +18,7 @@ const MAX_RACES: usize = 1_000;
 const MAX_WRITES_PER_RACE: usize = 10;
 const MAX_MARKS_PER_RACE: usize = 100;
 const MAX_WORKERS: usize = 1_000;
+const MAX_RECENT_READS: usize = 16;
 /// The most commits that are searched for the write that a read has missed.
 const MAX_SEARCHED_COMMITS: usize = 200;
 /// SQLSTATEs that do not come from old data: a failed transaction, an unknown prepared statement or
@@ -131,12 +132,26 @@ impl<'a> Suspect<'a> {
     }
 }
 
-/// The most recent read of the application at the replica port.
+/// A read of the application at the replica port.
 #[derive(Debug, Clone)]
-pub(crate) struct LastRead {
+pub(crate) struct RecentRead {
+    /// The reads are numbered from 1.
+    pub(crate) number: u64,
     pub(crate) execution: Execution,
-    /// The number of the commit that it has missed, if it was stale.
-    pub(crate) missed_commit: Option<u64>,
+    pub(crate) client: Arc<str>,
+    /// The number of commits at the primary port before the read.
+    pub(crate) commits_before: u64,
+    /// What it has missed, if it was stale.
+    pub(crate) miss: Option<Miss>,
+}
+
+/// The commit that a stale read has most likely missed.
+#[derive(Debug, Clone)]
+pub(crate) struct Miss {
+    pub(crate) commit: u64,
+    pub(crate) write: Option<Execution>,
+    /// The time between the commit and the read.
+    pub(crate) gap: Duration,
 }
 
 #[derive(Debug, Default)]
@@ -149,7 +164,9 @@ pub(crate) struct Findings {
     pub(crate) unlisted_reads: u64,
     /// The races by the shape of their read, and by whether they are only unsure.
     pub(crate) races: BTreeMap<(String, bool), Race>,
-    pub(crate) last_read: Option<LastRead>,
+    /// The last reads, the oldest first.
+    pub(crate) recent_reads: VecDeque<RecentRead>,
+    pub(crate) last_stale_read: Option<RecentRead>,
     pub(crate) has_advisory_lock: bool,
     /// The first of our own queries that has failed.
     pub(crate) failure: Option<String>,
@@ -201,7 +218,7 @@ impl Findings {
             .peekable();
         let is_behind = missed.peek().is_some();
         let mut is_listed = false;
-        let mut missed_commit = None;
+        let mut miss = None;
         if let Some(difference) = read.difference()
             && let Some(suspect) = Suspect::among(&missed.collect::<Vec<_>>(), read, difference)
         {
@@ -209,7 +226,11 @@ impl Findings {
             is_listed = true;
             if difference != Difference::Unsure {
                 self.stale_reads += 1;
-                missed_commit = Some(suspect.commit.number);
+                miss = Some(Miss {
+                    commit: suspect.commit.number,
+                    write: suspect.write.cloned(),
+                    gap: read.execution.sent_at - suspect.commit.at,
+                });
             }
         }
 
@@ -218,11 +239,24 @@ impl Findings {
             if is_behind {
                 self.reads_while_behind += 1;
             }
-            self.last_read = Some(LastRead {
+            self.remember(RecentRead {
+                number: self.reads,
                 execution: read.execution.clone(),
-                missed_commit,
+                client: Arc::clone(&read.origin.client),
+                commits_before: log.commit_count,
+                miss,
             });
         }
+    }
+
+    fn remember(&mut self, read: RecentRead) {
+        if read.miss.is_some() {
+            self.last_stale_read = Some(read.clone());
+        }
+        if self.recent_reads.len() == MAX_RECENT_READS {
+            self.recent_reads.pop_front();
+        }
+        self.recent_reads.push_back(read);
     }
 
     fn list(&mut self, read: &ComparedRead, difference: Difference, suspect: &Suspect<'_>) {

@@ -50,7 +50,10 @@ mod sql;
 mod wire;
 
 pub use cluster::{Answer, Cluster, ClusterOptions, Endpoint, Port};
-pub use control::{CommitStatus, Control, DemoQuery, ReadStatus, Status};
+pub use control::{
+    Activity, CommitStatus, Control, DemoQuery, DemoState, MissedCommit, OWN_CLIENT, ReadStatus,
+    Status,
+};
 pub use error::{ServerError, StartError};
 pub use laggard_process::run_child_role;
 pub use programs::Programs;

@@ -46,7 +46,7 @@ struct Session {
     /// The client's first packet, which goes to the servers unchanged.
     startup: Vec<u8>,
     database: Arc<str>,
-    application_name: String,
+    application_name: Arc<str>,
     /// The key with which the client can cancel a statement.
     cancel_key: Mutex<Vec<u8>>,
 }
@@ -64,7 +64,7 @@ impl Session {
         Self {
             shared,
             database: option("database").or(option("user")).unwrap_or("").into(),
-            application_name: option("application_name").unwrap_or("").to_owned(),
+            application_name: option("application_name").unwrap_or("").into(),
             cancel_key: Mutex::default(),
             startup,
         }
@@ -79,6 +79,7 @@ impl Session {
     fn origin(&self) -> Origin {
         Origin {
             database: Arc::clone(&self.database),
+            client: Arc::clone(&self.application_name),
             mark: self.shared.findings().mark(&self.application_name),
         }
     }

@@ -13,8 +13,13 @@ use tokio::{
 };
 
 use crate::{
-    ServerError, connection::SharedConnection, control::DEMO_READ, gate::Lsn, lock, now,
-    requests::Execution, servers::Server,
+    ServerError,
+    connection::SharedConnection,
+    control::{DEMO_READ, DemoState, excerpt},
+    gate::Lsn,
+    lock, now,
+    requests::Execution,
+    servers::Server,
 };
 
 /// Commits a record and returns its end, which lies behind all earlier commits. The primary's own
@@ -67,8 +72,10 @@ pub(crate) struct Commit {
     pub(crate) at: Instant,
     pub(crate) origin: Origin,
     pub(crate) transaction: Transaction,
-    /// The value in the demo table after the commit, if there is such a table.
-    pub(crate) demo_value: Option<String>,
+    /// The state of the demo table after the commit.
+    pub(crate) demo: DemoState,
+    /// Whether the commit has changed the value in the demo table.
+    pub(crate) changes_demo: bool,
 }
 
 impl Commit {
@@ -82,6 +89,8 @@ impl Commit {
 #[derive(Debug, Clone)]
 pub(crate) struct Origin {
     pub(crate) database: Arc<str>,
+    /// The `application_name` of the connection.
+    pub(crate) client: Arc<str>,
     /// The name of the test or request that was running.
     pub(crate) mark: Option<Arc<str>>,
 }
@@ -270,13 +279,17 @@ impl Replication {
         }
         state.commit_count += 1;
         let number = state.commit_count;
+        let previous = state.commits.back().map(|commit| commit.demo.clone());
+        let previous = previous.unwrap_or_else(DemoState::initial);
+        let demo = previous.followed_by(demo_value);
         state.remember(Commit {
             number,
             end,
             at: now(),
             origin,
             transaction,
-            demo_value,
+            changes_demo: self.has_demo_table && demo != previous,
+            demo,
         });
         self.schedule_changed.notify_one();
         Ok(())
@@ -287,7 +300,8 @@ impl Replication {
         if !self.has_demo_table {
             return None;
         }
-        self.connection(server).value(DEMO_READ).await.ok()?
+        let value = self.connection(server).value(DEMO_READ).await.ok()??;
+        Some(excerpt(&value))
     }
 
     /// Returns when the held standby has replayed all commits so far.

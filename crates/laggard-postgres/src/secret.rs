@@ -2,15 +2,16 @@
 
 use std::{fmt, hint::black_box, io};
 
-/// 128 random bits, written as hexadecimal digits.
+/// 96 random bits, written as hexadecimal digits. With more, the line that opens `psql` would not fit
+/// into 80 columns.
 #[derive(Clone)]
 pub(crate) struct Secret(String);
 
 impl Secret {
     pub(crate) fn new() -> io::Result<Self> {
         let mut bytes = [0; 16];
-        getrandom::fill(&mut bytes).map_err(|error| io::Error::other(error.to_string()))?;
-        Ok(Self(format!("{:032x}", u128::from_be_bytes(bytes))))
+        getrandom::fill(&mut bytes[4..]).map_err(|error| io::Error::other(error.to_string()))?;
+        Ok(Self(format!("{:024x}", u128::from_be_bytes(bytes))))
     }
 
     pub(crate) fn as_str(&self) -> &str {
