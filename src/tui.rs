@@ -36,6 +36,8 @@ mod panels;
 pub(crate) mod picture;
 pub(crate) mod plate;
 mod qr_code;
+#[cfg(all(feature = "native", unix))]
+pub(crate) mod real;
 pub mod registry;
 mod replica_fields;
 mod resume;

@@ -1,5 +1,8 @@
 //! `laggard with postgres`: runs a command beside real servers, and reports its stale reads.
 
+mod background;
+mod screen;
+
 use std::{
     ffi::OsString,
     io,
@@ -48,6 +51,8 @@ enum WithError {
         program: OsString,
         source: io::Error,
     },
+    #[error("cannot create a file for the command's output: {0}")]
+    Output(io::Error),
 }
 
 pub(super) fn with(args: &WithArgs) -> CliResult {
@@ -56,18 +61,27 @@ pub(super) fn with(args: &WithArgs) -> CliResult {
         None => AcceptList::default(),
     };
     let options = cluster_options(args);
+    let mut appearance = None;
+    if has_screen(args) {
+        appearance = Some(screen::prepare(&args.appearance)?);
+    }
     let cluster = Cluster::start(&options)?;
-    let command_status = match command(args, &cluster) {
-        Some(command) => exit_code(run_to_end(command)?),
-        None => 0,
+    let command_status = match (appearance, command(args, &cluster)) {
+        (Some(appearance), command) => screen::show(&cluster, options.answer, command, appearance)?,
+        (None, Some(command)) => exit_code(run_to_end(command)?),
+        (None, None) => 0,
     };
     let report = cluster.report(&accepted);
     drop(cluster);
 
-    print_error(&format!("\n{report}"));
+    let is_demo = args.command.is_empty();
+    let has_files = args.json.is_some() || args.junit.is_some() || args.preset.is_some();
+    if !is_demo || has_files {
+        print_error(&format!("\n{report}"));
+    }
     write_files(&report, args)?;
     Ok(match report.verdict {
-        _ if command_status != 0 => command_status,
+        _ if command_status != 0 || is_demo => command_status,
         Verdict::NoRaces => 0,
         Verdict::Races => EXIT_RACES,
         Verdict::NoReads | Verdict::NoCommits | Verdict::Incomplete => EXIT_UNKNOWN,
@@ -90,8 +104,12 @@ fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
     }
 }
 
+fn has_screen(args: &WithArgs) -> bool {
+    args.screen || args.command.is_empty()
+}
+
 fn cluster_options(args: &WithArgs) -> ClusterOptions {
-    let has_screen = args.screen || args.command.is_empty();
+    let has_screen = has_screen(args);
     let answer = match args.answer {
         Some(AnswerArg::Stale) => Answer::Stale,
         None if has_screen => Answer::Stale,

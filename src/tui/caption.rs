@@ -59,10 +59,7 @@ impl<'a> Caption<'a> {
             return Self::of_snapshot(snapshot, styles);
         }
         if let Some(trouble) = trouble(ui) {
-            return Self {
-                is_trouble: true,
-                ..Self::plain(styles, trouble, "")
-            };
+            return Self::plain(styles, trouble, "").into_trouble();
         }
         if let Some(replay) = &snapshot.replay_status {
             return Self::plain(styles, replay, "Any key stops it.");
@@ -158,6 +155,12 @@ impl<'a> Caption<'a> {
         )
     }
 
+    /// Returns the caption with its lead marked as a fault or a refusal.
+    pub(super) fn into_trouble(mut self) -> Self {
+        self.is_trouble = true;
+        self
+    }
+
     /// Returns the number of rows that the caption needs at this width.
     pub(crate) fn height(&self, width: u16) -> u16 {
         cells(self.lines(width).len()).max(min_height(width))
@@ -222,7 +225,7 @@ pub(crate) fn sentence_rows(text: &str, screen_width: u16) -> u16 {
     caption.height(screen_width.saturating_sub(MARGINS))
 }
 
-fn min_height(width: u16) -> u16 {
+pub(super) fn min_height(width: u16) -> u16 {
     if width < NARROW_WIDTH {
         MIN_NARROW_HEIGHT
     } else {

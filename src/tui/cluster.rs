@@ -25,6 +25,8 @@ mod lanes;
 mod letters;
 pub(super) mod logs;
 mod quorum;
+#[cfg(all(feature = "native", unix))]
+pub(super) mod real_pair;
 mod row;
 mod scene;
 mod strip;

@@ -105,15 +105,11 @@ struct Canvas<'a> {
 
 impl Canvas<'_> {
     fn draw(&mut self) {
-        let screen = self.buffer.area;
-        let fits = |size: &Size| screen.width >= size.width && screen.height >= size.height;
-        if !MIN_SIZES.iter().any(fits) {
-            return draw_size_notice(self.buffer);
-        }
-        let margin = if screen.width >= WIDE { 3 } else { 1 };
+        let Some(area) = area_within_margins(self.buffer) else {
+            return;
+        };
         let key_rows = row_if(self.ui.export.is_none());
-        let [page, key_line] = Layout::vertical([Fill(1), Length(key_rows)])
-            .areas(screen.inner(Margin::new(margin, 0)));
+        let [page, key_line] = Layout::vertical([Fill(1), Length(key_rows)]).areas(area);
 
         if self.ui.summary_page != SummaryPage::Hidden {
             self.draw_summary_page(page);
@@ -520,6 +516,19 @@ impl Canvas<'_> {
 }
 
 /// Tells the user that the terminal is too small.
+/// Returns the screen without its margins. If the screen is too small, draws a notice and returns
+/// `None`.
+pub(super) fn area_within_margins(buffer: &mut Buffer) -> Option<Rect> {
+    let screen = buffer.area;
+    let fits = |size: &Size| screen.width >= size.width && screen.height >= size.height;
+    if !MIN_SIZES.iter().any(fits) {
+        draw_size_notice(buffer);
+        return None;
+    }
+    let margin = if screen.width >= WIDE { 3 } else { 1 };
+    Some(screen.inner(Margin::new(margin, 0)))
+}
+
 fn draw_size_notice(buffer: &mut Buffer) {
     let area = buffer.area;
     let [wide, tall] = MIN_SIZES;

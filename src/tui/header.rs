@@ -19,7 +19,10 @@ use rules::Rules;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    terminal::{paint::cells, theme::ColourRole},
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
     tui::{
         registry,
         registry::Action,
@@ -148,14 +151,7 @@ impl<'a> Header<'a> {
         let layer = self.ui.base_layer();
         let has_keys =
             self.ui.export.is_none() && registry::key_in(layer, Action::LessLatency).is_some();
-        let mut line = Line::from(self.span("latency ", ColourRole::Dim));
-        if has_keys {
-            line += self.span("- ", ColourRole::Accent);
-        }
-        line += self.span(latency, ColourRole::Text);
-        if has_keys {
-            line += self.span(" +", ColourRole::Accent);
-        }
+        let line = dial("latency", latency, has_keys, self.ui.styles());
         let [rest, place] = split_right(area, &line);
         line.render(place, buffer);
         if has_keys && !self.ui.overlay.is_open() {
@@ -198,8 +194,21 @@ impl StatefulWidget for Header<'_> {
     }
 }
 
+/// Returns a setting with its value, which stands between `-` and `+` if these keys change it.
+pub(super) fn dial(name: &str, value: String, has_keys: bool, styles: Styles<'_>) -> Line<'static> {
+    let mut line = Line::from(styles.span(format!("{name} "), ColourRole::Dim));
+    if has_keys {
+        line += styles.span("- ", ColourRole::Accent);
+    }
+    line += styles.span(value, ColourRole::Text);
+    if has_keys {
+        line += styles.span(" +", ColourRole::Accent);
+    }
+    line
+}
+
 /// Divides a row so that `right` fits at its right end.
-fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
+pub(super) fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
     let columns = [
         Constraint::Fill(1),
         Constraint::Length(cells(right.width())),

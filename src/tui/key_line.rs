@@ -91,7 +91,7 @@ impl Hints {
     }
 }
 
-fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHint> {
+pub(super) fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHint> {
     let key = match registry::key_in(layer, action)? {
         key if key == "space" => "Space".to_owned(),
         key if key == "Down" => "↓".to_owned(),
@@ -152,10 +152,19 @@ impl<'a> KeyLine<'a> {
             }
         }
 
-        hints.hints.truncate(MAX_KEYS);
+        Self::of_hints(hints.hints, layer, ui.styles())
+    }
+
+    /// Returns a line with the first of these hints, and with the key for help in `layer`.
+    pub(super) fn of_hints(
+        mut hints: Vec<KeyHint>,
+        layer: KeymapLayer,
+        styles: Styles<'a>,
+    ) -> Self {
+        hints.truncate(MAX_KEYS);
         Self {
-            styles: ui.styles(),
-            hints: hints.hints,
+            styles,
+            hints,
             help: hint(layer, Action::Help, "help"),
         }
     }

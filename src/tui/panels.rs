@@ -17,6 +17,8 @@ pub(super) use details::DetailsPanel;
 pub(super) use explanation::WhyPanel;
 pub(super) use help::HelpPage;
 pub(super) use list::ListPanel;
+#[cfg(all(feature = "native", unix))]
+pub(super) use parts::titled_rule;
 pub(super) use prompt::PromptPanel;
 pub(super) use question::QuestionWidget;
 pub(super) use settings::SettingsPanel;

@@ -4,3 +4,24 @@
 pub(super) fn row_if(is_shown: bool) -> u16 {
     u16::from(is_shown)
 }
+
+/// The rows that have not been given to any part yet.
+pub(crate) struct RowBudget {
+    pub(super) left: u16,
+}
+
+impl RowBudget {
+    /// Takes `rows` and returns that number. Returns 0 if not enough are left.
+    pub(super) fn take(&mut self, rows: u16) -> u16 {
+        if rows > self.left {
+            return 0;
+        }
+        self.left -= rows;
+        rows
+    }
+
+    /// Takes as many rows as are left, but at most `rows`. Returns their number.
+    pub(super) fn take_up_to(&mut self, rows: u16) -> u16 {
+        self.take(rows.min(self.left))
+    }
+}

@@ -21,3 +21,4 @@ mod support;
 mod terminal;
 mod why;
 mod with;
+mod with_screen;

@@ -1,9 +1,11 @@
 //! One replica as a block in the colour of its value, with its version in the footer.
 
+use std::fmt::Display;
+
 use laggard_lab::text::clip;
 use ratatui::{
     buffer::Buffer,
-    layout::{Constraint, Layout, Margin, Rect},
+    layout::{Constraint, Layout, Margin, Rect, Size},
     style::{Modifier, Style},
     text::{Line, Span},
     widgets::{Block, BorderType, Clear, Paragraph, Widget},
@@ -117,6 +119,83 @@ fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> Strin
         .map(String::as_str)
         .collect::<Vec<_>>()
         .join(separator)
+}
+
+/// Returns the forms of a version for a card's footer.
+pub(super) fn version_forms(number: impl Display) -> Vec<String> {
+    vec![format!("version {number}"), format!("v{number}")]
+}
+
+/// Draws each card in its area, all with letters of one size. That size also suits `words`, which
+/// the cards may show later.
+pub(super) fn draw_cards(
+    cards: &[Card],
+    areas: &[Rect],
+    mut words: Vec<String>,
+    styles: Styles<'_>,
+    buffer: &mut Buffer,
+) {
+    let mut room = Size::new(u16::MAX, u16::MAX);
+    for (card, area) in cards.iter().zip(areas) {
+        room.width = room.width.min(area.width);
+        room.height = room.height.min(card.face_height(area.height));
+        if let Face::Value(word) = &card.face {
+            words.push(word.clone());
+        }
+    }
+    words.push("?".to_owned());
+    // Block letters cannot be drawn in ASCII, which has no half blocks, or in a low card whose
+    // outline takes up a row.
+    if (!styles.has_fills() && room.height < 7) || styles.glyphs.is_ascii() {
+        room = Size::ZERO;
+    }
+    let letters = LetterSize::largest(&words, room);
+    for (card, area) in cards.iter().zip(areas) {
+        CardWidget {
+            card,
+            styles,
+            letters,
+        }
+        .render(*area, buffer);
+    }
+}
+
+/// The name above a card.
+pub(super) struct CardName<'a> {
+    pub(super) name: &'a str,
+    /// The key that selects the card.
+    pub(super) digit: Option<usize>,
+    pub(super) is_selected: bool,
+}
+
+impl CardName<'_> {
+    pub(super) fn line(&self, width: u16, styles: Styles<'_>) -> Line<'static> {
+        let mut lead = self
+            .digit
+            .map_or_else(String::new, |digit| format!("{digit} "));
+        if self.is_selected {
+            lead.insert_str(0, if width >= 14 { " ► " } else { "►" });
+        }
+
+        let room = usize::from(width).saturating_sub(lead.width());
+        let mut name = clip(self.name, room, "…");
+        if self.is_selected && width >= 14 && name.width() < room {
+            name.push(' ');
+        }
+        let mut spans = [
+            styles.span(lead, ColourRole::Accent),
+            Span::styled(name, Modifier::BOLD),
+        ];
+        if self.is_selected {
+            for span in &mut spans {
+                if !styles.has_fills() {
+                    span.style.fg = None;
+                }
+                span.style = span.style.patch(styles.style(ColourRole::Raised));
+            }
+        }
+        Line::from(spans.to_vec())
+    }
 }
 
 /// Draws a [`Card`].

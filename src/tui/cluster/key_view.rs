@@ -9,7 +9,7 @@ use laggard_sim::{
 use ratatui::text::Line;
 
 use super::{
-    card::{Card, Face, SetChange, SetElement, Sibling},
+    card::{Card, Face, SetChange, SetElement, Sibling, version_forms},
     labels::ValueLabels,
 };
 use crate::terminal::theme::{ColourRole, Styles};
@@ -105,10 +105,7 @@ impl KeyView {
             [version] => Card {
                 colour: colour_of(&version.value),
                 face: self.face(&version.value),
-                version: vec![
-                    format!("version {}", version.number),
-                    format!("v{}", version.number),
-                ],
+                version: version_forms(version.number),
                 ..Card::default()
             },
             versions => {

@@ -8,11 +8,13 @@
 //! ```
 
 mod entries;
+pub(super) mod log_strip;
 mod notes;
 
-use entries::{EntryChips, EntryRow, ShownKeys, recent_branch};
+use entries::{EntryChips, ShownKeys, recent_branch};
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, NodeId, protocol::LogView};
+use log_strip::EntryRow;
 use notes::{Note, Notes, Token};
 use ratatui::{
     buffer::Buffer,

@@ -35,7 +35,7 @@ use super::{
 };
 use crate::{
     terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::row_if,
+    tui::spacing::{RowBudget, row_if},
 };
 
 const MIN_CARD_WIDTH: u16 = 11;
@@ -44,9 +44,9 @@ const MIN_CARD_WIDTH: u16 = 11;
 const MAX_CARD_WIDTH: u16 = 96;
 const MAX_KEY_WIDTH: usize = 9;
 /// The usual height of a card.
-const CARD_HEIGHT: u16 = 8;
+pub(super) const CARD_HEIGHT: u16 = 8;
 /// The smallest height of a card that still holds block letters.
-const LOW_CARD_HEIGHT: u16 = 6;
+pub(super) const LOW_CARD_HEIGHT: u16 = 6;
 const BAND_HEIGHT: u16 = 4;
 /// The height that is needed for clients, names, cards of two rows, and a fork or logs.
 const MIN_DECISION_HEIGHT: u16 = 7;
@@ -64,27 +64,6 @@ struct Heights {
     names: u16,
     /// The rows of the cards of all keys.
     cards: u16,
-}
-
-/// The rows that have not been given to any part yet.
-struct RowBudget {
-    left: u16,
-}
-
-impl RowBudget {
-    /// Takes `rows` and returns that number. Returns 0 if not enough are left.
-    fn take(&mut self, rows: u16) -> u16 {
-        if rows > self.left {
-            return 0;
-        }
-        self.left -= rows;
-        rows
-    }
-
-    /// Takes as many rows as are left, but at most `rows`. Returns their number.
-    fn take_up_to(&mut self, rows: u16) -> u16 {
-        self.take(rows.min(self.left))
-    }
 }
 
 pub(super) struct CardRow<'a> {

@@ -1,25 +1,17 @@
 //! Collects everything that the picture of the cluster shows, before it is arranged.
 
-use laggard_lab::{Observer, Snapshot, text::clip};
+use laggard_lab::{Observer, Snapshot};
 use laggard_sim::{KeyId, NodeId, SharedSort};
-use ratatui::{
-    buffer::Buffer,
-    layout::{Rect, Size},
-    style::Modifier,
-    text::{Line, Span},
-    widgets::Widget,
-};
-use unicode_width::UnicodeWidthStr;
+use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{
     canvas::first_fitting,
-    card::{Card, CardWidget, Face},
+    card::{Card, CardName, draw_cards},
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
     clients::{BracketedOperations, ClientLine, client_lines},
     fog_cards::fog_cards,
     fork::Fork,
     key_view::KeyView,
-    letters::LetterSize,
     logs::ReplicaLogs,
 };
 use crate::{
@@ -201,31 +193,8 @@ impl<'a> Scene<'a> {
             .iter()
             .map(|placement| self.card(view, placement.node))
             .collect();
-        let mut room = Size::new(u16::MAX, u16::MAX);
-        let mut words = view.labels.words();
-        for (card, placement) in cards.iter().zip(placements) {
-            room.width = room.width.min(placement.area.width);
-            room.height = room.height.min(card.face_height(placement.area.height));
-            if let Face::Value(word) = &card.face {
-                words.push(word.clone());
-            }
-        }
-        words.push("?".to_owned());
-        // Block letters cannot be drawn in ASCII, which has no half blocks, or in a low card whose
-        // outline takes up a row.
-        if (!self.styles.has_fills() && room.height < 7) || self.styles.glyphs.is_ascii() {
-            room = Size::ZERO;
-        }
-        let letters = LetterSize::largest(&words, room);
-        for (card, placement) in cards.iter().zip(placements) {
-            let styles = self.styles;
-            CardWidget {
-                card,
-                styles,
-                letters,
-            }
-            .render(placement.area, buffer);
-        }
+        let areas: Vec<Rect> = placements.iter().map(|placement| placement.area).collect();
+        draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its
@@ -253,36 +222,14 @@ impl<'a> Scene<'a> {
     }
 
     fn name(&self, node: NodeId, width: u16) -> Line<'static> {
-        let is_selected = self.selected == Some(node);
         // The digit keys select the first nine replicas. Without a selection no digits are shown.
         let has_key = self.selected.is_some() && node.index() < 9;
-        let mut lead = if has_key {
-            format!("{} ", node.index() + 1)
-        } else {
-            String::new()
+        let name = CardName {
+            name: self.snapshot.replica_name(node),
+            digit: has_key.then(|| node.index() + 1),
+            is_selected: self.selected == Some(node),
         };
-        if is_selected {
-            lead.insert_str(0, if width >= 14 { " ► " } else { "►" });
-        }
-
-        let room = usize::from(width).saturating_sub(lead.width());
-        let mut name = clip(self.snapshot.replica_name(node), room, "…");
-        if is_selected && width >= 14 && name.width() < room {
-            name.push(' ');
-        }
-        let mut spans = [
-            self.styles.span(lead, ColourRole::Accent),
-            Span::styled(name, Modifier::BOLD),
-        ];
-        if is_selected {
-            for span in &mut spans {
-                if !self.styles.has_fills() {
-                    span.style.fg = None;
-                }
-                span.style = span.style.patch(self.styles.style(ColourRole::Raised));
-            }
-        }
-        Line::from(spans.to_vec())
+        name.line(width, self.styles)
     }
 
     /// Returns the forms of the word for a replica's fault, the longest first.

@@ -14,7 +14,7 @@ use crate::terminal::{
 pub(super) const MARK: &str = "► ";
 
 /// Returns a rule with a title at its left end, and a note at its right end if both fit `width`.
-pub(super) fn titled_rule(
+pub(in crate::tui) fn titled_rule(
     title: &str,
     note: &str,
     width: u16,

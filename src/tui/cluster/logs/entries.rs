@@ -1,6 +1,6 @@
 //! The entries of a log as a row of chips, and the discarded entries that branch off it.
 
-use laggard_lab::{Snapshot, text::clip};
+use laggard_lab::Snapshot;
 use laggard_run::check::pluralize;
 use laggard_sim::{
     KeyId, NodeId, SimDuration,
@@ -13,17 +13,12 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LogStrip, MAX_VALUE_WIDTH};
 use crate::{
     terminal::theme::{ColourRole, Styles},
     tui::cluster::labels::ValueLabels,
 };
 
-/// The value on an entry is clipped to this width.
-const MAX_VALUE_WIDTH: usize = 12;
-/// From this width on, a row begins with the word `log`.
-const LABELLED_WIDTH: usize = 16;
-/// Grey entries name their keys only if this many entries still fit.
-const NAMED_ENTRIES: usize = 3;
 /// From this width on, a discarded branch names the keys of its grey entries.
 const NAMED_BRANCH_WIDTH: usize = 68;
 /// A discarded branch is shown for at least this long, and after that until the replica has a newer
@@ -44,10 +39,6 @@ impl ShownKeys {
         let (_, labels) = self.0.iter().find(|(key, _)| *key == version.key)?;
         Some(labels.text(&version.value))
     }
-
-    fn contains(&self, key: KeyId) -> bool {
-        self.0.iter().any(|(shown, _)| *shown == key)
-    }
 }
 
 /// A discarded branch as a line of text.
@@ -55,13 +46,6 @@ pub(super) struct BranchRow {
     pub(super) line: Line<'static>,
     /// The forms of the branch's note if it did not fit on the line, or else nothing.
     pub(super) note_below: Vec<String>,
-}
-
-/// Whether the grey entries, whose keys have no cards, show the names of their keys.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum KeyNames {
-    Shown,
-    Omitted,
 }
 
 /// Makes the chips of log entries.
@@ -72,127 +56,32 @@ pub(super) struct EntryChips<'a> {
     pub(super) keys: &'a ShownKeys,
 }
 
-/// The last entries of one log.
-pub(super) struct EntryRow {
-    pub(super) line: Line<'static>,
-    /// The number of each visible entry, and the column of the last digit of that number.
-    anchors: Vec<(u64, usize)>,
-}
-
-impl EntryRow {
-    /// Returns the column at which a branch or a token attaches to an entry, or `None` if the entry
-    /// is not visible.
-    pub(super) fn anchor(&self, number: u64) -> Option<usize> {
-        let anchor = self.anchors.iter().find(|(known, _)| *known == number);
-        anchor.map(|(_, column)| *column)
-    }
-}
-
 impl EntryChips<'_> {
     /// Returns as many of the last entries as fit into `width` columns.
     pub(super) fn row(self, log: &LogView, width: usize) -> EntryRow {
-        let mut line = Line::default();
-        if width >= LABELLED_WIDTH || log.entries.is_empty() {
-            line.push_span(self.styles.span("log ", ColourRole::Dim));
-        }
-        let mut anchors = Vec::new();
-        if log.entries.is_empty() {
-            let text = match log.length {
-                0 => "empty".to_owned(),
-                length => format!("at #{length}"),
-            };
-            line.push_span(self.styles.span(text, ColourRole::Dim));
-            return EntryRow { line, anchors };
-        }
-        let mut free = (width + 1).saturating_sub(line.width());
-        let named_width = |entry| self.label(entry, MAX_VALUE_WIDTH, KeyNames::Shown).width() + 3;
-        let last_entries = log.entries.iter().rev().take(NAMED_ENTRIES);
-        let key_names = if last_entries.map(named_width).sum::<usize>() <= free {
-            KeyNames::Shown
-        } else {
-            KeyNames::Omitted
+        let entries = log.entries.iter().map(|entry| self.entry(entry));
+        let strip = LogStrip {
+            entries: entries.collect(),
+            length: log.length,
+            applied: log.applied,
+            styles: self.styles,
         };
-
-        let mut value_width = MAX_VALUE_WIDTH;
-        let mut chips = Vec::new();
-        for entry in log.entries.iter().rev() {
-            let chip = |value_width| {
-                let label = self.label(entry, value_width, key_names);
-                if entry.number <= log.applied {
-                    self.applied_chip(entry, label)
-                } else {
-                    self.received_chip(entry, &label)
-                }
-            };
-            // If a chip does not fit, its value is shortened for the newest entry, and omitted for
-            // an older entry.
-            while value_width > 0 && chip(value_width).width() >= free {
-                value_width = if chips.is_empty() && value_width > 3 {
-                    value_width - 1
-                } else {
-                    0
-                };
-            }
-            let chip = chip(value_width);
-            let Some(left) = free.checked_sub(chip.width() + 1) else {
-                break;
-            };
-            free = left;
-            chips.push((entry.number, chip));
-        }
-
-        for (number, chip) in chips.into_iter().rev() {
-            if !anchors.is_empty() {
-                line.push_span(" ");
-            }
-            anchors.push((number, line.width() + 1 + number.to_string().len()));
-            line.push_span(chip);
-        }
-        EntryRow { line, anchors }
+        strip.row(width)
     }
 
-    fn label(self, entry: &LogEntryView, value_width: usize, key_names: KeyNames) -> String {
-        let text = match self.keys.text_of(&entry.version) {
-            Some(text) => text,
-            None if key_names == KeyNames::Shown => {
-                self.snapshot.key_name(entry.version.key).to_owned()
-            }
-            None => String::new(),
+    fn entry(self, entry: &LogEntryView) -> Entry {
+        let version = &entry.version;
+        let content = match self.keys.text_of(version) {
+            Some(text) => EntryContent::Value {
+                colour: version.value.to_string(),
+                text,
+            },
+            None => EntryContent::OtherKey(self.snapshot.key_name(version.key).to_owned()),
         };
-        if text.is_empty() || value_width == 0 {
-            return format!("#{}", entry.number);
+        Entry {
+            number: entry.number,
+            content,
         }
-        // A colon separates the entry's number from a value that begins with a digit.
-        let colon = if text.starts_with(|first: char| first.is_ascii_digit()) {
-            ":"
-        } else {
-            ""
-        };
-        format!("#{}{colon} {}", entry.number, clip(&text, value_width, "…"))
-    }
-
-    fn applied_chip(self, entry: &LogEntryView, label: String) -> Span<'static> {
-        if self.keys.contains(entry.version.key) {
-            self.styles.chip(&entry.version.value.to_string(), label)
-        } else {
-            self.styles.grey_chip(label)
-        }
-    }
-
-    /// Returns an entry that is not applied yet, in brackets.
-    fn received_chip(self, entry: &LogEntryView, label: &str) -> Span<'static> {
-        let role = if self.keys.contains(entry.version.key) {
-            ColourRole::Text
-        } else {
-            ColourRole::Dim
-        };
-        // In a theme without fills, applied entries already have square brackets.
-        let text = if self.styles.has_fills() {
-            format!("[{label}]")
-        } else {
-            format!("({label})")
-        };
-        self.styles.span(text, role)
     }
 
     /// Lays out a discarded branch in `width` columns. The branch forks from its log at the column
@@ -211,9 +100,11 @@ impl EntryChips<'_> {
 
         let mut shown = 0;
         for entry in branch.entries.iter().take(3) {
+            let entry = self.entry(entry);
             let chip = |value_width| {
-                let label = self.label(entry, value_width, key_names);
-                self.applied_chip(entry, label)
+                let label = entry.label(value_width, key_names);
+                entry
+                    .applied_chip(label, self.styles)
                     .patch_style(Modifier::CROSSED_OUT)
             };
             let free = width.saturating_sub(line.width() + 1);

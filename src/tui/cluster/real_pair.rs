@@ -1,0 +1,269 @@
+//! A real primary and its replica, drawn with the parts of a simulation's row of cards.
+
+use std::time::Duration;
+
+use laggard_lab::{sentences::short_duration, text::clip};
+use laggard_postgres::{CommitStatus, DemoState, Status};
+use laggard_run::check::pluralize;
+use laggard_sim::SimDuration;
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::Line,
+    widgets::Widget,
+};
+
+use super::{
+    canvas::{Canvas, first_fitting, middle},
+    card::{Card, CardName, Face, draw_cards, version_forms},
+    logs::log_strip::{Entry, EntryContent, LogStrip},
+    row::{CARD_HEIGHT, LOW_CARD_HEIGHT},
+};
+use crate::{
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+    tui::spacing::RowBudget,
+};
+
+/// The columns between the cards, which have room for a wall.
+const GAP: u16 = 3;
+/// The entries, and a note on those that are held.
+const LOG_HEIGHT: u16 = 2;
+/// The most columns of a value on a chip.
+const MAX_CHIP_WIDTH: usize = 12;
+
+/// The rows of the parts that can grow.
+#[derive(Debug, Default, Clone, Copy)]
+pub(crate) struct PairHeights {
+    pub(crate) stems: u16,
+    cards: u16,
+    pub(crate) above_logs: u16,
+}
+
+impl PairHeights {
+    /// Takes the rows of the smallest picture.
+    pub(crate) fn least(budget: &mut RowBudget) -> Self {
+        let heights = Self {
+            cards: 2,
+            ..Self::default()
+        };
+        budget.take_up_to(heights.total());
+        heights
+    }
+
+    pub(crate) fn grow_for_letters(&mut self, budget: &mut RowBudget) {
+        self.cards += budget.take_up_to(LOW_CARD_HEIGHT - self.cards);
+    }
+
+    pub(crate) fn grow_to_usual(&mut self, budget: &mut RowBudget) {
+        self.cards += budget.take_up_to(CARD_HEIGHT - self.cards);
+    }
+
+    pub(crate) fn grow_to_double(&mut self, budget: &mut RowBudget) {
+        self.cards += budget.take_up_to(2 * CARD_HEIGHT - self.cards);
+    }
+
+    /// Returns the rows of the picture, including one for the clients and one for the names.
+    pub(crate) fn total(self) -> u16 {
+        2 + self.stems + self.cards + self.above_logs + LOG_HEIGHT
+    }
+}
+
+pub(crate) struct RealServer {
+    pub(crate) port: u16,
+    pub(crate) is_selected: bool,
+    /// The forms of the line about its last client, the longest first.
+    pub(crate) client: Vec<Line<'static>>,
+}
+
+pub(crate) struct RealPair<'a> {
+    pub(crate) status: &'a Status,
+    pub(crate) primary: RealServer,
+    pub(crate) replica: RealServer,
+    /// Values that the cards may show later, so that their letters keep one size.
+    pub(crate) words: &'a [&'a str],
+    pub(crate) heights: PairHeights,
+    pub(crate) styles: Styles<'a>,
+}
+
+impl Widget for RealPair<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let [clients, names, cards, _, logs, notes] = area.layout(&Layout::vertical([
+            Length(1 + self.heights.stems),
+            Length(1),
+            Length(self.heights.cards),
+            Length(self.heights.above_logs),
+            Length(1),
+            Fill(1),
+        ]));
+        let width = area.width.saturating_sub(GAP) / 2;
+        let columns = Layout::horizontal([width, GAP, width].map(Length));
+        let [left, gap, right] = area.layout(&columns);
+
+        let status = self.status;
+        let servers = [
+            (&self.primary, "primary", left, status.committed),
+            (&self.replica, "replica", right, status.replayed),
+        ];
+        for (index, (server, name, column, applied)) in servers.into_iter().enumerate() {
+            self.draw_client(server, column.intersection(clients), buffer);
+            let name = CardName {
+                name,
+                digit: Some(index + 1),
+                is_selected: server.is_selected,
+            };
+            self.draw_name(&name, server.port, column.intersection(names), buffer);
+            let entries = self.log(applied).row(width.into()).line;
+            entries.render(column.intersection(logs), buffer);
+        }
+
+        let replica = Card {
+            note: self.replica_note(),
+            ..card(&status.replica)
+        };
+        draw_cards(
+            &[card(&status.primary), replica],
+            &[left.intersection(cards), right.intersection(cards)],
+            self.words.iter().map(ToString::to_string).collect(),
+            self.styles,
+            buffer,
+        );
+        if let Some(note) = first_fitting(self.held_note(), width) {
+            note.render(right.intersection(notes), buffer);
+        }
+        if status.is_paused {
+            self.draw_wall(middle(gap), area, buffer);
+        }
+    }
+}
+
+impl RealPair<'_> {
+    fn draw_client(&self, server: &RealServer, area: Rect, buffer: &mut Buffer) {
+        let Some(line) = first_fitting(server.client.iter().cloned(), area.width) else {
+            return;
+        };
+        let mut canvas = Canvas::new(area, buffer);
+        let x = middle(area);
+        canvas.put(canvas.centred_on(x, line.width()), area.y, line);
+        canvas.put(x, area.y + 1, self.styles.span("│", ColourRole::Border));
+    }
+
+    fn draw_name(&self, name: &CardName<'_>, port: u16, area: Rect, buffer: &mut Buffer) {
+        let name = name.line(area.width, self.styles);
+        let free = area.width.saturating_sub(cells(name.width() + 1));
+        name.render(area, buffer);
+        let port = Line::from(self.styles.span(format!("port {port}"), ColourRole::Dim));
+        if let Some(port) = first_fitting([port], free) {
+            port.right_aligned().render(area, buffer);
+        }
+    }
+
+    /// Returns the log of a server that has this many commits.
+    fn log(&self, applied: u64) -> LogStrip<'_> {
+        LogStrip {
+            entries: self.status.commits.iter().map(entry).collect(),
+            length: self.status.committed,
+            applied,
+            styles: self.styles,
+        }
+    }
+
+    fn held_count(&self) -> u64 {
+        self.status.committed - self.status.replayed
+    }
+
+    /// Returns the forms of the note in the replica's footer.
+    fn replica_note(&self) -> Vec<String> {
+        let Status {
+            primary, replica, ..
+        } = self.status;
+        match self.held_count() {
+            0 => vec!["current".to_owned()],
+            held if held == primary.version - replica.version => {
+                vec![format!("{held} behind"), "behind".to_owned()]
+            }
+            // Some of the commits leave the value alone, so the versions do not explain the number.
+            held => vec![
+                format!("{} behind", pluralize(held, "commit")),
+                "behind".to_owned(),
+            ],
+        }
+    }
+
+    /// Returns the forms of the note that says when the replica gets its next commit.
+    fn held_note(&self) -> Vec<Line<'static>> {
+        let Self { status, styles, .. } = *self;
+        let Some(age) = status.oldest_held_age else {
+            return Vec::new();
+        };
+        let held = self.held_count();
+        let Some(lag) = status.lag.filter(|_| !status.is_paused) else {
+            let forms = [pluralize(held, "commit"), held.to_string()];
+            let line =
+                |count| Line::from(styles.span(format!("{count} held"), ColourRole::Trouble));
+            return forms.map(line).into();
+        };
+
+        let next = status.replayed + 1;
+        let commit = status.commits.iter().find(|commit| commit.number == next);
+        let chip = match commit.and_then(|commit| commit.demo_value.as_deref()) {
+            Some(value) => styles.chip(value, clip(value, MAX_CHIP_WIDTH, "…")),
+            None => styles.grey_chip(format!("#{next}")),
+        };
+        // Whole tenths of a second keep the countdown calm.
+        let tenths = lag.saturating_sub(age).as_millis().div_ceil(100);
+        let delay = format!(" in {}.{} s", tenths / 10, tenths % 10);
+        let delay = styles.span(delay, ColourRole::Text);
+        let verb = styles.span("gets ", ColourRole::Dim);
+        vec![verb + chip.clone() + delay.clone(), chip + delay]
+    }
+
+    /// Draws the wall of a stopped stream, with its label at the bottom.
+    fn draw_wall(&self, x: u16, area: Rect, buffer: &mut Buffer) {
+        let mut canvas = Canvas::new(area, buffer);
+        for row in area.rows() {
+            canvas.put(x, row.y, self.styles.span("┃", ColourRole::Trouble));
+        }
+        let label = self.styles.span("STREAM STOPPED", ColourRole::Trouble);
+        let start = x.saturating_sub(cells(label.width() + 1));
+        canvas.put(start, area.bottom().saturating_sub(1), label);
+    }
+}
+
+fn card(demo: &DemoState) -> Card {
+    let face = match &demo.value {
+        Some(value) => Face::Value(value.clone()),
+        None => Face::Absent("nothing"),
+    };
+    Card {
+        colour: demo.value.clone().unwrap_or_default(),
+        face,
+        version: version_forms(demo.version),
+        ..Card::default()
+    }
+}
+
+fn entry(commit: &CommitStatus) -> Entry {
+    let content = match &commit.demo_value {
+        Some(value) => EntryContent::Value {
+            colour: value.clone(),
+            text: value.clone(),
+        },
+        None => EntryContent::OtherKey(commit.table.clone().unwrap_or_default()),
+    };
+    Entry {
+        number: commit.number,
+        content,
+    }
+}
+
+/// Returns a real duration in the words of a simulated one.
+pub(crate) fn duration_text(duration: Duration) -> String {
+    let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
+    short_duration(SimDuration(nanos))
+}
