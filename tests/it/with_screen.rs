@@ -7,10 +7,13 @@ use std::{
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
     process::{self, Command},
+    thread,
+    time::Duration,
 };
 
 use laggard_postgres::Programs;
 use portable_pty::CommandBuilder;
+use rustix::process::Signal;
 
 use crate::support::pty::Pty;
 
@@ -169,6 +172,26 @@ fn a_command_runs_beside_the_screen_and_is_stopped_with_its_children() {
             .unwrap()
             .starts_with("started\nUPDATE 1\n")
     );
+}
+
+#[test]
+fn the_command_does_not_outlive_a_killed_screen() {
+    let folder = TemporaryFolder::new("killed");
+    let name = folder.0.to_string_lossy();
+    let arguments = ["--screen", "--", "sh", "-c", "sleep 600; :", &name];
+    let Some(pty) = open(&arguments, &folder.0) else {
+        return;
+    };
+    pty.wait_text("sh is running");
+    pty.signal(Signal::KILL);
+    pty.wait_exit();
+    for _ in 0..300 {
+        if !folder.has_process() {
+            return;
+        }
+        thread::sleep(Duration::from_millis(100));
+    }
+    panic!("the command or a server is still running");
 }
 
 #[test]

@@ -225,6 +225,8 @@ impl Drop for Servers {
         // QUIT is PostgreSQL's immediate shutdown, which also stops the server's children.
         for (_, process) in &mut self.processes {
             if !process.has_ended() {
+                // A server that someone has suspended would never end.
+                process.signal_with_children(Signal::CONT);
                 drop(process.signal(Signal::QUIT));
             }
         }

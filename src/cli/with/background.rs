@@ -19,12 +19,16 @@ use tokio::sync::oneshot;
 use super::{WithError, exit_code};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// Stops the process group `$0` when standard input is closed. That happens when this program ends
+/// without having stopped the group, because it was killed or its terminal was closed.
+const WATCHDOG_SCRIPT: &str = r#"read line; kill -TERM "-$0" && sleep 3 && kill -KILL "-$0""#;
 
 /// A command in a process group of its own. Dropping this value kills the group.
 #[derive(Debug)]
 pub(super) struct BackgroundCommand {
     child: Child,
     output: PathBuf,
+    watchdog: Option<Child>,
     /// Whether no process of the group is left. Its id may then belong to another group.
     is_gone: bool,
 }
@@ -38,18 +42,19 @@ impl BackgroundCommand {
             .stderr(file)
             // Development servers are often scripts, whose children must be stopped with them.
             .process_group(0);
-        match command.spawn() {
-            Ok(child) => Ok(Self {
-                child,
-                output,
-                is_gone: false,
-            }),
-            Err(source) => {
-                drop(fs::remove_file(output));
-                let program = command.get_program().to_owned();
-                Err(WithError::Command { program, source })
-            }
-        }
+        let child = command.spawn().map_err(|source| {
+            drop(fs::remove_file(&output));
+            let program = command.get_program().to_owned();
+            WithError::Command { program, source }
+        })?;
+        let watchdog = spawn_watchdog(&child)
+            .inspect_err(|error| tracing::warn!(%error, "cannot start the command's watchdog"));
+        Ok(Self {
+            child,
+            output,
+            watchdog: watchdog.ok(),
+            is_gone: false,
+        })
     }
 
     /// Returns the path of the file with the command's output.
@@ -105,7 +110,22 @@ impl Drop for BackgroundCommand {
         // The command may have left its group.
         drop(self.child.kill());
         drop(self.child.wait());
+        if let Some(watchdog) = &mut self.watchdog {
+            drop(watchdog.kill());
+            drop(watchdog.wait());
+        }
     }
+}
+
+fn spawn_watchdog(leader: &Child) -> io::Result<Child> {
+    Command::new("/bin/sh")
+        .args(["-c", WATCHDOG_SCRIPT, &leader.id().to_string()])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        // The signals of the terminal must not reach it.
+        .process_group(0)
+        .spawn()
 }
 
 /// Creates a new file that only this user can read. It outlives the servers' folder.

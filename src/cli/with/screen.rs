@@ -64,8 +64,7 @@ pub(super) fn show(
         glyphs: appearance.glyphs,
         backdrop: appearance.backdrop,
     };
-    // From here on signals are caught, so none can leave the command behind. The mouse stays with
-    // the terminal, so that the lines for `psql` can be selected.
+    // The mouse stays with the terminal, so that the lines for `psql` can be selected.
     let mut guard = TerminalGuard::enter(MouseCapture::Off).map_err(CliError::terminal)?;
     let mut running = None;
     if let Some(command) = command {

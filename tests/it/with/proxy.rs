@@ -31,7 +31,11 @@ fn nobody_gets_in_without_the_secrets() {
     for url in [&run.primary_url, &run.replica_url] {
         let (password, address) = password_and_address(url);
         assert!(address.starts_with("127.0.0.1:"));
-        for guess in ["wrong", &password[..31], &"0".repeat(32)] {
+        for guess in [
+            "wrong",
+            &password[..password.len() - 1],
+            &"0".repeat(password.len()),
+        ] {
             let answer = run.query(&url.replace(password, guess), "select 1");
             assert!(
                 answer.contains("password authentication failed"),
