@@ -66,7 +66,7 @@ pub(super) fn with(args: &WithArgs) -> CliResult {
         appearance = Some(screen::prepare(&args.appearance)?);
     }
     let cluster = Cluster::start(&options)?;
-    let command_status = match (appearance, command(args, &cluster)) {
+    let command_status = match (&appearance, command(args, &cluster)) {
         (Some(appearance), command) => screen::show(&cluster, options.answer, command, appearance)?,
         (None, Some(command)) => exit_code(run_to_end(command)?),
         (None, None) => 0,

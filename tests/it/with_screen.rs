@@ -25,9 +25,9 @@ struct TemporaryFolder(PathBuf);
 impl TemporaryFolder {
     fn new(name: &str) -> Self {
         let path = env::temp_dir().join(format!("lg-{name}-{}", process::id()));
-        fs::create_dir_all(&path).unwrap();
+        fs::create_dir_all(&path).expect("a folder");
         // Under root the servers run as another user.
-        fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("our own folder");
         Self(path)
     }
 
@@ -40,8 +40,10 @@ impl TemporaryFolder {
     }
 
     fn files(&self) -> Vec<PathBuf> {
-        let entries = fs::read_dir(&self.0).unwrap();
-        entries.map(|entry| entry.unwrap().path()).collect()
+        let entries = fs::read_dir(&self.0).expect("a folder");
+        entries
+            .map(|entry| entry.expect("an entry").path())
+            .collect()
     }
 }
 
@@ -52,6 +54,7 @@ impl Drop for TemporaryFolder {
 }
 
 /// Opens the screen, or says why the test is skipped.
+#[expect(clippy::print_stderr, reason = "a skipped test says so")]
 fn open(arguments: &[&str], folder: &Path) -> Option<Pty> {
     let Ok(programs) = Programs::find() else {
         eprintln!(
@@ -83,14 +86,14 @@ fn press(pty: &mut Pty, keys: &str, expected: &[&str]) {
 fn ask_replica_with_psql(pty: &Pty, sql: &str) -> String {
     let text = pty.look().text();
     let line = text.lines().rfind(|line| line.contains("PGPASSWORD="));
-    let psql = Programs::find().unwrap().path("psql");
-    let line = line.unwrap().replace(" psql ", " \"$0\" ");
+    let psql = Programs::find().expect("PostgreSQL").path("psql");
+    let line = line.expect("a line for psql").replace(" psql ", " \"$0\" ");
     let output = Command::new("sh")
         .args(["-c", &format!("{line} -XAtc \"$1\"")])
         .arg(psql)
         .arg(sql)
         .output();
-    String::from_utf8(output.unwrap().stdout).unwrap()
+    String::from_utf8(output.expect("sh runs").stdout).expect("text")
 }
 
 #[test]

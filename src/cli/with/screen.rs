@@ -54,7 +54,7 @@ pub(super) fn show(
     cluster: &Cluster,
     answer: Answer,
     command: Option<Command>,
-    appearance: Appearance,
+    appearance: &Appearance,
 ) -> CliResult {
     let mut screen = RealScreen {
         servers: servers(cluster, answer),

@@ -259,7 +259,7 @@ impl State {
                 match own {
                     Some(own) => self.news = News::Statement(own),
                     None => {
-                        self.refuse("The update changed nothing: the table demo has no row 'ann'.")
+                        self.refuse("The update changed nothing: the table demo has no row 'ann'.");
                     }
                 }
             }
