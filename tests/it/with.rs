@@ -21,7 +21,7 @@ use laggard_postgres::Programs;
 use serde_json::Value;
 
 /// Returns the installation of PostgreSQL, or says that the calling test is skipped.
-fn programs() -> Option<Programs> {
+pub(crate) fn programs() -> Option<Programs> {
     let programs = Programs::find().ok();
     if programs.is_none() {
         let thread = std::thread::current();

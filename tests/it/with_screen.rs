@@ -54,14 +54,8 @@ impl Drop for TemporaryFolder {
 }
 
 /// Opens the screen, or says why the test is skipped.
-#[expect(clippy::print_stderr, reason = "a skipped test says so")]
 fn open(arguments: &[&str], folder: &Path) -> Option<Pty> {
-    let Ok(programs) = Programs::find() else {
-        eprintln!(
-            "Skipped a test of the screen of real servers, because PostgreSQL is not installed."
-        );
-        return None;
-    };
+    let programs = crate::with::programs()?;
     let mut command = CommandBuilder::new(LAGGARD);
     command.args(["with", "postgres"]);
     command.args(arguments);

@@ -125,12 +125,16 @@ fn read_caption<'a>(subject: &str, read: &Read, state: &State, styles: Styles<'a
     };
 
     let write = missed_name(missed, state);
-    let gap = duration_text(missed.gap);
+    let when = if missed.gap.is_zero() {
+        "at the same time".to_owned()
+    } else {
+        format!("{} earlier", duration_text(missed.gap))
+    };
     let mut caption = match state.servers.answer {
         Answer::Stale => Caption::plain(
             styles,
             format!("{lead} That read was stale."),
-            format!("It missed {write}, committed {gap} earlier."),
+            format!("It missed {write}, committed {when}."),
         ),
         Answer::Fresh => Caption::plain(
             styles,
