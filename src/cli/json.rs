@@ -31,7 +31,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
         print(&json_line(&FactLine::new(fact, &names)));
     };
     let report = with_progress_message(&scenario.title, scenario, || {
-        laggard_lab::run(scenario, seed, print_fact)
+        laggard_lab::trace(scenario, seed, print_fact)
     });
 
     for finding in &report.findings {

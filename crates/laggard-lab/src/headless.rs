@@ -33,6 +33,20 @@ pub fn run(
     run_with(scenario, seed, options, on_fact)
 }
 
+/// Works like [`run`], but performs every event, so `on_fact` also gets the heartbeats of quiet time.
+pub fn trace(
+    scenario: &Arc<Scenario>,
+    seed: Seed,
+    on_fact: impl FnMut(&Timeline, &Fact),
+) -> RunReport {
+    let options = RunOptions {
+        detail: RunDetail::Trace,
+        describe_failure,
+        ..RunOptions::default()
+    };
+    run_with(scenario, seed, options, on_fact)
+}
+
 /// Runs a scenario to its end, and returns its figures and its number of steps.
 pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
     let mut latencies = LatencyRecorder::default();
@@ -56,7 +70,7 @@ pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
         }
     }
 
-    (figures, report.timeline.position().step)
+    (figures, report.timeline.simulation().performed_steps())
 }
 
 /// Returns why the step that has just ended failed, or `None` if it did not.

@@ -106,7 +106,7 @@ pub use explain::{
     told_read::ToldRead,
 };
 pub use grading::goal_attempt::{GoalAttempt, GoalProgress, check_goal};
-pub use headless::{measure, run};
+pub use headless::{measure, run, trace};
 pub use journal::{
     file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
     record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},

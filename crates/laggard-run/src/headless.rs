@@ -12,7 +12,7 @@ use laggard_sim::{
 use crate::{
     check::Verdict,
     script::{CHECK_INTERVAL, LessonPrompt, RunTarget, RunnerPoll, ScriptRunner, StepResult},
-    timeline::{CommandSource, LoggedCommand, Timeline},
+    timeline::{CommandSource, LoggedCommand, QuietTime, Timeline},
 };
 
 /// The result of [`run`]: the finished timeline and the verdicts on the scenario's expectations.
@@ -105,6 +105,9 @@ const DELIVERY_INTERVAL: usize = 64;
 /// How much a [`RunReport`] contains, and how promptly facts are passed on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RunDetail {
+    /// Works like [`Self::Story`], but also has the facts about every heartbeat. The run therefore
+    /// never passes over quiet time.
+    Trace,
     /// Reports every finding. Each fact is passed on before the next step of the script, so the
     /// caller can inspect the state that it led to.
     Story,
@@ -168,6 +171,11 @@ fn play(
         step_positions: Vec::with_capacity(scenario.script.len()),
         failed_steps: 0,
     };
+    run.timeline.set_quiet_time(match options.detail {
+        RunDetail::Trace => QuietTime::Perform,
+        RunDetail::Story => QuietTime::PassUnseen,
+        RunDetail::Figures => QuietTime::PassAll,
+    });
     run.play_script(scenario);
     run.finish();
     run.judge_expectations(scenario);
@@ -184,7 +192,7 @@ fn play(
 
 /// Returns true if [`run`] stopped this timeline at its limit of steps.
 pub fn is_cut_off(timeline: &Timeline) -> bool {
-    timeline.position().step >= MAX_STEPS
+    timeline.simulation().performed_steps() >= MAX_STEPS
 }
 
 /// Returns the average number of operations that the workload submits in [`run`]. Steps that wait
@@ -250,7 +258,8 @@ pub fn replay(
 }
 
 fn cut_off(timeline: &Timeline) -> Verdict {
-    let RunPosition { step, at } = timeline.position();
+    let at = timeline.position().at;
+    let step = timeline.simulation().performed_steps();
     Verdict::Unknown(format!(
         "the run is too long, and was cut off at {at} after {step} steps"
     ))
@@ -317,7 +326,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         let at = self.timeline.position();
         let failure = (self.options.describe_failure)(&result, &self.timeline);
         self.step_positions.push(at);
-        if self.options.detail == RunDetail::Story
+        if self.options.detail != RunDetail::Figures
             && let Some(prompt) = result.said
         {
             self.said.push((at, prompt));
@@ -339,7 +348,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
     }
 
     fn judge_expectations(&mut self, scenario: &Scenario) {
-        let is_complete = self.timeline.position().step < self.options.max_steps;
+        let is_complete = self.steps_left() > 0;
         for (number, expectation) in (1..).zip(&scenario.expect) {
             let verdict = if is_complete {
                 self.timeline.judge(&expectation.condition)
@@ -359,7 +368,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
     }
 
     fn report(&mut self, line: usize, what: ExpectationName, verdict: Verdict) {
-        if self.options.detail == RunDetail::Story || !verdict.holds() {
+        if self.options.detail != RunDetail::Figures || !verdict.holds() {
             self.findings.push(ExpectationResult {
                 line,
                 what,
@@ -385,14 +394,14 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
     /// cut off first. One second of simulated time without events counts as one step towards that
     /// limit.
     fn reach(&mut self, target: &RunTarget) -> Option<()> {
-        let mut left = self
-            .options
-            .max_steps
-            .saturating_sub(self.timeline.position().step);
+        let mut left = self.steps_left();
         let mut is_over = target.state(&self.timeline).is_some();
         while !is_over {
             if left == 0 {
                 return None;
+            }
+            if let RunTarget::Time(end) | RunTarget::Moment(RunPosition { at: end, .. }) = target {
+                self.timeline.pass_quiet_time(*end);
             }
             let began = self.timeline.position();
             let until = if let RunTarget::Time(time) = target {
@@ -411,6 +420,11 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             self.deliver();
         }
         Some(())
+    }
+
+    fn steps_left(&self) -> u64 {
+        let performed = self.timeline.simulation().performed_steps();
+        self.options.max_steps.saturating_sub(performed)
     }
 
     fn until_settled(&self) -> RunTarget {
@@ -444,7 +458,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         self.reach(&self.until_settled());
         // A client without a timeout (WAIT 0) may never get its answer.
         while self.timeline.simulation().operations_with_timeout() > 0
-            && self.timeline.position().step < self.options.max_steps
+            && self.steps_left() > 0
             && self.timeline.step_within(SimTime(u64::MAX))
         {
             self.deliver();
@@ -454,7 +468,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
 
     fn deliver(&mut self) {
         let waiting = self.timeline.position().step - self.facts.delivered;
-        let is_prompt = self.options.detail == RunDetail::Story;
+        let is_prompt = self.options.detail != RunDetail::Figures;
         if (is_prompt && waiting > 0) || waiting >= DELIVERY_INTERVAL as u64 {
             self.facts.deliver(&self.timeline);
         }

@@ -62,5 +62,5 @@ pub use headless::{
 };
 pub use timeline::{
     Branch, CannotTravel, CommandSource, FactJournal, KEYFRAME_LOOKBACK, KnowledgeReplay,
-    LoggedCommand, MAX_KEYFRAME_INTERVAL, RewriteKind, Timeline, TimelineRewrite,
+    LoggedCommand, MAX_KEYFRAME_INTERVAL, QuietTime, RewriteKind, Timeline, TimelineRewrite,
 };

@@ -16,6 +16,7 @@ mod copy;
 mod journal;
 mod keyframes;
 mod knowledge_replay;
+mod quiet;
 mod replay;
 mod rewrite;
 mod run_state;
@@ -25,4 +26,5 @@ pub use command_log::{Branch, CannotTravel, CommandSource, LoggedCommand, Timeli
 pub use journal::FactJournal;
 pub use keyframes::{LOOKBACK as KEYFRAME_LOOKBACK, MAX_INTERVAL as MAX_KEYFRAME_INTERVAL};
 pub use knowledge_replay::KnowledgeReplay;
+pub use quiet::QuietTime;
 pub use rewrite::{RewriteKind, TimelineRewrite};

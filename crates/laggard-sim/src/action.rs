@@ -49,7 +49,7 @@ pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
 pub use protocol::{
-    policy::{Durability, ErrorText, ProtocolPolicy, SettingGroup},
+    policy::{Durability, ErrorText, IdleRhythm, ProtocolPolicy, SettingGroup},
     protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
 };
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};

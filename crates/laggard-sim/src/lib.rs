@@ -75,7 +75,8 @@ pub use base::{
 pub use sim::injected_bug;
 pub use sim::{
     BlockedBy, ClientView, ClusterView, CommandError, ConvergenceBlocker, DisplayNames, DropReason,
-    EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView, HintView, KnowledgeError,
-    LinksView, MemberView, MessageView, MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus,
-    PeerKnowledge, RegionView, ReplicaView, Simulation, SqlServerView, UpstreamView,
+    EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView, HintView, IdleMessage,
+    IdleTraffic, IsDispensable, KnowledgeError, LinksView, MemberView, MessageView, MonitoredLag,
+    NodeStatus, OperationOutcome, PatroniStatus, PeerKnowledge, RegionView, ReplicaView,
+    Simulation, SqlServerView, UpstreamView,
 };

@@ -17,6 +17,7 @@
 //! queries      questions about the present state
 //! view         the whole cluster as plain data
 //! convergence  whether replicas agree, and whether anything can still change
+//! quiet        passes over time in which nothing can change
 //!
 //! clients      operations from request to answer
 //! network      messages from sender to receiver
@@ -38,6 +39,7 @@ mod names;
 mod network;
 mod queries;
 mod queue;
+mod quiet;
 mod replicas;
 mod simulation;
 mod view;
@@ -50,6 +52,7 @@ pub use names::{DisplayNames, FORGOTTEN_VERSION};
 pub(crate) use network::message::NetworkMessage;
 pub use queries::KnowledgeError;
 pub use queue::EventQueue;
+pub use quiet::{IdleMessage, IdleTraffic, IsDispensable};
 pub use replicas::knowledge::PeerKnowledge;
 pub use simulation::Simulation;
 pub use view::{

@@ -66,7 +66,11 @@ impl ExportedRun {
     /// Plays `scenario` as `laggard run` does. Messages are recorded only for ShiViz.
     pub fn from_scenario(scenario: &Arc<Scenario>, seed: Seed, format: ExportFormat) -> Self {
         Self::record(scenario, format, |each| {
-            crate::run(scenario, seed, each).timeline
+            if format == ExportFormat::Shiviz {
+                crate::trace(scenario, seed, each).timeline
+            } else {
+                crate::run(scenario, seed, each).timeline
+            }
         })
     }
 

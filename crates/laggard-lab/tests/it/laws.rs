@@ -95,6 +95,13 @@
 //! it holds             linearizable::a_violation_in_a_wider_view_…
 //! ```
 //!
+//! **Quiet time.** Passing over time in which nothing can change leaves every read, verdict and time
+//! as it is.
+//!
+//! ```text
+//! it holds             quiet::passing_over_quiet_time_…
+//! ```
+//!
 //! The other modules check further properties, which their first lines describe. Two modules hold
 //! the helpers: `generate` makes random runs, and `schedule` is for runs that are written by hand.
 
@@ -117,6 +124,7 @@ mod merging;
 mod network;
 mod overlap;
 mod premises;
+mod quiet;
 mod quorums;
 mod randomness;
 mod regions;

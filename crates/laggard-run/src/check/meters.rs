@@ -2,7 +2,8 @@
 //! fixed: when all buckets of time are used, neighbours are merged.
 
 use laggard_sim::{
-    EventKind, Fact, OperationOutcome, SharedSort, SimDuration, SimTime, protocol::MessageKind,
+    EventKind, Fact, IdleMessage, IdleTraffic, OperationOutcome, SharedSort, SimDuration, SimTime,
+    protocol::MessageKind,
 };
 
 use super::{Ledger, Tally};
@@ -106,7 +107,7 @@ impl Meters {
     #[inline]
     pub fn observe(&mut self, fact: &Fact, ledger: &Ledger) {
         match &fact.kind {
-            EventKind::Sent { kind, .. } => self.count_sent(*kind),
+            EventKind::Sent { kind, .. } => self.count_sent(*kind, 1),
             EventKind::Answered {
                 outcome: OperationOutcome::Found(_),
                 ..
@@ -116,6 +117,15 @@ impl Meters {
             }
             EventKind::Answered { .. } => self.bucket(fact.at.at).failed += 1,
             _ => {}
+        }
+    }
+
+    /// Counts the messages of quiet time, which have no facts.
+    pub(crate) fn observe_idle(&mut self, traffic: &IdleTraffic) {
+        for (idle, count) in traffic {
+            if let IdleMessage::Sent(kind) = idle {
+                self.count_sent(*kind, *count);
+            }
         }
     }
 
@@ -171,13 +181,13 @@ impl Meters {
     }
 
     #[inline]
-    fn count_sent(&mut self, kind: MessageKind) {
+    fn count_sent(&mut self, kind: MessageKind, more: u64) {
         let index = kind as usize;
         if self.sent.len() <= index {
             self.sent.resize(index + 1, (kind, 0));
         }
         let (_, count) = self.sent[index];
-        self.sent[index] = (kind, count + 1);
+        self.sent[index] = (kind, count + more);
     }
 
     /// Counts the last read of `ledger`.

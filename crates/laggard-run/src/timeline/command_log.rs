@@ -13,6 +13,7 @@ use thiserror::Error;
 use super::{
     journal::FactJournal,
     keyframes::{Keyframe, Keyframes},
+    quiet::QuietAttempts,
     run_state::{LiveState, RunState},
 };
 use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory};
@@ -133,6 +134,7 @@ pub struct Timeline {
     pub(super) pruned_commands: usize,
     /// See [`Self::take_first_change`].
     pub(super) first_change: Option<usize>,
+    pub(super) quiet: QuietAttempts,
 }
 
 impl Timeline {
@@ -165,6 +167,7 @@ impl Timeline {
             max_commands: MAX_COMMANDS,
             pruned_commands: 0,
             first_change: None,
+            quiet: QuietAttempts::default(),
         }
     }
 
@@ -390,6 +393,7 @@ impl Timeline {
             self.branch_off(at);
         }
         self.undone.clear();
+        self.quiet.restart(at.at);
         self.log.push(LoggedCommand {
             at,
             op,
@@ -434,7 +438,9 @@ impl Timeline {
     /// The same run at its beginning, with an empty log.
     #[must_use]
     pub fn restarted(&self) -> Self {
-        Self::from_keyframe(self.seed, self.keyframes.get(0).clone())
+        let mut restarted = Self::from_keyframe(self.seed, self.keyframes.get(0).clone());
+        restarted.set_quiet_time(self.quiet.mode);
+        restarted
     }
 
     /// Turns the future after `at` into a branch.
@@ -500,6 +506,7 @@ impl Timeline {
         if is_command {
             self.log[self.cursor].repeat(&mut self.live.simulation, &mut self.step_facts);
             self.cursor += 1;
+            self.quiet.restart(self.position().at);
         } else {
             self.live.simulation.step(&mut self.step_facts);
         }

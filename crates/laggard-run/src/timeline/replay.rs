@@ -28,6 +28,9 @@ impl Timeline {
         let next = next.filter(|next| next.at.by_time() < to.by_time());
         let here = self.position();
         let stop = next.map_or(to, |next| next.at);
+        if self.pass_quiet_time(stop.at) {
+            return Ok(true);
+        }
         let is_there = here.step >= stop.step && self.next_at().is_none_or(|at| at >= stop.at);
         if is_there || !self.step_within(stop.at) {
             self.rest_until(stop.at);

@@ -121,6 +121,9 @@ impl Timeline {
                 return false;
             }
             *steps -= 1;
+            if self.pass_quiet_time(to.at) {
+                continue;
+            }
             if !self.step_within(SimTime(u64::MAX)) {
                 break;
             }
@@ -145,7 +148,7 @@ impl Timeline {
         if time < self.position().at || self.is_far(frame) {
             self.load(frame, self.position().step);
         }
-        while *steps > 0 && self.step_within(time) {
+        while *steps > 0 && (self.pass_quiet_time(time) || self.step_within(time)) {
             *steps -= 1;
         }
         if *steps > 0 {
@@ -200,6 +203,7 @@ impl Timeline {
         let frame = self.keyframes.resume_at(index);
         self.live = LiveState::new(frame.restore());
         self.cursor = frame.cursor;
+        self.quiet.restart(frame.at.at);
         let own = self.journal.complete_since();
         let step = frame.step();
         match frame.journal() {

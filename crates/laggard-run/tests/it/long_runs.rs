@@ -15,6 +15,7 @@ fn limited_to(max_steps: u64) -> RunOptions {
 #[test]
 fn a_run_that_is_too_long_says_what_was_cut_off() {
     let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
+                    network: {loss: 1%}\n\
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
     let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
     let report = run_with(&scenario, Seed(1), limited_to(10_000), |_, _| ());

@@ -5,7 +5,7 @@ use std::{fmt, ops::Deref, sync::Arc};
 use super::command::KeyOperation;
 
 /// A [`KeyOperation`] that is cheap to clone. A read is stored as `None` and needs no allocation.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct SharedOperation(Option<Arc<KeyOperation>>);
 
 impl SharedOperation {

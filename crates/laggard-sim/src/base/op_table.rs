@@ -6,7 +6,7 @@ use super::OperationId;
 
 /// A map from operations to entries, sorted by id. Ids rise and operations mostly end in that
 /// order, so a ring buffer finds and removes them without allocating.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OperationTable<T>(VecDeque<(OperationId, T)>);
 
 impl<T> Default for OperationTable<T> {

@@ -87,6 +87,8 @@ impl Clone for KeyState {
     }
 }
 
+impl Eq for KeyState {}
+
 impl PartialEq for KeyState {
     /// Compares the ids of the versions, which are immutable. Counters and sets compare their
     /// applied updates.

@@ -53,6 +53,31 @@ pub enum LatencyDistribution {
     Quantiles(Arc<[(Probability, SimDuration)]>),
 }
 
+/// The shortest and the longest delay that can ever be drawn.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct DelayRange {
+    pub(crate) shortest: SimDuration,
+    pub(crate) longest: SimDuration,
+}
+
+impl DelayRange {
+    /// Returns the smallest range that contains all `delays`.
+    pub(crate) fn of(delays: impl Iterator<Item = SimDuration> + Clone) -> Self {
+        Self {
+            shortest: delays.clone().min().unwrap_or_default(),
+            longest: delays.max().unwrap_or_default(),
+        }
+    }
+
+    pub(crate) fn ends(self) -> [SimDuration; 2] {
+        [self.shortest, self.longest]
+    }
+
+    pub(crate) fn is_fixed(self) -> bool {
+        self.shortest == self.longest
+    }
+}
+
 impl LatencyDistribution {
     /// Draws one delay from `stream`.
     #[inline]
@@ -96,6 +121,37 @@ impl LatencyDistribution {
             left -= weight;
         }
         &parts[parts.len() - 1].1
+    }
+
+    /// Returns bounds for every delay that [`Self::sample`] can draw. Even a distribution with an
+    /// endless tail has them, because a uniform draw is never below 2⁻⁵⁴.
+    pub(crate) fn range(&self) -> DelayRange {
+        // These are just above 54 ln 2, and the root of twice that.
+        const MAX_LOGARITHM: f64 = 37.5;
+        const MAX_DEVIATIONS: f64 = 8.7;
+        let duration = SimDuration::from_nanos_f64;
+        let ends = match self {
+            Self::Fixed(span) => [*span, *span],
+            Self::Uniform { min, max } => [*min, *max],
+            Self::Exponential { mean } => [
+                SimDuration::ZERO,
+                duration(mean.as_nanos_f64() * MAX_LOGARITHM),
+            ],
+            Self::Normal { mean, deviation } => [-MAX_DEVIATIONS, MAX_DEVIATIONS]
+                .map(|by| duration(mean.as_nanos_f64() + by * deviation.as_nanos_f64())),
+            Self::Lognormal { median, sigma } => [-MAX_DEVIATIONS, MAX_DEVIATIONS]
+                .map(|by| duration(median.as_nanos_f64() * libm::exp(by * sigma))),
+            Self::Pareto { scale, shape } => [
+                *scale,
+                duration(scale.as_nanos_f64() * libm::exp(MAX_LOGARITHM / shape)),
+            ],
+            Self::Mixture(parts) => {
+                return DelayRange::of(parts.iter().flat_map(|(_, delay)| delay.range().ends()));
+            }
+            Self::Empirical(samples) => return DelayRange::of(samples.iter().copied()),
+            Self::Quantiles(points) => return DelayRange::of(points.iter().map(|(_, span)| *span)),
+        };
+        DelayRange::of(ends.into_iter())
     }
 
     /// Returns the delay that one message in a million exceeds.

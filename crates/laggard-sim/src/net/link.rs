@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::LatencyDistribution;
+use super::{LatencyDistribution, delay::DelayRange};
 use crate::base::{NodeId, Probability, RandomPurpose, Seed, SimDuration, SimTime};
 
 /// Whether a message may overtake earlier ones on the same link.
@@ -384,6 +384,13 @@ impl Network {
             lost,
             duplicate: None,
         }
+    }
+
+    /// Returns bounds for the delays on all links, with the current settings.
+    pub(crate) fn delay_range(&self) -> DelayRange {
+        let profiles = self.profiles();
+        let ends = profiles.iter().flat_map(|link| link.delay.range().ends());
+        DelayRange::of(ends.map(|delay| delay.scaled(self.latency_percent)))
     }
 
     /// Returns the typical one-way latency between two nodes, with the current settings.

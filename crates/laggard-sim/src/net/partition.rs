@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::{NodeId, PartitionId, SimTime};
+use crate::base::{NodeId, PartitionId, ProgressVisitor, SimTime};
 
 /// The links that a partition cuts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -236,6 +236,15 @@ impl ActivePartitions {
         }
         side.sort_unstable();
         side
+    }
+}
+
+impl ActivePartitions {
+    /// Visits the values that periodic work increases.
+    pub(crate) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        for partition in &mut self.active {
+            visitor.counter(&mut partition.dropped);
+        }
     }
 }
 

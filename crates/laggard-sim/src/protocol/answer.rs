@@ -40,7 +40,7 @@ pub enum CoordinatorAction {
 }
 
 /// How an operation ended for its client.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum OperationOutcome {
     /// The write succeeded and is acknowledged.
     Written(WriteId),

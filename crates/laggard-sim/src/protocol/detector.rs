@@ -1,7 +1,7 @@
 //! The failure detector, which decides which nodes a replica believes up. It can be wrong.
 //!
 //! ```text
-//! every round   own heartbeat counter + 1;  table of all counters ──► one other node, at random
+//! every round   own heartbeat counter + 1;  table of all counters ──► the next other node in turn
 //! on a table    the counter of a node has grown       → believed up
 //! in a round    a counter has not grown for `timeout` → believed down
 //! ```
@@ -10,16 +10,20 @@
 //! accrual, and one message replaces the three-way exchange. A replica also gossips to nodes that
 //! it believes down, so that a wrong belief is corrected. As in Cassandra, a replica that was
 //! paused itself marks no node as down.
+//!
+//! Each replica begins its turns at a random node. That spreads a heartbeat as quickly as random
+//! choices do (Doerr, Friedrich and Sauerwald, "Quasirandom rumor spreading", SODA 2008), and no
+//! replica is believed down merely because chance has passed it over.
 
 use std::sync::Arc;
 
-use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
+use crate::base::{NodeId, ProgressVisitor, RandomPurpose, SimDuration, SimTime};
 
 use super::{
     Heartbeat, Liveness, ProtocolMessage, ReplicaOutput, Timer, replica_protocol::ReplicaContext,
 };
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct FailureDetector {
     /// The newest known heartbeat counter of each node. The replica's own counter survives a crash,
     /// which takes the place of Cassandra's generation number.
@@ -27,6 +31,8 @@ pub(super) struct FailureDetector {
     /// The time at which each node's counter last grew here, by the monotonic clock.
     last_heard: Vec<SimTime>,
     last_round: SimTime,
+    /// The receiver of the next heartbeat, as an index among the other nodes.
+    turn: usize,
 }
 
 impl FailureDetector {
@@ -42,6 +48,9 @@ impl FailureDetector {
             counters: vec![0; nodes],
             last_heard: vec![now; nodes],
             last_round: now,
+            turn: ctx
+                .draws(RandomPurpose::HeartbeatPeers, u64::from(own))
+                .index(nodes.max(2) - 1),
         };
         self.counters[ctx.me.index()] = own;
 
@@ -78,9 +87,8 @@ impl FailureDetector {
             return;
         }
         let round = (u64::from(ctx.me.0) << 40) | u64::from(self.counters[own]);
-        let other = ctx
-            .draws(RandomPurpose::HeartbeatPeers, round)
-            .index(others);
+        let other = self.turn;
+        self.turn = (other + 1) % others;
         let to = NodeId::at(if other >= own { other + 1 } else { other });
         let counters = Arc::from(self.counters.as_slice());
         let message = ProtocolMessage::Heartbeat(Heartbeat { round, counters });
@@ -118,5 +126,16 @@ fn set_belief(about: NodeId, belief: Liveness, ctx: &mut ReplicaContext) {
     if ctx.inputs.believed_up[about.index()] != (belief == Liveness::Up) {
         ctx.out
             .push(ReplicaOutput::LivenessChanged { about, belief });
+    }
+}
+
+impl FailureDetector {
+    /// Visits the values that periodic work increases.
+    pub(super) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        for counter in &mut self.counters {
+            visitor.short_counter(counter);
+        }
+        visitor.instants(&mut self.last_heard);
+        visitor.instant(&mut self.last_round);
     }
 }

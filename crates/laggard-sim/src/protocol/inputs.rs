@@ -58,7 +58,7 @@ impl ReplicaInputs<'_> {
 }
 
 /// A client's request. Replicas forward it to one another as it is.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientRequest {
     /// The id of the operation.
     pub op: OperationId,

@@ -118,6 +118,18 @@ impl Timer {
         }
     }
 
+    /// Returns true if the timer recurs at an interval of its own, and often finds nothing to do.
+    /// Work that it would find at some time, it must also find at any later time.
+    pub(crate) fn is_chore(self) -> bool {
+        matches!(
+            self,
+            Self::Compact
+                | Self::SyncDisk
+                | Self::ReplayHints
+                | Self::Primary(MemberTimer::Snapshot | MemberTimer::Election)
+        )
+    }
+
     /// Returns the seed key of the messages that the replica sends when the timer fires.
     pub fn cause(self) -> u64 {
         match self {

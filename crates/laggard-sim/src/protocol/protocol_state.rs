@@ -11,7 +11,7 @@ macro_rules! protocol_state {
     ($($protocol:ident $folder:ident {
         policy: $($_policy:ident)+, message: $($_message:ident)+, replica: $replica:ident, $($_rest:tt)*
     })*) => {
-        #[derive(Debug, Clone)]
+        #[derive(Debug, Clone, PartialEq, Eq)]
         pub(super) enum ProtocolState {
             $($protocol(Box<crate::protocol::$folder::replica::$replica>),)*
         }

@@ -10,12 +10,12 @@ use super::{
 };
 use crate::{
     action::ClusterSettings,
-    base::{KeyId, LocalTime, NodeId, OperationId, Seed},
+    base::{KeyId, LocalTime, NodeId, OperationId, ProgressVisitor, Seed},
     data::{ClockKind, ConflictResolution, KeyState, Timestamp, TimestampGenerator},
 };
 
 /// One replica: its store, its clock, its failure detector, and the state of its protocol.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replica {
     /// The node on which the replica runs.
     pub id: NodeId,
@@ -246,5 +246,13 @@ impl Replica {
         self.protocol
             .as_protocol()
             .current_role(self.id, settings, master)
+    }
+}
+
+impl Replica {
+    /// Visits the values that periodic work increases.
+    pub(crate) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        self.detector.visit_progress(visitor);
+        self.protocol.as_protocol_mut().visit_progress(visitor);
     }
 }

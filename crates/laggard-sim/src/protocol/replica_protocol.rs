@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
-    base::{KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
+    base::{
+        KeyId, NodeId, OperationId, ProgressVisitor, RandomPurpose, RandomStream, SimDuration,
+        SimTime,
+    },
     data::{ConflictResolution, Timestamp, TimestampGenerator, Value, Version},
 };
 
@@ -175,4 +178,7 @@ pub(super) trait ReplicaProtocol {
 
     /// Returns the cost of a clone, as the number of entries that cloning copies.
     fn weight(&self) -> usize;
+
+    /// Visits the counters and times that periodic work increases while nothing else happens.
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor);
 }

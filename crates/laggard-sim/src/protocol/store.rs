@@ -19,7 +19,7 @@ pub fn replica_of(actor: NodeId, nodes: u16) -> (NodeId, u16) {
     (NodeId(actor.0 % nodes.max(1)), actor.0 / nodes.max(1))
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct KeySlot {
     held: KeyState,
     /// Counts the writes of this key that this node has coordinated.
@@ -30,7 +30,7 @@ struct KeySlot {
 }
 
 /// The state of every key at one replica.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Store {
     pub(super) me: NodeId,
     slots: Vec<KeySlot>,

@@ -50,6 +50,8 @@ pub struct Simulation {
     // Time and events.
     pub(super) now: SimTime,
     pub(super) step: u64,
+    /// The steps that were counted in quiet time, but not performed.
+    pub(super) passed_steps: u64,
     pub(super) queue: EventQueue<ScheduledEvent>,
     pub(super) forecasts: ForecastCache,
 
@@ -154,6 +156,7 @@ impl Simulation {
             seed,
             now: SimTime::ZERO,
             step: 0,
+            passed_steps: 0,
             queue: EventQueue::default(),
             message_index: LazyMessageIndex::default(),
             forecasts: ForecastCache::default(),
@@ -278,10 +281,21 @@ impl Simulation {
         let Some((at, event)) = self.queue.pop() else {
             return false;
         };
+        self.perform_step(at, &event, facts);
+        true
+    }
+
+    /// Performs an event that has left the queue.
+    #[inline]
+    pub(super) fn perform_step(
+        &mut self,
+        at: SimTime,
+        event: &ScheduledEvent,
+        facts: &mut Vec<Fact>,
+    ) {
         self.now = at;
         self.step += 1;
-        self.recording(facts, |simulation| simulation.perform_event(&event));
-        true
+        self.recording(facts, |simulation| simulation.perform_event(event));
     }
 
     /// Appends the facts that `act` records to `facts`.

@@ -54,7 +54,7 @@ impl<'a> Dice<'a> {
         self.below(chances) == chances - 1
     }
 
-    fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
+    pub(crate) fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
         choices[self.below(choices.len())].clone()
     }
 

@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    DropReason, EventKind, Fact, KeyId, NodeId, RunPosition, SimTime, Simulation, WriteId,
+    DropReason, EventKind, Fact, IdleMessage, IdleTraffic, KeyId, NodeId, RunPosition, SimTime,
+    Simulation, WriteId,
     action::{Command, NodeFault, NodeStatus, SettingChange},
     data::{CausalOrder, KeyState},
     protocol::primary::DiscardReason,
@@ -48,6 +49,23 @@ impl Ledger {
             self.observe(fact, simulation);
         }
         self.end_step(facts.len(), simulation);
+    }
+
+    /// Counts the messages of quiet time, which have no facts.
+    pub(crate) fn observe_idle(&mut self, traffic: &IdleTraffic) {
+        for (idle, count) in traffic {
+            match idle {
+                IdleMessage::Sent(_) => self.tally.sent += count,
+                IdleMessage::Delivered => self.tally.delivered += count,
+                IdleMessage::Partitioned => self.tally.partition += count,
+                IdleMessage::Down => self.tally.down += count,
+            }
+        }
+    }
+
+    /// Returns true if some write may yet turn out to be lost.
+    pub(crate) fn has_suspects(&self) -> bool {
+        !self.suspects.all.is_empty()
     }
 
     /// Looks for the writes that were lost in the step that has just ended. `facts` is the number

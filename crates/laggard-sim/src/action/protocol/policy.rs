@@ -130,6 +130,20 @@ pub trait ProtocolPolicy {
     /// Returns the longest time in which periodic work notices a change and acts on it, without the
     /// delays of messages. It bounds the look-ahead that tells whether a run has settled.
     fn reaction_time(&self) -> SimDuration;
+
+    /// Describes the periodic work of a replica that has `others` peers. Returns `None` if that
+    /// work is irregular even while nothing else happens.
+    fn idle_rhythm(&self, others: u64) -> Option<IdleRhythm>;
+}
+
+/// The periodic work of a protocol, which goes on while nothing else happens.
+#[derive(Debug, Clone, Default)]
+pub struct IdleRhythm {
+    /// The times after which each kind of work repeats itself.
+    pub periods: Vec<SimDuration>,
+    /// If the delays of any two messages differ by less than this, they have no influence on what
+    /// the replicas do. Zero is always correct.
+    pub jitter: SimDuration,
 }
 
 /// A group of cluster settings that only some protocols have.

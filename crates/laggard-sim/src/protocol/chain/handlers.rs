@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     action::ClusterSettings,
-    base::{NodeId, OperationId, RandomPurpose, SimDuration},
+    base::{NodeId, OperationId, ProgressVisitor, RandomPurpose, SimDuration},
     protocol::{
         ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
@@ -104,6 +104,10 @@ impl ReplicaProtocol for ChainReplica {
             .position(me)
             .map_or(RoleKind::OutOfChain, RoleKind::InChain);
         Some(ReplicaRole::running(kind))
+    }
+
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.counter(&mut self.cause_count);
     }
 
     fn weight(&self) -> usize {

@@ -7,7 +7,7 @@
 //! or is silent for too long. So there is one chain at any time, and no replica wrongly believes
 //! that it is the tail.
 
-use crate::base::{NodeId, SimDuration, SimTime};
+use crate::base::{NodeId, ProgressVisitor, SimDuration, SimTime};
 
 /// The position of a replica in the chain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub enum ChainPosition {
 }
 
 /// The service that decides which replicas are in the chain, and in which order.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ChainMaster {
     /// Counts the changes to the chain. Each message names the configuration under which it was
     /// sent.
@@ -120,5 +120,12 @@ impl ChainMaster {
     pub(super) fn append(&mut self, node: NodeId) {
         self.order.push(node);
         self.configuration += 1;
+    }
+}
+
+impl ChainMaster {
+    /// Visits the values that periodic work increases.
+    pub(crate) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.instants(self.last_heard.iter_mut().flatten());
     }
 }

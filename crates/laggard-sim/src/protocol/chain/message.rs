@@ -49,7 +49,7 @@ pub enum ChainMessageBody {
 }
 
 /// A write that travels down the chain, with the request that the tail answers.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChainWrite {
     pub version: Arc<Version>,
     pub request: Arc<ClientRequest>,

@@ -2,8 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::replica::TICKS_PER_TIMEOUT;
 use crate::{
-    action::{ConsistencyLevel, ErrorText, LevelUsage, ProtocolPolicy, SettingGroup},
+    action::{ConsistencyLevel, ErrorText, IdleRhythm, LevelUsage, ProtocolPolicy, SettingGroup},
     base::SimDuration,
 };
 
@@ -44,6 +45,13 @@ impl ProtocolPolicy for ChainPolicy {
     /// gives up a handover.
     fn reaction_time(&self) -> SimDuration {
         SimDuration(self.timeout.0.saturating_mul(2))
+    }
+
+    fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
+        Some(IdleRhythm {
+            periods: vec![SimDuration(self.timeout.0 / TICKS_PER_TIMEOUT)],
+            jitter: SimDuration::ZERO,
+        })
     }
 
     fn level_error(&self, _level: ConsistencyLevel, _used: LevelUsage) -> Option<ErrorText> {

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// The number of periodic runs within the master's timeout. Each run is also a heartbeat.
-const TICKS_PER_TIMEOUT: u64 = 4;
+pub(super) const TICKS_PER_TIMEOUT: u64 = 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum DiskState {
@@ -36,7 +36,7 @@ pub(super) enum DiskState {
 }
 
 /// A replica in the chain, or one that wants to join it.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(in crate::protocol) struct ChainReplica {
     // These fields survive a crash.
     /// How many writes of the chain's order the replica has applied.
@@ -56,7 +56,7 @@ pub(in crate::protocol) struct ChainReplica {
 }
 
 /// The state of a handover, in which a replica joins the chain and becomes its tail.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct JoinState {
     /// On the joining replica: true if its data is a prefix of the chain's writes, so that it can
     /// apply later ones.

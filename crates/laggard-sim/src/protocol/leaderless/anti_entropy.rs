@@ -19,6 +19,9 @@
 //! differ. Each message contains the whole state of a comparison, so neither side remembers it.
 //! Keys that a replica holds without replicating them are in no tree, and travel as digests of
 //! single keys.
+//!
+//! Peers are chosen at random. A replica whose data has not changed for many rounds takes them in
+//! turn instead, so that a quiet cluster repeats itself (`docs/rules.md#quiet-time`).
 
 use std::sync::Arc;
 
@@ -26,15 +29,21 @@ use super::{
     DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica,
     Placement, ReplicaContext, Store,
     message::{KeyContents, both_replicate, find_digest, leaf_of},
+    replica::Calm,
 };
 use crate::{
     action::{AntiEntropy, AntiEntropyMode, DigestKind},
-    base::{KeyId, NodeId, NodeSet, RandomPurpose, mix},
+    base::{KeyId, NodeId, NodeSet, RandomPurpose, SimDuration, mix},
     data::KeyState,
 };
 
 /// Set in the id of a round that belongs to a repair.
 const REPAIR_BIT: u64 = 1 << 63;
+
+/// A replica takes its peers in turn once its data has been the same for this many rounds, and for
+/// this long.
+const CALM_ROUNDS: u64 = 30;
+const CALM_TIME: SimDuration = SimDuration::secs(30);
 
 /// One round of anti-entropy.
 #[derive(Clone, Copy)]
@@ -56,7 +65,8 @@ impl LeaderlessReplica {
         };
         self.round += 1;
 
-        let peers = random_peers(round, settings.fan_out, ctx);
+        let turn = self.calm.next_turn(settings, ctx);
+        let peers = choose_peers(round, turn, settings.fan_out, ctx);
         match settings.digest {
             DigestKind::Full => send_contents(peers, round, ctx),
             DigestKind::Vector => peers.for_each(|to| compare_keys(to, round, ctx)),
@@ -187,9 +197,36 @@ impl LeaderlessReplica {
     }
 }
 
-/// Returns up to `count` different other nodes, each chosen with the same probability.
-fn random_peers(
+impl Calm {
+    /// Counts a round. Returns its first peer, or `None` if its peers are random.
+    fn next_turn(&mut self, settings: AntiEntropy, ctx: &ReplicaContext) -> Option<usize> {
+        let digest = ctx.store.digest();
+        if digest != self.digest {
+            *self = Self {
+                digest,
+                ..Self::default()
+            };
+        }
+        let others = usize::from(ctx.inputs.placement.nodes - 1).max(1);
+        let Some(turn) = self.turn else {
+            self.rounds += 1;
+            if self.rounds >= CALM_ROUNDS
+                && self.rounds.saturating_mul(settings.every.0) >= CALM_TIME.0
+            {
+                self.turn = Some(ctx.draws(RandomPurpose::GossipPeers, digest).index(others));
+            }
+            return None;
+        };
+        self.turn = Some((turn + usize::from(settings.fan_out)) % others);
+        Some(turn)
+    }
+}
+
+/// Returns up to `count` different other nodes: those from `turn` on, or else each chosen with the
+/// same probability.
+fn choose_peers(
     round: Round,
+    mut turn: Option<usize>,
     count: u16,
     ctx: &ReplicaContext,
 ) -> impl Iterator<Item = NodeId> + use<> {
@@ -197,7 +234,14 @@ fn random_peers(
     let others = usize::from(ctx.inputs.placement.nodes - 1);
     let mut draws = ctx.draws(RandomPurpose::GossipPeers, round.id);
     let mut selected = NodeSet::default();
-    std::iter::repeat_with(move || draws.index(others))
+    let next = move || match turn {
+        Some(other) => {
+            turn = Some((other + 1) % others);
+            other
+        }
+        None => draws.index(others),
+    };
+    std::iter::repeat_with(next)
         .map(move |other| NodeId::at(if other >= own { other + 1 } else { other }))
         .filter(move |node| selected.insert(*node))
         .take(usize::from(count).min(others))

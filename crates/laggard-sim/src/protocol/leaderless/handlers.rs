@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     action::ClusterSettings,
-    base::{NodeId, OperationId},
+    base::{NodeId, OperationId, ProgressVisitor},
     protocol::{
         ProtocolMessage, ReplicaRole,
         chain::ChainMaster,
@@ -161,6 +161,10 @@ impl ReplicaProtocol for LeaderlessReplica {
 
     fn current_role(&self, _: NodeId, _: &ClusterSettings, _: &ChainMaster) -> Option<ReplicaRole> {
         None
+    }
+
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.counter(&mut self.round);
     }
 
     fn weight(&self) -> usize {

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use crate::{
-    action::{Durability, ProtocolPolicy, SettingGroup},
+    action::{Durability, IdleRhythm, ProtocolPolicy, SettingGroup},
     base::SimDuration,
     data::ConflictResolution,
 };
@@ -84,6 +84,21 @@ impl ProtocolPolicy for LeaderlessPolicy {
             rules.timeout.0.saturating_add(rules.gossip_every.0)
         });
         SimDuration(silence.saturating_mul(2))
+    }
+
+    fn idle_rhythm(&self, others: u64) -> Option<IdleRhythm> {
+        let Some(rules) = self.failure_detector else {
+            return Some(IdleRhythm {
+                periods: Vec::new(),
+                jitter: SimDuration(u64::MAX),
+            });
+        };
+        // Each replica gets a heartbeat from each other one in this time.
+        let all_peers = rules.gossip_every.0.saturating_mul(others.max(1));
+        Some(IdleRhythm {
+            periods: vec![SimDuration(all_peers)],
+            jitter: SimDuration(rules.timeout.0.saturating_sub(all_peers)),
+        })
     }
 }
 
@@ -269,8 +284,8 @@ pub enum HintHolder {
 pub struct FailureDetectorRules {
     /// After this time without a new heartbeat a replica is believed down. Default: 10s.
     pub timeout: SimDuration,
-    /// How often a replica sends all heartbeats that it knows to one other replica, chosen at
-    /// random: 1ms or more. Default: 1s.
+    /// How often a replica sends all heartbeats that it knows to the next other replica in
+    /// turn: 1ms or more. Default: 1s.
     pub gossip_every: SimDuration,
 }
 

@@ -18,7 +18,7 @@ use crate::{
 
 /// A replica under leaderless replication. Only the hints, `synced` and the counters survive a
 /// crash.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LeaderlessReplica {
     /// The writes whose clients wait for an answer.
     pub(super) pending_writes: OperationTable<PendingWrite>,
@@ -38,10 +38,22 @@ pub struct LeaderlessReplica {
     pub(super) synced: Option<Box<SyncedState>>,
     /// Counts the rounds of anti-entropy that this replica opened.
     pub(super) round: u64,
+    pub(super) calm: Calm,
     /// Counts the full repairs.
     pub(super) repairs: u64,
     /// The data that the last full repair has sent to the other replicas so far.
     pub(super) sent_in_repair: Option<KeyContents>,
+}
+
+/// The rounds of anti-entropy since a replica's data last changed.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Calm {
+    /// The digest of the data.
+    pub(super) digest: u64,
+    /// The number of rounds, until the replica begins to take its peers in turn.
+    pub(super) rounds: u64,
+    /// From then on, the first peer of the next round, as an index among the other nodes.
+    pub(super) turn: Option<usize>,
 }
 
 /// Appends `item`, and keeps the last `limit` items.
@@ -69,7 +81,7 @@ impl LeaderlessReplica {
 }
 
 /// A write that waits for enough acknowledgements.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PendingWrite {
     pub(super) key: KeyId,
     /// The replica that the client asked.
@@ -84,7 +96,7 @@ pub(super) struct PendingWrite {
 }
 
 /// A write that some replicas have not acknowledged.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct UnacknowledgedWrite {
     pub(super) cause: u64,
     pub(super) key: KeyId,
@@ -118,7 +130,7 @@ impl OperationTable<UnacknowledgedWrite> {
 }
 
 /// Data that a replica keeps until `target` can store it.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct KeptWrite<'a> {
     pub(crate) target: NodeId,
     pub(crate) key: KeyId,
@@ -126,7 +138,7 @@ pub(crate) struct KeptWrite<'a> {
 }
 
 /// An acknowledgement that a replica owes to the coordinator of a write.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct PendingAck {
     pub(super) to: NodeId,
     pub(super) op: OperationId,
@@ -147,7 +159,7 @@ impl PendingAck {
 
 /// Received data that the replica must not show yet: one version, or a set of siblings with one
 /// vector.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct HeldBackVersion {
     pub(super) key: KeyId,
     pub(super) held: KeyState,
@@ -156,7 +168,7 @@ pub(super) struct HeldBackVersion {
 }
 
 /// Hints: writes that this replica keeps for others.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct HintStore {
     /// The hints by target and key. They survive a crash as far as they are on disk.
     pub(super) hints: BTreeMap<(NodeId, KeyId), Hint>,
@@ -169,7 +181,7 @@ pub(super) struct HintStore {
 }
 
 /// The writes of one key that a replica keeps for one target.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Hint {
     /// The seed key of the newest write in it.
     pub(super) cause: u64,
@@ -205,14 +217,14 @@ impl HintStore {
 }
 
 /// The state of the disk after the last sync.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SyncedState {
     pub(super) store: Store,
     pub(super) hints: HintStore,
 }
 
 /// A read that waits for answers, or still repairs replicas.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PendingRead {
     pub(super) key: KeyId,
     pub(super) cause: u64,
@@ -231,7 +243,7 @@ pub(super) struct PendingRead {
     pub(super) repairs: u32,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct ReadReply {
     pub(super) node: NodeId,
     /// The digest of the replica's data, as far as the coordinator knows.

@@ -35,6 +35,10 @@ use super::{
     member_context::MemberContext, replica::Ballot,
 };
 
+/// How often a member looks at its election timer within one timeout. The checks come at a fixed
+/// interval until the timeout is near, so that their times do not depend on the delays of pings.
+pub(super) const CHECKS_PER_TIMEOUT: u64 = 3;
+
 impl ReplicaSetMember {
     pub(super) fn note_primary_alive(&mut self, ctx: &MemberContext) {
         self.election.last_heard = ctx.now();
@@ -72,7 +76,7 @@ impl ReplicaSetMember {
         let after = if self.is_primary() {
             timeout
         } else if silent < timeout {
-            SimDuration(timeout.0 - silent.0)
+            SimDuration((timeout.0 - silent.0).min(timeout.0.div_ceil(CHECKS_PER_TIMEOUT)))
         } else {
             match ctx.policy.priority(ctx.me) {
                 0 => {}

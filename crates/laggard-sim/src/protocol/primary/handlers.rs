@@ -4,7 +4,7 @@ use std::{collections::VecDeque, sync::Arc};
 
 use crate::{
     action::ClusterSettings,
-    base::{NodeId, OperationId},
+    base::{NodeId, OperationId, ProgressVisitor},
     protocol::{
         AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         chain::ChainMaster,
@@ -110,6 +110,21 @@ impl ReplicaProtocol for ReplicaSetMember {
             (MemberRole::Replica { of: None }, Some(_)) => RoleKind::WithoutLeader,
         };
         Some(ReplicaRole::running(kind))
+    }
+
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.counter(&mut self.cron_count);
+        visitor.instants(&mut self.last_heard);
+        visitor.instant(&mut self.election.last_heard);
+        for follower in &mut self.followers {
+            visitor.instant(&mut follower.last_heard);
+        }
+        for upstream in &mut self.regional.upstreams {
+            visitor.instant(&mut upstream.last_heard);
+        }
+        if let Some(monitor) = &mut self.monitor {
+            monitor.visit_progress(visitor);
+        }
     }
 
     fn weight(&self) -> usize {

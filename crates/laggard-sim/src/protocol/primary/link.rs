@@ -13,7 +13,7 @@ pub(super) struct PeerLink {
 }
 
 /// A primary's record of a replica that follows it.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Follower {
     pub(super) node: NodeId,
     pub(super) session: ConnectionId,

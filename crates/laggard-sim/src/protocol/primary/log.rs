@@ -21,14 +21,14 @@ pub(super) const ENTRY_BYTES: u64 = 100;
 const CHUNK: usize = 64;
 
 /// One write of the stream.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LogEntry {
     pub(super) version: Arc<Version>,
     /// The version that this write replaced, if the key had one.
     pub(super) replaced: Option<Arc<Version>>,
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ReplicationLog {
     chunks: VecDeque<Arc<Vec<LogEntry>>>,
     start: u64,

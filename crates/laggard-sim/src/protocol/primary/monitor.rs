@@ -21,7 +21,7 @@ use std::cmp::Reverse;
 
 use crate::{
     action::MonitorRules,
-    base::{NodeId, RandomPurpose, SimDuration, SimTime},
+    base::{NodeId, ProgressVisitor, RandomPurpose, SimDuration, SimTime},
     protocol::{Liveness, MonitorView},
 };
 
@@ -36,7 +36,10 @@ const RETRY_AFTER: SimDuration = SimDuration::secs(10);
 /// always trying at the same time.
 const MAX_JITTER: SimDuration = SimDuration::secs(1);
 /// How often a monitor checks a member's role (Sentinel: INFO, every 10 s).
-const ROLE_CHECK_PERIOD: SimDuration = SimDuration::secs(10);
+pub(super) const ROLE_CHECK_PERIOD: SimDuration = SimDuration::secs(10);
+/// A check of a role that is less late than this counts as punctual, so that the delays of messages
+/// do not shift all later checks.
+pub(super) const ROLE_CHECK_GRACE: SimDuration = SimDuration::secs(2);
 /// How long a member may wrongly claim to be primary before the monitor demotes it (Sentinel: four
 /// times the period in which monitors announce the primary).
 const DEMOTION_DELAY: SimDuration = SimDuration::secs(8);
@@ -44,7 +47,7 @@ const DEMOTION_DELAY: SimDuration = SimDuration::secs(8);
 const OPINION_LIFETIME: SimDuration = SimDuration::secs(5);
 
 /// The state of one monitor.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Monitor {
     // These fields survive a crash.
     /// The newest term that it knows.
@@ -69,7 +72,7 @@ pub(super) struct Monitor {
     last_run: SimTime,
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct MonitoredMember {
     node: NodeId,
     last_heard: SimTime,
@@ -82,7 +85,7 @@ struct MonitoredMember {
     claims_primary_since: Option<SimTime>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 struct FailoverAttempt {
     term: u64,
     since: SimTime,
@@ -232,7 +235,9 @@ impl Monitor {
             return;
         }
 
-        member.last_role_check = Some(now);
+        let due = member.last_role_check.map(|last| last + ROLE_CHECK_PERIOD);
+        let punctual = due.filter(|due| now.since(*due) < ROLE_CHECK_GRACE);
+        member.last_role_check = Some(punctual.unwrap_or(now));
         if report.role != MemberRole::Primary || node == self.primary {
             member.claims_primary_since = None;
         } else if now.since(*member.claims_primary_since.get_or_insert(now)) > DEMOTION_DELAY {
@@ -450,5 +455,18 @@ fn send_to_others(monitors: &MonitorRules, message: &Message, ctx: &mut MemberCo
     let me = ctx.me;
     for other in monitors.nodes.iter().filter(|node| **node != me) {
         ctx.send(*other, message.clone());
+    }
+}
+
+impl Monitor {
+    /// Visits the values that periodic work increases.
+    pub(super) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.counter(&mut self.round);
+        visitor.instant(&mut self.last_run);
+        for member in &mut self.members {
+            visitor.instant(&mut member.last_heard);
+            visitor.instants(&mut member.last_role_check);
+        }
+        visitor.instants(self.agreeing.iter_mut().map(|(_, at)| at));
     }
 }

@@ -4,9 +4,14 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::{
+    election::CHECKS_PER_TIMEOUT,
+    monitor::{ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD},
+    regions::MAX_SILENT_PERIODS,
+};
 use crate::{
     action::{
-        ConsistencyLevel, Durability, ErrorText, LevelError, LevelUsage, OperationKind,
+        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LevelError, LevelUsage, OperationKind,
         PromotionMethod, ProtocolPolicy, SettingGroup,
     },
     base::{NodeId, SimDuration},
@@ -348,6 +353,37 @@ impl ProtocolPolicy for PrimaryPolicy {
 
     fn durability(&self) -> Durability {
         self.durability
+    }
+
+    fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
+        let mut periods = vec![self.ack_every];
+        // The shortest silence to which a member reacts, though it is due to hear every `ack_every`.
+        let mut silence = self
+            .connection_timeout()
+            .map_or(u64::MAX, |timeout| timeout.0);
+        if self.regions.is_some() {
+            silence = silence.min(self.ack_every.0.saturating_mul(MAX_SILENT_PERIODS));
+        }
+        let mut jitter = u64::MAX;
+        match &self.failover {
+            FailoverMode::Manual => {}
+            FailoverMode::Members { timeout } => {
+                silence = silence.min(timeout.0 - timeout.0.div_ceil(CHECKS_PER_TIMEOUT));
+                if silence <= self.ack_every.0 {
+                    return None;
+                }
+            }
+            FailoverMode::Monitors(monitors) => {
+                periods.extend([monitors.period(), ROLE_CHECK_PERIOD]);
+                // A probe and its answer may both be late.
+                let silence = monitors.down_after.min(ROLE_CHECK_GRACE);
+                jitter = silence.0.saturating_sub(monitors.period().0) / 2;
+            }
+        }
+        Some(IdleRhythm {
+            periods,
+            jitter: SimDuration(jitter.min(silence.saturating_sub(self.ack_every.0))),
+        })
     }
 
     fn reaction_time(&self) -> SimDuration {

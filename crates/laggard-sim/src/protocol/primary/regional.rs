@@ -13,7 +13,7 @@ use super::{ConnectionId, LogPosition, link::ConnectionState, member_context::Me
 
 /// A member's state in a table with several regions. Only the leader of a region is connected to
 /// other regions.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct RegionalState {
     /// The region of this member.
     pub(super) home: usize,
@@ -36,7 +36,7 @@ pub(super) struct RegionalState {
 }
 
 /// A write that another region may still lack.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct UnreplicatedWrite {
     /// The offset at which its entry ends.
     pub(super) end: u64,
@@ -44,7 +44,7 @@ pub(super) struct UnreplicatedWrite {
 }
 
 /// A leader's connection to a region from which it receives writes.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct UpstreamRegion {
     /// The index, within that region, of the member that is presumed to lead it.
     pub(super) contact: usize,
@@ -57,7 +57,7 @@ pub(super) struct UpstreamRegion {
 }
 
 /// A leader's connection to a region to which it sends writes.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DownstreamRegion {
     pub(super) node: NodeId,
     pub(super) session: ConnectionId,
@@ -130,7 +130,7 @@ impl RegionalState {
 }
 
 /// A read of a client that asked this member.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct RegionalRead {
     pub(super) request: Arc<ClientRequest>,
     pub(super) level: ReadConsistency,
@@ -145,7 +145,7 @@ pub(super) struct RegionalRead {
 }
 
 /// A member's answer to a read.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct MemberData {
     pub(super) held: KeyState,
     /// The end of the member's log.
@@ -153,7 +153,7 @@ pub(super) struct MemberData {
 }
 
 /// A strong read at a leader.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct StrongRead {
     pub(super) request: Arc<ClientRequest>,
     pub(super) held: KeyState,

@@ -17,6 +17,8 @@ mod message;
 mod read;
 mod ship;
 
+pub(super) use ship::MAX_SILENT_PERIODS;
+
 use std::sync::Arc;
 
 use crate::{

@@ -22,7 +22,7 @@ use super::{
 };
 
 /// One process of a replica set.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ReplicaSetMember {
     /// The members of the set, including this one.
     pub(super) group: Arc<[NodeId]>,
@@ -70,13 +70,13 @@ pub(crate) struct ReplicaSetMember {
 }
 
 /// The last snapshot of a member without a journal. It is always a prefix of the member's log.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct DiskSnapshot {
     pub(super) data: DataSetInfo,
     pub(super) contents: Arc<[Arc<Version>]>,
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ElectionState {
     /// The newest term in which the member has voted. This field survives a crash.
     pub(super) voted_term: u64,
@@ -91,28 +91,28 @@ pub(super) struct ElectionState {
 }
 
 /// The votes that a candidate has collected in one term.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Ballot {
     pub(super) term: u64,
     pub(super) voters: Vec<NodeId>,
 }
 
 /// A copy of all data that a primary is making for a replica.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct RunningResync {
     pub(super) link: PeerLink,
     pub(super) since: SimTime,
 }
 
 /// A planned change of primary. Writes wait until the successor `to` has the whole log.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Handover {
     pub(super) to: NodeId,
     pub(super) paused: Vec<Arc<ClientRequest>>,
 }
 
 /// A write that waits for replicas.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct ReplicatingWrite {
     pub(super) write: WriteId,
     pub(super) offset: u64,

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     action::ClusterSettings,
-    base::{NodeId, OperationId, RandomPurpose, SimDuration},
+    base::{NodeId, OperationId, ProgressVisitor, RandomPurpose, SimDuration},
     protocol::{
         AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaOutput, ReplicaRole,
         RoleKind, Timer,
@@ -20,7 +20,7 @@ use crate::{
 
 /// The interval at which an active PostgreSQL primary appends a record that changes no row
 /// (PostgreSQL rules 3 and 29).
-const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
+pub(super) const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
 /// The time until standbys notice that a virtual address has moved. Including the time to reload,
 /// they follow the address's new holder after 2.5 to 3.2 s (PostgreSQL rule 28).
 const ADDRESS_MOVE: DurationRange = DurationRange::millis(2_400, 3_000);
@@ -227,6 +227,10 @@ impl ReplicaProtocol for SqlServer {
         };
         let is_running = self.process == ProcessState::Running;
         Some(ReplicaRole { kind, is_running })
+    }
+
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        self.visit_own_progress(visitor);
     }
 
     fn weight(&self) -> usize {

@@ -5,7 +5,7 @@ use super::{
     log::SqlPosition,
     policy::{PatroniSyncMode, SqlPolicy},
 };
-use crate::base::{NodeId, SimTime};
+use crate::base::{NodeId, ProgressVisitor, SimTime};
 
 /// The leader lock in etcd.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub struct LeaderLock {
 }
 
 /// The contents of Patroni's etcd. Without Patroni it is empty.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LockStore {
     /// The lock as it was last taken or renewed. It may have expired since.
     pub(super) lock: Option<LeaderLock>,
@@ -91,4 +91,12 @@ pub(super) fn initial_standbys(policy: &SqlPolicy) -> impl Iterator<Item = NodeI
         .copied()
         .filter(|node| *node != policy.servers.initial_primary)
         .take(count)
+}
+
+impl LockStore {
+    /// Visits the values that periodic work increases.
+    pub(crate) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.instants(self.lock.as_mut().map(|lock| &mut lock.expires));
+        visitor.instants(&mut self.member_keys);
+    }
 }

@@ -26,7 +26,7 @@ pub(super) struct TimelineId {
     pub(super) since: SimTime,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SqlEntry {
     pub(super) timeline: TimelineId,
     /// The position after this entry.
@@ -35,7 +35,7 @@ pub(super) struct SqlEntry {
     pub(super) record: LogRecord,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum LogRecord {
     Write(Arc<Version>, RowChange),
     /// A record that changes no row: a checkpoint, or the list of running transactions.
@@ -66,7 +66,7 @@ impl SqlEntry {
 }
 
 /// The shape of a log without its entries, which is enough to find where two logs diverge.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LogHistory {
     /// Each timeline with the position before its first entry. Never empty.
     timelines: Vec<(TimelineId, SqlPosition)>,
@@ -95,7 +95,7 @@ impl LogHistory {
     }
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SqlLog {
     /// The entries, in chunks. Every chunk except the last is full.
     chunks: VecDeque<Arc<Vec<SqlEntry>>>,

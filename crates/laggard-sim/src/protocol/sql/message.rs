@@ -72,7 +72,7 @@ pub(super) struct DataCopy {
 }
 
 /// A standby's report of how much of the log it has.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct StandbyReport {
     pub(super) received: SqlPosition,
     pub(super) stored: SqlPosition,

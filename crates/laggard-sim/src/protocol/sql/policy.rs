@@ -3,9 +3,11 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::{handlers::NOTE_INTERVAL, receiver::check_interval, sender::MIN_RTO};
 use crate::{
     action::{
-        ConsistencyLevel, ErrorText, LevelUsage, PromotionMethod, ProtocolPolicy, SettingGroup,
+        ConsistencyLevel, ErrorText, IdleRhythm, LevelUsage, PromotionMethod, ProtocolPolicy,
+        SettingGroup,
     },
     base::{NodeId, SimDuration},
     net::LatencyDistribution,
@@ -385,6 +387,34 @@ impl ProtocolPolicy for SqlPolicy {
 
     fn keeps_requests_while_frozen(&self) -> bool {
         true
+    }
+
+    fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
+        let mut periods = Vec::from_iter(check_interval(self));
+        // TCP sends a keepalive again if it and its answer together are late by this much.
+        let late = MIN_RTO.0;
+        let mut jitter = late / 2;
+        if let Some(timeout) = self.receiver_timeout {
+            let keepalive = timeout.0 / 2;
+            periods.push(SimDuration(keepalive));
+            let check = check_interval(self).unwrap_or_default();
+            jitter = jitter.min(keepalive.saturating_sub(check.0));
+        }
+        if self.is_postgres() {
+            periods.push(NOTE_INTERVAL);
+            // The primary looks at a connection again when the standby's last report would be too
+            // old, unless a keepalive is due before then.
+            if let Some(timeout) = self.postgres.sender_timeout {
+                let keepalive = self.receiver_timeout.map_or(u64::MAX, |it| it.0 / 2);
+                let report = check_interval(self).unwrap_or_default();
+                jitter = jitter.min(timeout.0.saturating_sub(keepalive).saturating_sub(report.0));
+            }
+        }
+        periods.extend(self.patroni.map(|rules| rules.loop_wait));
+        Some(IdleRhythm {
+            periods,
+            jitter: SimDuration(jitter),
+        })
     }
 
     /// Returns the longest time to reconnect. It is the sum of the time until both sides give up a

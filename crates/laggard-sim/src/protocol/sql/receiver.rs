@@ -6,7 +6,7 @@ use super::{
     context::SqlContext,
     log::{SqlEntry, SqlPosition},
     message::{SqlMessageBody as Body, StandbyReport},
-    policy::RejoinMode,
+    policy::{RejoinMode, SqlPolicy},
 };
 use crate::base::{NodeId, SimDuration, SimTime};
 
@@ -29,6 +29,19 @@ fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
         .chain(doubling)
         .map(SimDuration::secs)
         .find(|after| *after > elapsed)
+}
+
+/// Returns how often a standby looks at a working connection. PostgreSQL reports its status then.
+/// MariaDB only looks for a timeout, at times that do not depend on the delays of heartbeats.
+pub(super) fn check_interval(policy: &SqlPolicy) -> Option<SimDuration> {
+    if !policy.is_postgres() {
+        let timeout = policy.receiver_timeout?;
+        return Some(SimDuration(timeout.0.div_ceil(4)));
+    }
+    Some(match policy.postgres.sender_timeout {
+        Some(timeout) => STATUS_INTERVAL.min(SimDuration(timeout.0 / 2)),
+        None => STATUS_INTERVAL,
+    })
 }
 
 impl SqlServer {
@@ -150,11 +163,7 @@ impl SqlServer {
 
     pub(super) fn schedule_upstream_check(&mut self, ctx: &mut SqlContext) {
         let mut due = self.upstream_deadline(ctx);
-        if ctx.policy.is_postgres() {
-            let interval = match ctx.policy.postgres.sender_timeout {
-                Some(timeout) => STATUS_INTERVAL.min(SimDuration(timeout.0 / 2)),
-                None => STATUS_INTERVAL,
-            };
+        if let Some(interval) = check_interval(ctx.policy) {
             let status = ctx.now + interval;
             due = Some(due.map_or(status, |deadline| deadline.min(status)));
         }

@@ -11,13 +11,13 @@ use super::{
     policy::SqlPolicy,
 };
 use crate::{
-    base::{NodeId, OperationId, Seed, SimDuration, SimTime},
+    base::{NodeId, OperationId, ProgressVisitor, Seed, SimDuration, SimTime},
     data::{KeyState, Version},
     protocol::{ClientRequest, DiscardedBranch},
 };
 
 /// One database server, with the Patroni that may run beside it.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct SqlServer {
     pub(super) role: SqlRole,
     pub(super) process: ProcessState,
@@ -70,7 +70,7 @@ pub enum ProcessState {
 }
 
 /// The commits of a primary.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct CommitState {
     /// The commits that are not yet answered, in the order of the log.
     pub(super) pending: Vec<PendingCommit>,
@@ -84,7 +84,7 @@ pub(super) struct CommitState {
 }
 
 /// An acknowledged write that a crash would lose.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct UnflushedWrite {
     pub(super) version: Arc<Version>,
     /// The row before the write.
@@ -92,7 +92,7 @@ pub(super) struct UnflushedWrite {
 }
 
 /// A commit that is in the log, and not yet answered.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PendingCommit {
     pub(super) op: OperationId,
     pub(super) version: Arc<Version>,
@@ -112,7 +112,7 @@ pub(super) enum CommitStage {
 }
 
 /// The sending server's end of a connection to a standby.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct StandbyLink {
     pub(super) standby: NodeId,
     pub(super) connection: u64,
@@ -138,7 +138,7 @@ pub(super) struct StandbyLink {
 }
 
 /// A TCP packet with a part of the log.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct SentPacket {
     pub(super) number: u64,
     pub(super) sent_at: SimTime,
@@ -147,7 +147,7 @@ pub(super) struct SentPacket {
 }
 
 /// A connection that a standby has opened.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct NewConnection {
     pub(super) number: u64,
     /// The position after which the standby needs the log.
@@ -179,7 +179,7 @@ impl StandbyLink {
 }
 
 /// A standby's end of its connection to the primary.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct UpstreamLink {
     /// The server that it is configured to follow.
     pub(super) primary: Option<NodeId>,
@@ -218,7 +218,7 @@ pub(super) enum CopyKind {
 }
 
 /// How far a standby has applied its log.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ReplayState {
     /// The position up to which the log is applied. On a primary it stays where it was at the
     /// promotion.
@@ -233,7 +233,7 @@ pub(super) struct ReplayState {
 }
 
 /// Entries that arrived together.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct ReceivedBatch {
     pub(super) end: SqlPosition,
     pub(super) received_at: SimTime,
@@ -258,7 +258,7 @@ pub enum ApplyState {
 }
 
 /// Patroni on one server.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct PatroniAgent {
     /// The time of its next round; `None` while it does not run.
     pub(super) round_at: Option<SimTime>,
@@ -281,7 +281,7 @@ pub(super) struct PatroniAgent {
 }
 
 /// A poll in which Patroni asks the other members for their state.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct MemberPoll {
     pub(super) until: SimTime,
     pub(super) answers: Vec<(NodeId, MemberAnswer)>,
@@ -405,5 +405,24 @@ impl SqlServer {
             .between(from, self.log.end())
             .filter_map(SqlEntry::version);
         commits.map(|commit| &commit.version).chain(backlog)
+    }
+}
+
+impl SqlServer {
+    /// Visits the values that periodic work increases.
+    pub(super) fn visit_own_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.counter(&mut self.messages_sent);
+        for link in &mut self.links {
+            visitor.counter(&mut link.packets_sent);
+            visitor.instant(&mut link.retry_at);
+            visitor.instant(&mut link.check_at);
+            visitor.instant(&mut link.last_sent);
+            visitor.instant(&mut link.last_heard);
+        }
+        visitor.counter(&mut self.upstream.connection);
+        visitor.counter(&mut self.upstream.last_packet);
+        visitor.instant(&mut self.upstream.since);
+        visitor.instant(&mut self.upstream.check_at);
+        visitor.instants(&mut self.patroni.round_at);
     }
 }

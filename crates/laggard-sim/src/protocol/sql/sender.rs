@@ -15,7 +15,7 @@ use super::{
 use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
 
 /// Linux's shortest retransmission timeout, as measured on a LAN, without the round trip.
-const MIN_RTO: SimDuration = SimDuration::millis(208);
+pub(super) const MIN_RTO: SimDuration = SimDuration::millis(208);
 /// Linux's longest retransmission timeout (`TCP_RTO_MAX`).
 const MAX_RTO: SimDuration = SimDuration::secs(120);
 /// The number of retransmissions after which Linux gives up a connection (`tcp_retries2`).

@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// The time between two health checks (HAProxy: `inter 3s`).
-const CHECK_INTERVAL: SimDuration = SimDuration::secs(3);
+pub(in crate::sim) const CHECK_INTERVAL: SimDuration = SimDuration::secs(3);
 /// The time after which HAProxy gives up on a silent server (`retries 2`, `timeout connect 4s`).
 const CONNECT_TIMEOUT: SimDuration = SimDuration::millis(12_500);
 const POOLS: [ServerPool; 2] = [ServerPool::Primary, ServerPool::Replica];

@@ -7,7 +7,7 @@ const RISE: u8 = 2;
 /// The number of failed checks in a row that take a server out of a pool (HAProxy: `fall 3`).
 const FALL: u8 = 3;
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::sim) struct HealthCheck {
     /// `None` while the balancer does not offer the server.
     pub(super) offered_since: Option<SimTime>,

@@ -11,11 +11,11 @@ use crate::{
 };
 
 /// The TCP connections that a partition holds up.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(in crate::sim) struct StalledConnections(Vec<StalledConnection>);
 
 /// One direction of a TCP connection with packets to send again.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 struct StalledConnection {
     link: (NodeId, NodeId),
     since: SimTime,

@@ -28,7 +28,7 @@ use super::{LogPosition, RegionMessage, WriteBatch};
 
 /// If the leader of another region has been silent for this many periods, this region's leader
 /// tries another member of that region.
-const MAX_SILENT_PERIODS: u64 = 3;
+pub(in super::super) const MAX_SILENT_PERIODS: u64 = 3;
 
 /// Whether to send a message without any writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

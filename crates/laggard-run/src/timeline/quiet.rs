@@ -1,0 +1,107 @@
+//! Lets a timeline pass over time in which nothing can change, and decides when that is worth a try.
+
+use laggard_sim::{EventKind, IsDispensable, SimDuration, SimTime};
+
+use super::command_log::Timeline;
+
+/// The time that a run goes on before its first attempt, because the effects of a command take a
+/// while to end. The time doubles after each attempt that fails.
+const FIRST_WAIT: SimDuration = SimDuration::secs(20);
+/// An attempt is made only if it can save at least this much time.
+const MIN_SPAN: SimDuration = SimDuration::secs(60);
+
+/// What a timeline does with time in which nothing can change (`docs/rules.md#quiet-time`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum QuietTime {
+    /// It performs every event, so it has a fact about each message.
+    #[default]
+    Perform,
+    /// It passes over that time, unless a story would mention one of its messages.
+    PassUnseen,
+    /// It also passes over dropped gossip that carries a write. Explanations may then miss these
+    /// copies of the write.
+    PassAll,
+}
+
+/// The schedule of the attempts to pass over quiet time.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct QuietAttempts {
+    pub(super) mode: QuietTime,
+    /// The time of the last command or attempt.
+    last: SimTime,
+    /// The attempts that have failed since the last command or success.
+    failures: u32,
+}
+
+impl QuietAttempts {
+    pub(super) fn restart(&mut self, now: SimTime) {
+        self.last = now;
+        self.failures = 0;
+    }
+
+    fn is_due(self, now: SimTime) -> bool {
+        let wait = FIRST_WAIT
+            .0
+            .saturating_mul(2_u64.saturating_pow(self.failures));
+        now.since(self.last).0 >= wait
+    }
+}
+
+impl Timeline {
+    /// Sets what [`Self::pass_quiet_time`] does. A [restarted](Self::restarted) timeline inherits
+    /// the choice.
+    pub fn set_quiet_time(&mut self, mode: QuietTime) {
+        self.quiet.mode = mode;
+    }
+
+    /// Moves towards `until` without performing most events, if nothing can change on the way.
+    /// Returns true if the playhead has moved. It is then at a position that single steps would
+    /// have reached too, and the ledger is the same. The journal lacks the facts of that time, and
+    /// the meters lack its peaks of messages in flight.
+    ///
+    /// Most calls return at once, so a driver can call this before every step.
+    #[inline]
+    pub fn pass_quiet_time(&mut self, until: SimTime) -> bool {
+        if self.quiet.mode == QuietTime::Perform {
+            return false;
+        }
+        let now = self.position().at;
+        until.since(now) >= MIN_SPAN && self.quiet.is_due(now) && self.try_to_pass(until)
+    }
+
+    #[cold]
+    fn try_to_pass(&mut self, until: SimTime) -> bool {
+        self.quiet.last = self.position().at;
+        self.quiet.failures += 1;
+        // The ledger must see each step for as long as a write may turn out to be lost.
+        if self.ledger().has_suspects() {
+            return false;
+        }
+        let next_command = self.log.get(self.cursor);
+        let until = next_command.map_or(until, |logged| logged.at.at.min(until));
+        let is_dispensable: IsDispensable = match self.quiet.mode {
+            QuietTime::PassAll => &|_| true,
+            _ => &|fact| {
+                !matches!(
+                    fact,
+                    EventKind::Dropped {
+                        carries: Some(_),
+                        ..
+                    }
+                )
+            },
+        };
+        let live = &mut *self.live;
+        let Some(traffic) = live.simulation.pass_quiet_time(until, is_dispensable) else {
+            return false;
+        };
+        live.ledger.observe_idle(&traffic);
+        live.meters.observe_idle(&traffic);
+        let here = self.position();
+        self.end = self.end.max(here);
+        self.quiet.restart(here.at);
+        // A seek to a later position must not repeat the quiet time step by step.
+        self.add_keyframe();
+        true
+    }
+}
