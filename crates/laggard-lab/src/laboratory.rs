@@ -89,8 +89,8 @@ impl Laboratory {
     ///
     /// # Errors
     ///
-    /// Gives up after `max_steps` steps, where a second without events counts as one step, or when
-    /// the awaited event can no longer happen.
+    /// Gives up after `max_steps` steps, where a second without events counts as one step, when
+    /// the awaited event can no longer happen, or when messages pile up without end.
     pub fn run_to_completion(
         &mut self,
         steps: usize,
@@ -106,6 +106,10 @@ impl Laboratory {
                     at: began.at,
                     steps: max_steps,
                 });
+                break;
+            }
+            if self.timeline.simulation().is_flooded() {
+                self.give_up(StatusMessage::Flooded(began.at));
                 break;
             }
             if self.is_search_futile() {

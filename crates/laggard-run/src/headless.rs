@@ -190,9 +190,10 @@ fn play(
     }
 }
 
-/// Returns true if [`run`] stopped this timeline at its limit of steps.
+/// Returns true if [`run`] stopped this timeline at its limit of steps, or because messages piled up.
 pub fn is_cut_off(timeline: &Timeline) -> bool {
-    timeline.simulation().performed_steps() >= MAX_STEPS
+    let simulation = timeline.simulation();
+    simulation.performed_steps() >= MAX_STEPS || simulation.is_flooded()
 }
 
 /// Returns the average number of operations that the workload submits in [`run`]. Steps that wait
@@ -259,7 +260,15 @@ pub fn replay(
 
 fn cut_off(timeline: &Timeline) -> Verdict {
     let at = timeline.position().at;
-    let step = timeline.simulation().performed_steps();
+    let simulation = timeline.simulation();
+    if simulation.is_flooded() {
+        let count = simulation.messages().count();
+        return Verdict::Unknown(format!(
+            "the run was cut off at {at} with {count} messages in flight, because replicas send \
+             them faster than the links deliver them"
+        ));
+    }
+    let step = simulation.performed_steps();
     Verdict::Unknown(format!(
         "the run is too long, and was cut off at {at} after {step} steps"
     ))
@@ -397,7 +406,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         let mut left = self.steps_left();
         let mut is_over = target.state(&self.timeline).is_some();
         while !is_over {
-            if left == 0 {
+            if left == 0 || self.timeline.simulation().is_flooded() {
                 return None;
             }
             if let RunTarget::Time(end) | RunTarget::Moment(RunPosition { at: end, .. }) = target {
@@ -422,7 +431,11 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         Some(())
     }
 
+    /// Returns how many more steps the run may take, which is none once it is flooded.
     fn steps_left(&self) -> u64 {
+        if self.timeline.simulation().is_flooded() {
+            return 0;
+        }
         let performed = self.timeline.simulation().performed_steps();
         self.options.max_steps.saturating_sub(performed)
     }

@@ -176,3 +176,11 @@ fn every_key_of_the_laboratory_is_understood() {
         }
     }
 }
+
+#[test]
+fn a_wait_gives_up_when_messages_pile_up() {
+    let text = "title: Slow links\nsystem: redis";
+    let scenario = laggard_preset::parse("slow", text.as_bytes()).expect("a preset");
+    let text = transcript(scenario, "set latency 30d\nwait 10d");
+    assert!(text.contains("faster than the links"), "{text}");
+}

@@ -73,6 +73,8 @@ pub enum StatusMessage {
     NotReached(String),
     #[error("gave up at {at}, after {steps} steps")]
     GivenUp { at: SimTime, steps: usize },
+    #[error("gave up at {0}: replicas send messages faster than the links deliver them")]
+    Flooded(SimTime),
     #[error("this replica keeps no copy of the key")]
     NoCopy,
     #[error("nothing has gone wrong yet, and nothing more happens by itself")]

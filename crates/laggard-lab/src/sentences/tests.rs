@@ -399,6 +399,7 @@ fn status_messages() -> Vec<StatusMessage> {
             at: SimTime(0),
             steps: 1_000,
         },
+        S::Flooded(SimTime(0)),
         S::NoCopy,
         S::NoAnomaly,
         S::NoLaterAnomaly,

@@ -206,3 +206,22 @@ fn keyframes_of_many_clients_stay_within_their_memory() {
         );
     }
 }
+
+/// Returns the most bytes that a run of a preset holds at once.
+fn peak_bytes_of_run(text: &str, seed: Seed) -> u64 {
+    let scenario = Arc::new(laggard_preset::parse("costs", text.as_bytes()).expect("a preset"));
+    measure(|| drop(laggard_lab::run(&scenario, seed, |_, _| ()))).bytes_max
+}
+
+#[test]
+fn looking_ahead_on_links_with_a_long_tail_takes_bounded_memory() {
+    for system in ["redis", "postgres"] {
+        let text = format!(
+            "title: Costs\nsystem: {system}\n\
+             network: {{latency: {{lognormal: {{median: 100ms, sigma: 5}}}}}}\n\
+             script: [write: {{key: k, value: 1}}, until: converged]"
+        );
+        let bytes = peak_bytes_of_run(&text, Seed(42));
+        assert!(bytes < 60_000_000, "{system}: {bytes} bytes");
+    }
+}

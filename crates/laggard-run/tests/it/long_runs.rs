@@ -73,3 +73,25 @@ fn the_workload_asks_for_operations_until_its_first_end() {
         assert_eq!(workload_operations(&preset(rest)), operations, "{rest}");
     }
 }
+
+fn with_latency(system: &str, latency: &str, script: &str) -> Arc<Scenario> {
+    preset(&format!(
+        "system: {system}\nnetwork: {{latency: {latency}}}\nscript: [{script}]"
+    ))
+}
+
+#[test]
+fn a_run_in_which_messages_pile_up_is_unknown_and_says_why() {
+    for system in ["redis", "mongodb", "postgres", "cassandra"] {
+        let scenario = with_latency(system, "30d", "pause: 29d");
+        let report = run_with(&scenario, Seed(1), limited_to(400_000), |_, _| ());
+        let verdict = format!("{:?}", report.findings[0].verdict);
+        assert!(
+            verdict.contains("faster than the links"),
+            "{system}: {verdict}"
+        );
+        assert_eq!(report.exit_code(), 3);
+        assert!(laggard_run::is_cut_off(&report.timeline));
+        assert!(report.timeline.simulation().messages().count() < 51_000);
+    }
+}

@@ -12,7 +12,7 @@
 //!
 //! The copy first runs to the next checkpoint. All queries that are made before the same checkpoint
 //! reach the same state there, so the answer depends only on the run and not on earlier queries. If
-//! the copy runs out of steps, the answer is that something may still happen.
+//! the copy runs out of steps or is flooded with messages, the answer is that something may still happen.
 
 use std::mem;
 
@@ -114,7 +114,8 @@ struct LookAhead {
 }
 
 impl LookAhead {
-    /// Runs until `end`, or until the change is found or ruled out.
+    /// Runs until `end`, or until the change is found or ruled out. A flood of messages counts as
+    /// a change, because it cannot be ruled out then.
     fn finds_change_before(&mut self, end: RunPosition) -> bool {
         let copy = &mut self.copy;
         let start = copy.step;
@@ -129,6 +130,9 @@ impl LookAhead {
             // taken is a power of two.
             if (copy.step - start).is_power_of_two() && self.awaited.is_ruled_out(copy) {
                 return false;
+            }
+            if copy.is_flooded() {
+                return true;
             }
             copy.step(&mut facts);
         }
