@@ -120,7 +120,8 @@ pub struct MonitorConfig {
     pub after: Option<SimDuration>,
     /// How many monitors must agree that the primary is down. Default: more than half of them.
     pub quorum: Option<u64>,
-    /// The replicas on whose machines a monitor runs. Default: all.
+    /// The replicas on whose machines a monitor runs. Default: all, but of more than 25 replicas
+    /// only five, which are spread evenly over the list, or as many as the quorum needs.
     pub monitors: Option<Vec<String>>,
 }
 
@@ -312,9 +313,7 @@ impl MonitorConfig {
         let down_after =
             resolver.period(self.after.unwrap_or(DOWN_AFTER), "a time", &at.key("after"));
         let nodes = match &self.monitors {
-            None => (0..resolver.replicas.list().len())
-                .map(NodeId::at)
-                .collect(),
+            None => default_monitors(resolver.replicas.list().len(), self.quorum),
             Some(names) => monitor_nodes(names, resolver, &at.key("monitors")),
         };
         let quorum = self.quorum.unwrap_or(action::majority(nodes.len()) as u64);
@@ -336,6 +335,23 @@ impl MonitorConfig {
             nodes,
         }
     }
+}
+
+/// Returns the replicas on which monitors run if the preset names none. A large cluster gets only a
+/// few, as it would in practice, because every monitor probes every replica.
+fn default_monitors(replicas: usize, quorum: Option<u64>) -> Vec<NodeId> {
+    const LARGEST_WITH_ALL: usize = 25;
+    const FEW: usize = 5;
+    let count = if replicas <= LARGEST_WITH_ALL {
+        replicas
+    } else {
+        // The quorum must be within reach when the primary's own monitor is down.
+        let quorum = usize::try_from(quorum.unwrap_or(0)).unwrap_or(replicas);
+        quorum.saturating_add(1).clamp(FEW, replicas)
+    };
+    (0..count)
+        .map(|index| NodeId::at(index * replicas / count))
+        .collect()
 }
 
 /// Resolves the replicas on which monitors run. The result is never empty, even after an error.

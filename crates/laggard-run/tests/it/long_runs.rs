@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_run::{RunOptions, run_with, workload_operations};
-use laggard_sim::{Seed, scenario::Scenario};
+use laggard_sim::{Seed, action::Condition, scenario::Scenario};
 
 fn limited_to(max_steps: u64) -> RunOptions {
     RunOptions {
@@ -94,4 +94,20 @@ fn a_run_in_which_messages_pile_up_is_unknown_and_says_why() {
         assert!(laggard_run::is_cut_off(&report.timeline));
         assert!(report.timeline.simulation().messages().count() < 51_000);
     }
+}
+
+#[test]
+fn a_large_redis_has_few_monitors_and_still_fails_over() {
+    let names: Vec<String> = (1..=60).map(|number| format!("r{number}")).collect();
+    let text = format!(
+        "title: large\nsystem: redis\ncluster: {{replicas: [{}]}}\n\
+         script: [write: {{key: x, value: 1}}, pause: 1s, crash: r1, pause: 50s]",
+        names.join(", ")
+    );
+    let scenario = Arc::new(laggard_preset::parse("large", text.as_bytes()).expect("a preset"));
+    let report = run_with(&scenario, Seed(1), limited_to(60_000), |_, _| ());
+    assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
+    let timeline = &report.timeline;
+    let mut nodes = timeline.simulation().node_ids();
+    assert!(nodes.any(|node| timeline.meets(&Condition::Primary(node))));
 }
