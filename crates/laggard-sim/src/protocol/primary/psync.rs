@@ -143,6 +143,14 @@ impl EpochHistory {
         0
     }
 
+    /// Returns true if both logs descend from one data set. The log on a new disk has no epoch in
+    /// common with any other.
+    pub(super) fn shares_an_epoch(&self, other: &Self) -> bool {
+        self.0
+            .iter()
+            .any(|epoch| other.0.iter().any(|theirs| theirs.actor == epoch.actor))
+    }
+
     fn end_of(&self, index: usize, end: u64) -> u64 {
         self.0.get(index + 1).map_or(end, |next| next.start)
     }

@@ -202,6 +202,10 @@ impl ReplicaSetMember {
         let backlog_start = self.log.start().max(end.saturating_sub(ctx.policy.backlog));
 
         if let FailoverMode::Members { .. } = ctx.policy.failover {
+            if !theirs.lineage.shares_an_epoch(&self.lineage) {
+                // The initial values are not in the log, so only a full copy brings them.
+                return None;
+            }
             // MongoDB resumes where the logs diverge, if the oplog reaches back that far.
             let common = theirs
                 .lineage
