@@ -88,6 +88,8 @@ pub(super) enum ReplicationFact<'a> {
         /// The time that the copy will take.
         duration_ns: u64,
     },
+    /// The member asked whether the others would elect it, without waiting for the timeout.
+    AskedForPreVotes,
     /// The member started an election.
     #[serde(rename = "stood")]
     StartedElection {
@@ -159,6 +161,7 @@ impl<'a> ReplicationFact<'a> {
                 replica: names.node(replica),
                 duration_ns: duration.0,
             },
+            ReplicationEvent::AskedForPreVotes => Self::AskedForPreVotes,
             ReplicationEvent::StartedElection { term } => Self::StartedElection { term },
             ReplicationEvent::Saved { offset } => Self::Saved { offset },
             ReplicationEvent::Sql(event) => Self::Sql {

@@ -568,6 +568,9 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 name(replica)
             )
         }
+        ReplicationEvent::AskedForPreVotes => {
+            format!("{node} asks whether the others would elect it")
+        }
         StartedElection { term } => format!("{node} stands for election in term {term}"),
         ReplicationEvent::Sql(event) => {
             sql_event_text(node, event, ctx.names, |write| ctx.write(write))

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "snake_case")]
 pub enum PromotionMethod {
     /// The administrator makes this replica a primary without telling the others. If there are
-    /// monitors, they make it a replica again. Otherwise the other replicas follow it.
+    /// monitors, they make it a replica again. Otherwise the other replicas follow it. If the
+    /// members elect their primary, the replica only stands for election, and may lose.
     // Redis: `REPLICAOF NO ONE`.
     #[default]
     Hand,

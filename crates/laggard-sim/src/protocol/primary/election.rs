@@ -25,7 +25,7 @@
 use std::cmp::Reverse;
 
 use crate::{
-    action::{FailoverMode, majority},
+    action::{FailoverMode, PrimaryPolicy, majority},
     base::{NodeId, RandomPurpose, SimDuration},
 };
 
@@ -42,7 +42,34 @@ pub(super) const CHECKS_PER_TIMEOUT: u64 = 3;
 impl ReplicaSetMember {
     pub(super) fn note_primary_alive(&mut self, ctx: &MemberContext) {
         self.election.last_heard = ctx.now();
-        self.election.pre_votes = None;
+        if !self.election.is_challenging {
+            self.election.pre_votes = None;
+        }
+    }
+
+    /// Returns why the member `me` may not stand for election. Returns `None` if it may, or if the
+    /// members do not elect their primary.
+    pub(crate) fn candidacy_error(
+        &self,
+        me: NodeId,
+        policy: &PrimaryPolicy,
+    ) -> Option<&'static str> {
+        let members_elect = matches!(policy.failover, FailoverMode::Members { .. });
+        if members_elect && self.group.contains(&me) && policy.priority(me) == 0 {
+            return Some("a member with priority 0 never stands for election");
+        }
+        None
+    }
+
+    /// Stands for election now, even if there is a primary (MongoDB: `replSetStepUp`).
+    pub(super) fn challenge_primary(&mut self, ctx: &mut MemberContext) {
+        if ctx.policy.pre_vote {
+            ctx.emit(ReplicationEvent::AskedForPreVotes);
+            self.start_pre_vote(ctx);
+            self.election.is_challenging = true;
+        } else {
+            self.start_election(ctx);
+        }
     }
 
     /// Returns the election timeout with its random part, or `None` if members do not elect their
@@ -60,6 +87,7 @@ impl ReplicaSetMember {
 
     pub(super) fn start_election_timer(&mut self, ctx: &mut MemberContext) {
         self.election.votes = None;
+        self.election.is_challenging = false;
         self.election.last_heard = ctx.now();
         if let Some(timeout) = self.election_timeout(ctx) {
             ctx.set_timer(MemberTimer::Election, timeout);
@@ -91,6 +119,7 @@ impl ReplicaSetMember {
     /// Asks the others whether they would elect this member. No new term begins.
     fn start_pre_vote(&mut self, ctx: &mut MemberContext) {
         self.election.last_heard = ctx.now();
+        self.election.is_challenging = false;
         self.election.pre_vote_round += 1;
         self.election.pre_votes = Some(Ballot {
             term: self.term,

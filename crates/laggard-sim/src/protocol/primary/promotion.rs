@@ -14,6 +14,9 @@ use super::{
 impl ReplicaSetMember {
     /// Promotes this member on the order of an administrator.
     pub(super) fn promote(&mut self, how: PromotionMethod, ctx: &mut MemberContext) {
+        if let FailoverMode::Members { .. } = ctx.policy.failover {
+            return self.challenge_primary(ctx);
+        }
         let is_monitored = matches!(ctx.policy.failover, FailoverMode::Monitors(_));
         match (how, self.role) {
             (PromotionMethod::Failover, MemberRole::Replica { of: Some(primary) }) => {

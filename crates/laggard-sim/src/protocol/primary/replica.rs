@@ -86,6 +86,9 @@ pub(super) struct ElectionState {
     pub(super) pre_vote_round: u32,
     /// The members that would elect this member, according to their pre-votes.
     pub(super) pre_votes: Option<Ballot>,
+    /// True if the member has asked for pre-votes although it may have a primary. A message from
+    /// that primary then does not cancel them.
+    pub(super) is_challenging: bool,
     /// The members that voted for this member.
     pub(super) votes: Option<Ballot>,
 }

@@ -86,6 +86,8 @@ pub enum ReplicationEvent {
         /// The term of the election.
         term: u64,
     },
+    /// The member asks whether the others would elect it, without waiting for the election timeout.
+    AskedForPreVotes,
     /// The member stands for election.
     StartedElection {
         /// The term of the election.

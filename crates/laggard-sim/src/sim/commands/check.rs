@@ -403,7 +403,12 @@ impl<'a> CommandChecker<'a> {
         ensure(
             member.role != MemberRole::Primary,
             CommandError::AlreadyPrimary,
-        )
+        )?;
+        let policy = self.simulation.settings.primary();
+        match policy.and_then(|policy| member.candidacy_error(node, policy)) {
+            Some(why) => Err(CommandError::PromotionForbidden(why)),
+            None => Ok(()),
+        }
     }
 
     fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
