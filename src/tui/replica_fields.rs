@@ -14,7 +14,7 @@ use laggard_sim::{
     action::SessionMechanism,
     data::{ClockKind, Timestamp, Version},
     describe_skew,
-    protocol::primary::{ConnectionState, MemberRole},
+    protocol::primary::{ConnectionState, MemberRole, MemberState},
 };
 
 use super::{
@@ -321,6 +321,19 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         return;
     };
 
+    match member.state {
+        MemberState::Ready => {}
+        MemberState::Arbiter => {
+            return fields.add("role", &format!("arbiter, term {}", member.term));
+        }
+        MemberState::InitialSync => {
+            return fields.add_trouble("role", "empty: it refuses reads until it has all data");
+        }
+        MemberState::TooStale => {
+            return fields.add_trouble("role", "too stale: it refuses reads and copies nothing");
+        }
+    }
+
     let title = snapshot
         .view
         .settings
@@ -357,6 +370,12 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
             ConnectionState::Down => "down",
         };
         fields.add("link", &format!("{link}; {report}"));
+    }
+
+    if let Some(source) = member.source
+        && member.role != (Replica { of: Some(source) })
+    {
+        fields.add("source", snapshot.replica_name(source));
     }
 
     if let Some(view) = &member.region {

@@ -30,6 +30,8 @@ impl RoleLabel {
             RoleKind::Replica => Self::without_short("replica"),
             RoleKind::WithoutPrimary => Self::new("no primary", "none"),
             RoleKind::WithoutLeader => Self::new("no leader", "none"),
+            RoleKind::Arbiter => Self::new("arbiter", "arb"),
+            RoleKind::Recovering => Self::new("recovering", "rec"),
             RoleKind::SqlPrimary => Self::new("PRIMARY", "P"),
             RoleKind::Promoting => Self::new("promoting", "p"),
             RoleKind::Standby => Self::without_short("standby"),

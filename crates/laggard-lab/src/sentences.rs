@@ -34,6 +34,7 @@ mod conditions;
 mod config;
 mod events;
 mod explanations;
+mod mongodb;
 mod news;
 mod operations;
 mod outcomes;

@@ -24,7 +24,7 @@ pub use crate::protocol::{
         SpeculationDelay, TombstoneRules,
     },
     primary::policy::{
-        DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess,
+        DisconnectedReads, FailoverMode, MongoRules, MonitorRules, NonPrimaryWrites, PrimaryAccess,
         PrimaryPolicy, ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, ReplicaSet,
         ReplicaWait, SingleWriteRegion, StalenessBound, majority,
     },

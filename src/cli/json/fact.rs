@@ -142,7 +142,7 @@ enum FactJson<'a> {
         /// The first missing dependency.
         waits_for: String,
     },
-    /// An operation went to another replica because of a session guarantee.
+    /// An operation went to another replica because of a session guarantee, or to a new primary.
     Redirected {
         /// The redirected operation.
         op: u32,
@@ -150,8 +150,10 @@ enum FactJson<'a> {
         from: &'a str,
         /// The replica that is tried next.
         to: &'a str,
-        /// The guarantee that an answer would have broken.
-        guarantee: SessionGuarantee,
+        /// The guarantee that an answer would have broken. It is absent if the client's driver sent
+        /// the operation to a new primary.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        guarantee: Option<SessionGuarantee>,
     },
     /// An operation waits until its replica has caught up.
     Waits {

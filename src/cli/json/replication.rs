@@ -96,6 +96,18 @@ pub(super) enum ReplicationFact<'a> {
         /// The term of the election.
         term: u64,
     },
+    /// The member has won an election, and first copies the writes that it lacks.
+    CatchingUp {
+        /// The member that has those writes.
+        from: &'a str,
+    },
+    /// The member has missed more than the log of its source holds.
+    TooStale {
+        /// The member that was asked for the writes.
+        from: &'a str,
+    },
+    /// The primary delays its shutdown until a secondary has caught up.
+    AwaitsSuccessor,
     /// The member wrote a snapshot to its disk.
     Saved {
         /// The offset up to which the snapshot has the log.
@@ -163,6 +175,13 @@ impl<'a> ReplicationFact<'a> {
             },
             ReplicationEvent::AskedForPreVotes => Self::AskedForPreVotes,
             ReplicationEvent::StartedElection { term } => Self::StartedElection { term },
+            ReplicationEvent::CatchingUp { from } => Self::CatchingUp {
+                from: names.node(from),
+            },
+            ReplicationEvent::TooStale { source } => Self::TooStale {
+                from: names.node(source),
+            },
+            ReplicationEvent::AwaitsSuccessor => Self::AwaitsSuccessor,
             ReplicationEvent::Saved { offset } => Self::Saved { offset },
             ReplicationEvent::Sql(event) => Self::Sql {
                 fact: format!("sql_{}", event.name()),

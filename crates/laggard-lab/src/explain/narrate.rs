@@ -210,6 +210,7 @@ impl Narrator<'_> {
                 | ReplicationEvent::Saved { .. } => EventCategory::Stored,
                 ReplicationEvent::Suspected { .. }
                 | ReplicationEvent::AgreedDown { .. }
+                | ReplicationEvent::TooStale { .. }
                 | ReplicationEvent::NoCandidate { .. } => EventCategory::Failed,
                 ReplicationEvent::Trusted { .. } => EventCategory::Stands(NodeStatus::Up),
                 _ => EventCategory::Knob,

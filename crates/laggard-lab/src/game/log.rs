@@ -229,6 +229,11 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
             }
         }
         EventKind::PartitionHealed { .. } => "a cut link works again".into(),
+        EventKind::Redirected {
+            to,
+            guarantee: None,
+            ..
+        } => format!("the driver sent the request to {}", names.node(to)),
         EventKind::Redirected { from, to, .. } => {
             format!(
                 "{} passed the request on to {}",

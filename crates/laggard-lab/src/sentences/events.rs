@@ -16,7 +16,7 @@ use laggard_sim::{
         CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
         Liveness, MessageKind,
         primary::{
-            DiscardReason, PromotionCause,
+            DiscardReason, MongoError, PromotionCause,
             ReplicationEvent::{
                 self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate,
                 RegionResynced, Resynced, Saved, StartedElection, StartedFullResync, Suspected,
@@ -232,9 +232,17 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             )
         }
         Redirected {
+            to,
+            guarantee: None,
+            ..
+        } => format!(
+            "the driver of {client} sends the request to the primary {}",
+            name(to)
+        ),
+        Redirected {
             from,
             to,
-            guarantee,
+            guarantee: Some(guarantee),
             ..
         } => {
             let from = name(from);
@@ -456,7 +464,11 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
             let key = key.map_or_else(String::new, |key| format!(" of {key}"));
             let reason = outcome_text(outcome, place, kind, names).with_code();
             let effect = effect_text(outcome, kind);
-            let has_server = *outcome != OperationOutcome::Sql(SqlError::NoServer);
+            let has_server = !matches!(
+                outcome,
+                OperationOutcome::Sql(SqlError::NoServer)
+                    | OperationOutcome::Mongo(MongoError::NoPrimaryFound)
+            );
             let place = if has_server {
                 format!(" at {place}")
             } else {
@@ -567,6 +579,21 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 "{node} begins to copy all its data for {}; that takes {duration}",
                 name(replica)
             )
+        }
+        ReplicationEvent::CatchingUp { from } => {
+            format!(
+                "{node} has won the election, and first copies what {} has",
+                name(from)
+            )
+        }
+        ReplicationEvent::TooStale { source } => {
+            format!(
+                "{node} is too stale: the oplog of {} no longer has what it lacks",
+                name(source)
+            )
+        }
+        ReplicationEvent::AwaitsSuccessor => {
+            format!("{node} refuses writes, and shuts down once a secondary has caught up")
         }
         ReplicationEvent::AskedForPreVotes => {
             format!("{node} asks whether the others would elect it")

@@ -14,10 +14,11 @@ use laggard_sim::{
         OperationKind::{Read, Write},
         SqlDialect,
     },
-    protocol::sql::SqlError,
+    protocol::{primary::MongoError, sql::SqlError},
 };
 
 use super::{
+    mongodb::{add_error_code, mongo_error_text},
     sql::sql_dialect,
     text::{guarantee_text, versions_text},
 };
@@ -47,8 +48,23 @@ impl OutcomeText {
 }
 
 /// Describes the outcome of an operation that a client sent to `replica`.
-#[expect(clippy::too_many_lines, reason = "one arm for each outcome")]
 pub fn outcome_text(
+    outcome: &OperationOutcome,
+    replica: &str,
+    operation: OperationKind,
+    names: &DisplayNames,
+) -> OutcomeText {
+    let text = general_outcome_text(outcome, replica, operation, names);
+    if names.scenario().settings.is_mongodb() {
+        add_error_code(text, outcome, operation)
+    } else {
+        text
+    }
+}
+
+/// Describes an outcome without the code that MongoDB has for it.
+#[expect(clippy::too_many_lines, reason = "one arm for each outcome")]
+fn general_outcome_text(
     outcome: &OperationOutcome,
     replica: &str,
     operation: OperationKind,
@@ -61,6 +77,7 @@ pub fn outcome_text(
     };
     match outcome {
         OperationOutcome::Sql(error) => sql_error_text(*error, replica, names),
+        OperationOutcome::Mongo(error) => mongo_error_text(*error, replica, operation),
         Written(_) => text("ok", format!("{replica} acknowledged the write"), ""),
         Waited {
             replicas, wanted, ..
@@ -249,7 +266,7 @@ fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> Outcom
     }
 }
 
-fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
+pub(super) fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
     OutcomeText {
         label: label.into(),
         reason,
@@ -295,6 +312,9 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         PrimaryUnreachable => "cut_off",
         NoCommitPoint { .. } => "no_commit_point",
         ClientLeft => "client_left",
+        OperationOutcome::Mongo(MongoError::NoUsableData(_)) => "not_primary_or_secondary",
+        OperationOutcome::Mongo(MongoError::SteppedDown) => "stepped_down",
+        OperationOutcome::Mongo(MongoError::NoPrimaryFound) => "no_primary",
         OperationOutcome::Sql(error) => error.name(),
     }
 }

@@ -3,7 +3,8 @@
 use laggard_run::{KnowledgeReplay, Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     ClientId, KeyId, KnowledgeError, NodeId, OperationOutcome, SharedSort, SimTime, Simulation,
-    data::KeyState, protocol::sql::SqlError,
+    data::KeyState,
+    protocol::{primary::MongoError, sql::SqlError},
 };
 
 /// The replica or client from whose point of view the cluster is shown.
@@ -163,6 +164,7 @@ pub(crate) fn comes_from_replica(answer: &OperationOutcome) -> bool {
             | OperationOutcome::CoordinatorCrashed
             | OperationOutcome::Disconnected
             | OperationOutcome::ClientLeft
+            | OperationOutcome::Mongo(MongoError::NoPrimaryFound)
             | OperationOutcome::Sql(SqlError::NoServer)
     )
 }

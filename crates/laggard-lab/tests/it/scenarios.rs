@@ -13,6 +13,7 @@ mod coordination;
 mod elected_primary;
 mod joining;
 mod level_any;
+mod mongodb;
 mod one_log;
 mod primary;
 mod real_systems;

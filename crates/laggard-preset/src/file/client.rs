@@ -28,7 +28,7 @@ pub struct ClientConfig {
     /// The mechanism that provides the client's guarantees. Default: `token`.
     pub by: Option<SessionMechanism>,
     /// What happens to the client's operation if its replica cannot provide a guarantee. Default:
-    /// `fail`.
+    /// `fail`, or `wait` for a client that starts with guarantees under MongoDB.
     pub when_unable: Option<GuaranteeFallback>,
     /// Which replica receives the operations that do not name one. Default: `fixed`, or `sticky`
     /// with `by: sticky`.

@@ -1,12 +1,13 @@
 //! The section `primary` of a preset.
 
-use std::collections::BTreeMap;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use laggard_sim::{
     NodeId, SimDuration, action,
     action::{
-        ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode, MonitorRules,
-        NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference,
+        ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode, MongoRules,
+        MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern,
+        ReadPreference,
     },
     scenario::PresetChange,
 };
@@ -31,7 +32,8 @@ const DOWN_AFTER: SimDuration = SimDuration::secs(30);
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PrimaryConfig {
-    /// The primary at the start. Default: the first replica.
+    /// The primary at the start. Default: the first replica, or with `dialect: mongodb` the first
+    /// one with the highest priority.
     pub at: Option<String>,
     /// How many replicas must have acknowledged a write before the client gets its answer: a
     /// number, or `majority` (of all members, including the primary). Default: 0.
@@ -66,8 +68,14 @@ pub struct PrimaryConfig {
     /// Whether the primary accepts writes. Default: `read_write`.
     pub access: Option<PrimaryAccess>,
     /// The priority of each replica. The replica with the lowest number is promoted first, and a
-    /// replica with 0 is never promoted. Default: 100 each.
+    /// replica with 0 is never promoted. In an `election`, all numbers above 0 are equal. With
+    /// `dialect: mongodb` the highest number is preferred. Default: 100 each, or 1 with that dialect.
     pub priorities: BTreeMap<String, u64>,
+    /// The members that vote but hold no data. They need `dialect: mongodb`. If the other members
+    /// are no more than a majority, the default of `acks` is 0. Default: there are none.
+    pub arbiters: Vec<String>,
+    /// Whose rules apply if the members elect their primary. Default: `generic`.
+    pub dialect: Option<PrimaryDialect>,
     /// Monitors that promote another replica if the primary is down. Default: there are none.
     pub failover: Option<MonitorsOrOff>,
     /// The members elect their primary by majority themselves. Default: they do not.
@@ -77,6 +85,17 @@ pub struct PrimaryConfig {
     /// How long a client waits for its answer. After a timeout, it does not know whether its write
     /// took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
+}
+
+/// The rules of a replica set whose members elect their primary.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum PrimaryDialect {
+    /// Every member copies from the primary, and a client does not wait for an election.
+    Generic,
+    /// Members also copy from each other, priorities count, and a driver waits out a failover.
+    Mongodb,
 }
 
 either! {
@@ -127,8 +146,21 @@ pub struct MonitorConfig {
 
 impl ProtocolConfig for PrimaryConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
-        let copies = resolver.replica_count();
-        resolver.settings.write_level = match self.acks {
+        let policy = self.policy(resolver, at);
+        let arbiters = u16::try_from(policy.arbiters().len()).unwrap_or(0);
+        let copies = resolver.replica_count() - arbiters;
+        resolver.settings.copies = copies;
+
+        // MongoDB's default falls to `w: 1` if the loss of one member would stop majority writes.
+        let document = resolver.report.document;
+        let is_default = document.scalar_text(&at.key("acks").path()).is_none();
+        let has_no_spare = arbiters > 0 && copies <= action::quorum(copies + arbiters);
+        let acks = if is_default && has_no_spare {
+            None
+        } else {
+            self.acks
+        };
+        resolver.settings.write_level = match acks {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,
             Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
             Some(WriteConcern::Count(count)) => {
@@ -142,7 +174,7 @@ impl ProtocolConfig for PrimaryConfig {
             None | Some(ReadConcern::Local) => ConsistencyLevel::One,
             Some(ReadConcern::Majority) => ConsistencyLevel::Majority,
         };
-        resolver.settings.protocol = Protocol::Primary(Box::new(self.policy(resolver, at)));
+        resolver.settings.protocol = Protocol::Primary(Box::new(policy));
         resolver.settings.timeout = resolver.timeout(self.timeout, at);
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         Some(("under a primary nothing is concurrent", help))
@@ -152,6 +184,7 @@ impl ProtocolConfig for PrimaryConfig {
 /// Returns the changes to a cluster with a primary that might prevent an anomaly.
 pub(super) fn mitigations(policy: &PrimaryPolicy, replicas: usize) -> Vec<PresetChange> {
     let mut changes = vec![change("acks=majority", "writes acknowledged by a majority")];
+    let replicas = replicas - policy.arbiters().len();
     if replicas > 2 {
         let setting = format!("acks={}", replicas - 1);
         changes.push(change(&setting, "writes acknowledged by every replica"));
@@ -239,8 +272,36 @@ impl PrimaryConfig {
     fn policy(&self, resolver: &mut PresetResolver, at: PathRef) -> PrimaryPolicy {
         let others = resolver.replica_count() - 1;
         let mut defaults = PrimaryPolicy::of(resolver.replicas.list().len());
+        let mongodb = self.mongo_rules(resolver, at);
+        if mongodb.is_some() {
+            defaults.priorities.fill(MongoRules::DEFAULT_PRIORITY);
+        }
+        let mut priorities =
+            self.priorities(resolver, defaults.priorities.clone(), &at.key("priorities"));
+        if let Some(rules) = &mongodb {
+            for arbiter in &rules.arbiters {
+                priorities[arbiter.index()] = 0;
+            }
+            let set = &mut defaults.groups[0];
+            let candidates = set
+                .members
+                .iter()
+                .filter(|node| !rules.arbiters.contains(node));
+            if let Some(preferred) = candidates.min_by_key(|node| Reverse(priorities[node.index()]))
+            {
+                set.initial_primary = *preferred;
+            }
+        }
         if let Some(name) = &self.at {
-            defaults.groups[0].initial_primary = resolver.node(name, &at.key("at"));
+            let primary = resolver.node(name, &at.key("at"));
+            defaults.groups[0].initial_primary = primary;
+            if mongodb
+                .as_ref()
+                .is_some_and(|rules| rules.arbiters.contains(&primary))
+            {
+                let help = "name a member that holds data";
+                resolver.add_error(&at.key("at"), "an arbiter cannot be the primary", help);
+            }
         }
         let ack_every = self.ack_every.unwrap_or(defaults.ack_every);
         let sync_duration = self.sync_duration.unwrap_or(defaults.sync_duration);
@@ -267,7 +328,8 @@ impl PrimaryConfig {
             reads_from: self.reads_from.unwrap_or(defaults.reads_from),
             writes_elsewhere: self.writes_elsewhere.unwrap_or(defaults.writes_elsewhere),
             access: self.access.unwrap_or(defaults.access),
-            priorities: self.priorities(resolver, defaults.priorities, &at.key("priorities")),
+            priorities,
+            mongodb,
             failover: match (&self.failover, self.election) {
                 (Some(MonitorsOrOff::On(config)), _) => {
                     FailoverMode::Monitors(config.monitors(resolver, &at.key("failover")))
@@ -279,6 +341,44 @@ impl PrimaryConfig {
             durability: resolver.durability(self.durability, &at.key("durability")),
             ..defaults
         }
+    }
+
+    /// Returns MongoDB's settings, or `None` if its rules do not apply. At least one member is not
+    /// an arbiter, even after an error.
+    fn mongo_rules(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<MongoRules> {
+        let at = at.key("arbiters");
+        let members_elect =
+            self.election.is_some() && !matches!(self.failover, Some(MonitorsOrOff::On(_)));
+        if self.dialect != Some(PrimaryDialect::Mongodb) || !members_elect {
+            if !self.arbiters.is_empty() {
+                let message = "only a MongoDB replica set that elects its primary has arbiters";
+                resolver.add_error(&at, message, "write `system: mongodb`, without `failover`");
+            }
+            return None;
+        }
+
+        let mut arbiters = Vec::new();
+        for (index, name) in self.arbiters.iter().enumerate() {
+            let at = at.index(index);
+            let node = resolver.node(name, &at);
+            if arbiters.contains(&node) {
+                let message = format!("{} is already an arbiter", quoted(name));
+                resolver.add_error(&at, message, "name each member once");
+            } else if arbiters.len() + 1 == resolver.replicas.list().len() {
+                let help = "leave at least one member out of `arbiters`";
+                resolver.add_error(&at, "no member would hold data", help);
+            } else if self
+                .priorities
+                .get(name)
+                .is_some_and(|priority| *priority > 0)
+            {
+                let message = format!("the arbiter {} has a priority above 0", quoted(name));
+                resolver.add_error(&at, message, "remove it from `priorities`");
+            } else {
+                arbiters.push(node);
+            }
+        }
+        Some(MongoRules { arbiters })
     }
 
     fn priorities(

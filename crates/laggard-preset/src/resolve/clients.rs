@@ -3,8 +3,8 @@
 use laggard_sim::{
     ClientId, NodeId, Probability, SimDuration, SimTime,
     action::{
-        ClientPolicy, ClientSpec, ConsistencyLevel, LevelUsage, RoutingPolicy, SessionGuarantee,
-        SessionMechanism,
+        ClientPolicy, ClientSpec, ConsistencyLevel, GuaranteeFallback, LevelUsage, RoutingPolicy,
+        SessionGuarantee, SessionMechanism,
     },
     scenario::{
         DEFAULT_CLIENT, WorkloadSpec,
@@ -83,10 +83,16 @@ impl PresetResolver<'_> {
         let timeout = client
             .timeout
             .map(|timeout| self.nonzero_span(timeout, "a timeout", &at.key("timeout")));
+        // A MongoDB member never refuses a causal session. It lets the operation wait.
+        let usual_fallback = if self.settings.is_mongodb() && !client.guarantees.is_empty() {
+            GuaranteeFallback::Wait
+        } else {
+            GuaranteeFallback::default()
+        };
         let policy = ClientPolicy {
             guarantees: sorted_guarantees(&client.guarantees),
             mechanism: client.by.unwrap_or_default(),
-            when_unable: client.when_unable.unwrap_or_default(),
+            when_unable: client.when_unable.unwrap_or(usual_fallback),
             route: client.route.unwrap_or_default(),
         };
         self.check_guarantees(client, level, at);

@@ -12,6 +12,7 @@ own_settings:
 cluster:
   replication:
     primary:
+      dialect: mongodb            # manual, Replication: chaining, priorities, arbiters and retryable writes
       acks: majority              # manual, Default Read and Write Concerns: w: majority since 5.0
       backlog: 990MB              # manual, Replica Set Oplog: 5% of the free disk, 990 MB at least, which is taken here
       ack_every: 2s               # repl_set_config.idl: heartbeatIntervalMillis 2000
@@ -20,4 +21,4 @@ cluster:
       election:
         timeout: 10s              # repl_set_config.idl: electionTimeoutMillis 10000
       durability: journal         # repl_set_config.idl: writeConcernMajorityJournalDefault true
-      timeout: 2s                 # chosen here: clients choose; wtimeout and timeoutMS have no default
+      timeout: 60s                # chosen here: wtimeout and timeoutMS have no default, and a driver must have time to wait out a failover

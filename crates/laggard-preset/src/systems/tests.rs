@@ -103,6 +103,7 @@ fn another(path: &str, value: &str) -> &'static str {
         ("replication.primary.ack_every" | "replication.primary.max_lag", _) => "7s",
         ("replication.primary.reads_from", "any") => "primary",
         ("replication.primary.reads_from", _) => "any",
+        ("replication.primary.dialect", _) => "generic",
         ("replication.primary.cut_off", _) => "refuse",
         ("replication.primary.sync_delay", _) => "7s",
         ("replication.primary.writes_elsewhere", "refuse") => "redirect",

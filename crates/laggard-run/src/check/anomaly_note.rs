@@ -8,7 +8,7 @@ use laggard_sim::{
     WriteId,
     action::{KeyOperation, SessionGuarantee, SharedOperation},
     data::{KeyState, Version},
-    protocol::sql::SqlError,
+    protocol::{primary::MongoError, sql::SqlError},
 };
 
 use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
@@ -389,6 +389,9 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::Disconnected => "it no longer accepts writes".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),
         Outcome::PrimaryUnreachable => "it has lost its primary".into(),
+        Outcome::Mongo(MongoError::NoUsableData(_)) => "it is neither primary nor secondary".into(),
+        Outcome::Mongo(MongoError::SteppedDown) => "the primary stepped down".into(),
+        Outcome::Mongo(MongoError::NoPrimaryFound) => "the driver found no primary".into(),
         Outcome::Sql(SqlError::StartingUp) => "it is starting up".into(),
         Outcome::Sql(SqlError::ShuttingDown) => "it is shutting down".into(),
         Outcome::Sql(SqlError::SessionTerminated) => "it ended the session".into(),

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind, Protocol,
-    ProtocolOption, RequiredResponses, StandbyNames, quorum,
+    AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind,
+    PrimaryPolicy, Protocol, ProtocolOption, RequiredResponses, StandbyNames, quorum,
 };
 use crate::{
     base::{KeyId, NodeId, SimDuration, ZoneId},
@@ -117,7 +117,7 @@ impl ClusterSettings {
                 CountedReplicas::All
             };
             return RequiredResponses {
-                count: level.required(self.copies),
+                count: self.required_copies(level),
                 counted,
             };
         }
@@ -141,6 +141,28 @@ impl ClusterSettings {
             count: level.required(self.copies_in(zone)),
             counted: CountedReplicas::Zone(zone),
         }
+    }
+
+    /// Returns the number of replicas that `level` needs in a cluster without zones.
+    fn required_copies(&self, level: ConsistencyLevel) -> u16 {
+        let arbiters = u16::try_from(self.arbiters().len()).unwrap_or(0);
+        if arbiters > 0 && matches!(level, ConsistencyLevel::Quorum | ConsistencyLevel::Majority) {
+            // Arbiters raise the majority, but never acknowledge a write.
+            return quorum(self.copies + arbiters).min(self.copies);
+        }
+        level.required(self.copies)
+    }
+
+    /// Returns the nodes that vote in elections but hold no data.
+    #[inline]
+    pub fn arbiters(&self) -> &[NodeId] {
+        self.primary().map_or(&[], PrimaryPolicy::arbiters)
+    }
+
+    /// Returns true if the cluster follows the rules of a MongoDB replica set.
+    pub fn is_mongodb(&self) -> bool {
+        self.primary()
+            .is_some_and(|policy| policy.mongodb.is_some())
     }
 
     fn copies_in(&self, zone: ZoneId) -> u16 {

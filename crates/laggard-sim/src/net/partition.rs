@@ -86,6 +86,8 @@ pub struct ActivePartitions {
     blocked: Vec<u8>,
     nodes: usize,
     next: u32,
+    /// True if a cut in one direction also blocks the other.
+    cuts_both_directions: bool,
 }
 
 /// The largest number of partitions at one time. Their indices must fit into a byte.
@@ -97,6 +99,15 @@ impl ActivePartitions {
         Self {
             nodes,
             ..Self::default()
+        }
+    }
+
+    /// Returns a network without partitions, in which a later cut in one direction also blocks the
+    /// other. TCP cannot go on sending once its acknowledgements are lost.
+    pub(crate) fn cutting_both_directions(nodes: usize) -> Self {
+        Self {
+            cuts_both_directions: true,
+            ..Self::new(nodes)
         }
     }
 
@@ -187,7 +198,12 @@ impl ActivePartitions {
                     block(a.index(), b.index());
                     block(b.index(), a.index());
                 }
-                PartitionShape::OneWay { from, to } => block(from.index(), to.index()),
+                PartitionShape::OneWay { from, to } => {
+                    block(from.index(), to.index());
+                    if self.cuts_both_directions {
+                        block(to.index(), from.index());
+                    }
+                }
                 PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
                     let group = partition.shape.groups(self.nodes);
                     for from in 0..self.nodes {

@@ -1,6 +1,6 @@
 //! The answer that a client gets, and the extra work that the coordinator did for it.
 
-use super::sql::SqlError;
+use super::{primary::MongoError, sql::SqlError};
 use crate::{
     action::SessionGuarantee,
     base::{NodeId, WriteId},
@@ -122,6 +122,8 @@ pub enum OperationOutcome {
     },
     /// A SQL database or its load balancer returned an error.
     Sql(SqlError),
+    /// A member of a MongoDB replica set, or the client's driver, returned an error.
+    Mongo(MongoError),
     /// The client left before the answer. A write may have happened.
     ClientLeft,
 }
@@ -147,6 +149,7 @@ impl OperationOutcome {
             Self::TimedOut { .. }
                 | Self::CoordinatorCrashed
                 | Self::Disconnected
+                | Self::Mongo(MongoError::SteppedDown)
                 | Self::Sql(SqlError::SessionTerminated)
         )
     }

@@ -150,7 +150,7 @@ pub enum EventKind {
         relation: CausalOrder,
     },
     /// An operation went to another replica, because the first could not meet the client's session
-    /// guarantee.
+    /// guarantee, or because the client's driver has found a primary.
     Redirected {
         /// The client's operation.
         op: OperationId,
@@ -158,8 +158,9 @@ pub enum EventKind {
         from: NodeId,
         /// The replica that is asked next.
         to: NodeId,
-        /// The guarantee that the replica could not meet.
-        guarantee: SessionGuarantee,
+        /// The guarantee that the replica could not meet, or `None` if the driver sent the
+        /// operation to a new primary.
+        guarantee: Option<SessionGuarantee>,
     },
     /// An operation waits until its replica can meet the client's session guarantee.
     Deferred {

@@ -1,12 +1,14 @@
 //! What a replica receives when it acts: its view of the world, and a client's request.
 
+use std::sync::Arc;
+
 use crate::{
     action::{
         ClusterSettings, ConsistencyLevel, ReadConsistency, ReplicaWait, RequiredResponses,
         SharedOperation,
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
-    data::{CausalDependencies, Timestamp, VersionCounts, VersionVector},
+    data::{CausalDependencies, Timestamp, Version, VersionCounts, VersionVector},
     net::{ActivePartitions, Network},
 };
 
@@ -90,6 +92,9 @@ pub struct ClientRequest {
     pub token_stamp: Option<Timestamp>,
     /// The number of log entries that a SQL server must have applied before it answers this read.
     pub min_position: u64,
+    /// The version that an earlier attempt of this write made. It stands for the transaction number
+    /// by which MongoDB recognises a retried write.
+    pub earlier_attempt: Option<Arc<Version>>,
 }
 
 impl ClientRequest {

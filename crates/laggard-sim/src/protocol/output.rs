@@ -98,6 +98,8 @@ pub enum Timer {
     Compact,
     /// Write the data that is only in memory to the disk.
     SyncDisk,
+    /// End the process, which has delayed its clean shutdown until now.
+    Exit,
 }
 
 impl Timer {
@@ -109,9 +111,13 @@ impl Timer {
             | Self::WriteTimeout { .. }
             | Self::Speculate { .. }
             | Self::GiveUp { .. }
-            | Self::ReplayHints => true,
+            | Self::ReplayHints
+            | Self::Exit => true,
             Self::Primary(timer) => {
-                matches!(timer, MemberTimer::FullResync | MemberTimer::FullResyncDone)
+                matches!(
+                    timer,
+                    MemberTimer::FullResync | MemberTimer::FullResyncDone | MemberTimer::Takeover
+                )
             }
             Self::Sql(timer) => timer.continues_work(),
             Self::Periodic | Self::Heartbeat | Self::Compact | Self::SyncDisk => false,

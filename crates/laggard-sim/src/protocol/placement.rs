@@ -41,6 +41,8 @@ pub struct Placement<'a> {
     pub copies: u16,
     topology: &'a Topology,
     per_zone: &'a [u16],
+    /// The nodes that hold no key. If there are any, all other nodes hold every key.
+    arbiters: &'a [NodeId],
 }
 
 impl Topology {
@@ -106,6 +108,7 @@ impl<'a> Placement<'a> {
             copies: settings.copies,
             topology,
             per_zone: &settings.per_zone,
+            arbiters: settings.arbiters(),
         }
     }
 
@@ -127,6 +130,9 @@ impl<'a> Placement<'a> {
 
     /// Returns true if `node` is among the first replicas from the position of `key` on its ring.
     fn is_on_ring(self, node: NodeId, key: KeyId) -> bool {
+        if !self.arbiters.is_empty() {
+            return !self.arbiters.contains(&node);
+        }
         let is_near_key = |index: u16, copies: u16, length: u16| {
             (index + length - ring_start(key, copies, length)) % length < copies
         };
@@ -182,7 +188,12 @@ impl<'a> Placement<'a> {
         let length = members.map_or(self.nodes, |members| {
             u16::try_from(members.len()).unwrap_or(u16::MAX)
         });
-        let copies = self.per_zone.get(ring).copied().unwrap_or(self.copies);
+        let copies = if self.arbiters.is_empty() {
+            self.per_zone.get(ring).copied().unwrap_or(self.copies)
+        } else {
+            // The walk covers all nodes, and `owners` leaves the arbiters out.
+            length
+        };
         let first = ring_start(key, copies, length);
         (0..length).map(move |step| {
             let position = first + step;
@@ -206,6 +217,9 @@ pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = Node
     std::iter::from_fn(move || {
         loop {
             if let Some((node, true)) = nodes.next() {
+                if placement.arbiters.contains(&node) {
+                    continue;
+                }
                 return Some(node);
             }
             ring += 1;

@@ -13,6 +13,7 @@
 //! data               discarding writes, adopting a data set, and snapshots
 //! monitor            Redis Sentinel: opinions, votes and failover
 //! election           MongoDB: the members elect their primary
+//! mongodb            MongoDB: heartbeats, sync sources, priorities, arbiters and errors
 //! promotion          promotion by a monitor or an administrator
 //! regions, regional  several sets that hold one table, and a member's state for that
 //! message            the messages between members and monitors
@@ -33,6 +34,7 @@ mod link;
 mod log;
 mod member_context;
 pub(super) mod message;
+mod mongodb;
 mod monitor;
 pub mod policy;
 mod promotion;
@@ -51,6 +53,7 @@ pub(crate) use link::MemberTimer;
 use log::ENTRY_BYTES;
 use message::{DataSetInfo, ElectionKind, MemberReport};
 pub(crate) use message::{ReplicaSetMessage, ResyncAnswer};
+pub use mongodb::{MemberState, MongoError};
 pub use psync::ReplicationId;
 use psync::{EpochHistory, LastEntry, LeaderEpoch, ReplicationIdPair};
 use regions::{LogPosition, RegionMessage};

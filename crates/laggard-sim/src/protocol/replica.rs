@@ -208,6 +208,11 @@ impl Replica {
         }
     }
 
+    /// Returns true if the replica has begun a clean shutdown, and runs until [`Timer::Exit`].
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.member().is_some_and(ReplicaSetMember::is_stopping)
+    }
+
     /// Returns the commit point that a member of a replica set knows, if any.
     pub(crate) fn commit_point(&self) -> Option<u64> {
         self.member()?.known_commit_point()

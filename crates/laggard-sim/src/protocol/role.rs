@@ -24,6 +24,10 @@ pub enum RoleKind {
     WithoutPrimary,
     /// A member of a region that follows no leader.
     WithoutLeader,
+    /// A MongoDB member that votes but holds no data.
+    Arbiter,
+    /// A MongoDB member that refuses reads, because it is empty or too far behind.
+    Recovering,
     /// The primary of PostgreSQL or MariaDB.
     SqlPrimary,
     /// A SQL server whose promotion has begun.

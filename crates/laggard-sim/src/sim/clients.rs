@@ -7,12 +7,14 @@
 //! state         a client, and an operation that it waits for
 //! workload      the random operations of a scenario
 //! routing       chooses the replica for an operation
+//! driver        finds the primary, and sends an operation again after a failover
 //! guarantees    checks whether that replica can provide the session guarantees
 //! balancer      chooses the server for an operation on a SQL database
 //! health_check  decides whether the balancer offers a server
 //! ```
 
 pub(super) mod balancer;
+mod driver;
 mod guarantees;
 pub(super) mod health_check;
 mod routing;
@@ -81,7 +83,11 @@ impl Simulation {
         let ClientOperation {
             client, key, wait, ..
         } = *request;
-        let node = server.unwrap_or(self.clients[client.index()].node);
+        let home = server.unwrap_or(self.clients[client.index()].node);
+        let driver = self.driver_for(request, home);
+        let node = driver
+            .as_ref()
+            .map_or(home, |driver| self.first_contact(driver, home));
         let level = request.level.unwrap_or_else(|| {
             self.clients[client.index()].level(request.action.kind(), &self.settings)
         });
@@ -128,15 +134,20 @@ impl Simulation {
             waited_for: None,
             has_retry_timer: false,
             version: None,
+            driver,
         };
         let timeout = state.timeout.unwrap_or(self.settings.timeout);
         let timeout = connect_timeout.map_or(timeout, |limit| limit.min(timeout));
         let deadline = self.now + timeout + wait.map_or(SimDuration::ZERO, |wait| wait.timeout);
         let has_deadline = open.has_deadline();
+        let has_driver = open.driver.is_some();
 
         self.open.insert(op, open);
         if connect_timeout.is_none() {
             self.send_to_coordinator(op);
+        }
+        if has_driver && self.open.contains(op) {
+            self.schedule_driver_check();
         }
         if has_deadline && self.open.contains(op) {
             self.queue.push(deadline, ScheduledEvent::Timeout(op));
@@ -166,6 +177,9 @@ impl Simulation {
             return;
         };
         open.waits_for = None;
+        if open.awaits_primary() {
+            return;
+        }
         let node = open.node;
         let status = self.nodes[node.index()].status;
         if status == NodeStatus::Crashed {
@@ -195,6 +209,7 @@ impl Simulation {
         } = *open;
         let action = open.action.clone();
         let dependencies = open.dependencies.clone();
+        let earlier_attempt = open.version.clone();
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
@@ -229,6 +244,7 @@ impl Simulation {
             token_stamp: session.latest_stamp(key, policy),
             min_position: Balancer::of(self)
                 .map_or(0, |balancer| balancer.min_position(client, node)),
+            earlier_attempt,
         };
         let stamp = session.observed_clock();
 
@@ -257,7 +273,7 @@ impl Simulation {
             .observe_clock(stamp);
         match broken {
             Some(guarantee) => self.on_ineligible_replica(op, guarantee),
-            None => self.finish(op, answer),
+            None => self.finish_attempt(op, answer),
         }
     }
 
@@ -299,7 +315,7 @@ impl Simulation {
             op,
             from,
             to,
-            guarantee,
+            guarantee: Some(guarantee),
         });
         self.send_to_coordinator(op);
     }
@@ -419,6 +435,9 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
+        if open.awaits_primary() {
+            return self.stop_awaiting_primary(op);
+        }
         if let Some(guarantee) = open.waits_for {
             // The operation is still waiting for its replica to catch up, so it certainly had no
             // effect.
@@ -442,7 +461,8 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
-        let OpenOperation { node, required, .. } = *open;
+        let required = open.required;
+        let node = open.chosen_primary().unwrap_or(open.node);
         let placement = Placement::new(&self.topology, &self.settings);
         let received = self.nodes[node.index()].replica.abandon(op, placement);
         self.finish(op, outcome(received, required));
@@ -461,7 +481,12 @@ impl Simulation {
     /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but
     /// never learn whether their writes took effect.
     pub(super) fn fail_pending_operations(&mut self, node: NodeId) {
-        for op in self.open.ids(|open| open.node == node) {
+        // A driver's operation ends with its primary, not with a member that only forwards it.
+        let is_here = |open: &OpenOperation| match open.driver {
+            Some(_) => open.chosen_primary() == Some(node),
+            None => open.node == node,
+        };
+        for op in self.open.ids(is_here) {
             let was_waiting = self
                 .open
                 .get(op)
@@ -471,7 +496,7 @@ impl Simulation {
             } else {
                 OperationOutcome::CoordinatorCrashed
             };
-            self.finish(op, outcome);
+            self.finish_attempt(op, outcome);
         }
     }
 

@@ -12,13 +12,14 @@ use std::sync::Arc;
 
 use self::check::{CommandChecker, matching_partitions};
 use super::{
-    CommandError, Fact, Simulation, clients::state::ClientState, clients::state::OperationSource,
+    CommandError, Fact, NetworkMessage, Simulation, clients::state::ClientState,
+    clients::state::OperationSource,
 };
 use crate::{
     action::{Command, HealTarget, NodeFault, NodeStatus, SettingChange, WorkloadSwitch},
     base::NodeId,
     net::Partition,
-    protocol::{AdminCommand, DropReason, EventKind, Liveness, ReplicaEvent},
+    protocol::{AdminCommand, DropReason, EventKind, Liveness, MessageKind, ReplicaEvent},
 };
 
 impl Simulation {
@@ -157,15 +158,14 @@ impl Simulation {
             NodeFault::Crash => self.crash(fault, node),
             NodeFault::Stop => {
                 self.run_replica(node, 0, ReplicaEvent::ShutDown);
-                let last = self.nodes[node.index()].replica.last_heartbeat();
-                for other in self.node_ids().filter(|other| *other != node) {
-                    if self.is_up(other) && !self.partitions.blocks(node, other) {
-                        self.run_replica(other, 0, ReplicaEvent::PeerShutdown { from: node, last });
-                    }
+                if !self.replica_at(node).is_stopping() {
+                    self.finish_stop(node);
                 }
-                self.crash(fault, node);
             }
             NodeFault::Restart => {
+                if self.replica_at(node).is_stopping() {
+                    self.finish_stop(node);
+                }
                 self.nodes[node.index()].status = NodeStatus::Up;
                 self.shared_liveness
                     .set(node, Liveness::Up, self.monotonic());
@@ -192,6 +192,7 @@ impl Simulation {
             }
             NodeFault::Freeze => {
                 self.nodes[node.index()].status = NodeStatus::Frozen;
+                self.nodes[node.index()].frozen_at = self.now;
                 self.record(EventKind::NodeFault {
                     node,
                     fault,
@@ -200,6 +201,17 @@ impl Simulation {
             }
             NodeFault::Thaw => self.thaw(node),
         }
+    }
+
+    /// Ends the process of a replica that shuts down cleanly.
+    pub(super) fn finish_stop(&mut self, node: NodeId) {
+        let last = self.nodes[node.index()].replica.last_heartbeat();
+        for other in self.node_ids().filter(|other| *other != node) {
+            if self.is_up(other) && !self.partitions.blocks(node, other) {
+                self.run_replica(other, 0, ReplicaEvent::PeerShutdown { from: node, last });
+            }
+        }
+        self.crash(NodeFault::Stop, node);
     }
 
     fn crash(&mut self, fault: NodeFault, node: NodeId) {
@@ -226,13 +238,21 @@ impl Simulation {
     fn thaw(&mut self, node: NodeId) {
         let target = &mut self.nodes[node.index()];
         target.status = NodeStatus::Up;
-        let queued = std::mem::take(&mut target.inbox);
+        let mut queued = std::mem::take(&mut target.inbox);
         let count = u32::try_from(queued.len()).unwrap_or(u32::MAX);
         self.record(EventKind::NodeFault {
             node,
             fault: NodeFault::Thaw,
             count,
         });
+        if self.settings.protocol.serves_requests_first_after_thaw() {
+            self.deliver_queued_requests(node);
+            let is_request =
+                |message: &mut NetworkMessage| message.label.kind == MessageKind::Forward;
+            for request in queued.extract_if(.., is_request) {
+                self.deliver(&request);
+            }
+        }
         let drops_expired = self.settings.protocol.drops_expired_requests();
         for message in &queued {
             if drops_expired && self.now.since(message.sent) > self.settings.timeout {

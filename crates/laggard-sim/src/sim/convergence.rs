@@ -9,7 +9,7 @@ pub(super) mod forecast;
 mod look_ahead;
 
 use self::forecast::AwaitedChange;
-use super::{NetworkMessage, Simulation};
+use super::{NetworkMessage, Simulation, clients::state::OpenOperation};
 use crate::{
     action::NodeStatus,
     base::{KeyId, MessageId, NodeId},
@@ -128,7 +128,8 @@ impl Simulation {
         };
         // A write that already has its version does not count, because it only waits for
         // acknowledgements.
-        let has_data_to_move = self.open.iter().any(|(_, open)| open.version.is_none())
+        let may_write = |open: &OpenOperation| open.version.is_none() || open.driver.is_some();
+        let has_data_to_move = self.open.iter().any(|(_, open)| may_write(open))
             || arriving().any(has_data)
             || self.has_pending_deliveries()
             || self.has_hidden_writes()

@@ -83,6 +83,8 @@ impl Simulation {
         }
         if target.status.queues_messages() {
             target.fired_timers.push(timer);
+        } else if target.status == NodeStatus::Up && timer == Timer::Exit {
+            self.finish_stop(node);
         } else if target.status == NodeStatus::Up {
             self.run_replica(node, timer.cause(), ReplicaEvent::Timer(timer));
         }
@@ -139,7 +141,11 @@ impl Simulation {
         };
         match output {
             ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
-            ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
+            ReplicaOutput::Reply { op, answer } => {
+                if !self.has_driver_moved_on(op, node) {
+                    self.on_reply(op, answer);
+                }
+            }
             ReplicaOutput::SetTimer { timer, after } => {
                 let life = self.nodes[node.index()].life;
                 self.queue.push(

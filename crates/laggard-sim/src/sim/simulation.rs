@@ -82,6 +82,8 @@ pub struct Simulation {
     pub(super) next_op: OperationId,
     /// An upper bound on the number of operations that wait for their replicas to catch up.
     pub(super) waiting_operations: usize,
+    /// True while a [`ScheduledEvent::DriverCheck`] is in the queue.
+    pub(super) has_driver_check: bool,
     pub(super) workload: WorkloadGenerator,
 
     // Services that only some protocols use.
@@ -125,6 +127,8 @@ pub(super) enum ScheduledEvent {
     WorkloadOperation { era: u32 },
     /// The balancer asks every Patroni for its role.
     HealthCheck,
+    /// The clients' drivers look for the primary. This recurs only while they have open operations.
+    DriverCheck,
 }
 
 impl Simulation {
@@ -144,7 +148,11 @@ impl Simulation {
             shared_liveness: PeerLiveness::all_up(count),
             topology: scenario.topology(),
             network: scenario.network.clone(),
-            partitions: ActivePartitions::new(count),
+            partitions: if scenario.settings.protocol.needs_both_directions() {
+                ActivePartitions::cutting_both_directions(count)
+            } else {
+                ActivePartitions::new(count)
+            },
             settings: scenario.settings.clone(),
             clients: scenario.clients.iter().map(ClientState::new).collect(),
             client_specs: Arc::new(scenario.clients.clone()),
@@ -171,6 +179,7 @@ impl Simulation {
             master: ChainMaster::new(count),
             tracks_knowledge: false,
             waiting_operations: 0,
+            has_driver_check: false,
             facts: Vec::new(),
             outputs: Vec::new(),
             #[cfg(feature = "testing")]
@@ -314,6 +323,7 @@ impl Simulation {
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
             ScheduledEvent::HealthCheck => balancer::check_health(self),
+            ScheduledEvent::DriverCheck => self.check_drivers(),
         }
     }
 

@@ -175,10 +175,10 @@ impl<'a> Notes<'a> {
 
     /// Returns the next message in flight that would add to this log.
     fn next_message(self) -> Option<&'a MessageView> {
-        let simulation = self.snapshot.run.simulation();
-        let upstream = match &self.snapshot.replica(self.node).sql {
+        let replica = self.snapshot.replica(self.node);
+        let upstream = match &replica.sql {
             Some(server) => server.follows,
-            None => simulation.follows(self.node),
+            None => replica.member.as_ref().and_then(|member| member.source),
         };
         let is_new = |write: WriteId| {
             let record = self.snapshot.run.ledger().find(write);

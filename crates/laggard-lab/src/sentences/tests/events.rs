@@ -53,7 +53,7 @@ pub(super) fn write_events() -> Vec<EventKind> {
             op: OP,
             from,
             to,
-            guarantee,
+            guarantee: Some(guarantee),
         },
         E::Deferred {
             op: OP,

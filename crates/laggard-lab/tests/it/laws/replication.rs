@@ -1,6 +1,7 @@
 //! A primary and its replicas under random faults, checked by a naive observer of the facts.
 
 mod majority_reads;
+mod mongodb;
 
 use std::{collections::BTreeMap, sync::Arc};
 

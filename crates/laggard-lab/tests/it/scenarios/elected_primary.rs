@@ -30,6 +30,7 @@ fn a_promoted_member_that_lacks_a_majority_write_is_not_elected() {
 script:
   - isolate: b
   - write: {{key: order, value: paid}}
+  - until: {{write: last, outcome: ok}}
   - heal: all
   - promote: b
   - pause: 25s

@@ -77,6 +77,12 @@ impl Ledger {
         version: &Arc<Version>,
         simulation: &Simulation,
     ) {
+        // A driver sends a write again only after its first attempt has failed.
+        if let Some(earlier) = self.open.get(op).and_then(|open| open.version.as_ref())
+            && let Some(record) = self.keys[earlier.key.index()].record_mut(earlier.id)
+        {
+            record.reply = WriteReply::Failed;
+        }
         // There is no request if the client has given up.
         let request = self.open.get_mut(op).map(|open| {
             open.version = Some(Arc::clone(version));

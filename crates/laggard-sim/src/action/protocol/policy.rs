@@ -112,6 +112,23 @@ pub trait ProtocolPolicy {
         false
     }
 
+    /// Returns true if a replica that thaws executes the waiting requests before it reads the
+    /// messages of other replicas.
+    fn serves_requests_first_after_thaw(&self) -> bool {
+        false
+    }
+
+    /// Returns true if a partition that cuts a link in one direction stops the traffic in both.
+    fn needs_both_directions(&self) -> bool {
+        false
+    }
+
+    /// Returns true if clients use a driver that finds the primary, and sends an operation again
+    /// after a failover.
+    fn has_driver(&self) -> bool {
+        false
+    }
+
     /// Returns true if the protocol supports conditional writes.
     fn has_conditional_writes(&self) -> bool {
         self.has_primary()

@@ -103,7 +103,11 @@ impl ReplicaProtocol for LeaderlessReplica {
             Timer::GiveUp { op, .. } => {
                 self.abandon(op, ctx.inputs.placement);
             }
-            Timer::Primary(_) | Timer::Sql(_) | Timer::Periodic | Timer::Heartbeat => {}
+            Timer::Exit
+            | Timer::Primary(_)
+            | Timer::Sql(_)
+            | Timer::Periodic
+            | Timer::Heartbeat => {}
         }
     }
 

@@ -8,7 +8,7 @@
 use std::cmp::Reverse;
 
 use crate::{
-    action::{ConsistencyLevel, majority},
+    action::ConsistencyLevel,
     data::KeyState,
     protocol::{ClientRequest, OperationOutcome},
 };
@@ -32,7 +32,7 @@ impl ReplicaSetMember {
             return OperationOutcome::Found(held.clone());
         }
         // A primary without replicas gets no acknowledgements.
-        self.advance_commit_point();
+        self.advance_commit_point(ctx);
         let uncommitted = self
             .commit_point
             .and_then(|offset| self.log.entries_after(offset));
@@ -54,24 +54,28 @@ impl ReplicaSetMember {
     /// Advances a primary's commit point. Only replicas that have acknowledged on their current
     /// connection count. They have the primary's term in their logs, so they vote for no candidate
     /// that lacks these writes (Raft §5.4.2).
-    pub(super) fn advance_commit_point(&mut self) {
+    pub(super) fn advance_commit_point(&mut self, ctx: &MemberContext) {
         if self.is_primary() {
             self.commit_point = self
                 .commit_point
-                .max(self.majority_offset(|follower| follower.has_acked));
+                .max(self.majority_offset(|follower| follower.has_acked, ctx));
         }
     }
 
     /// Returns the offset that a majority has reached, or `None` if too few members count. The
     /// primary always counts, and a follower does if `counts` returns true.
-    pub(super) fn majority_offset(&self, counts: fn(&Follower) -> bool) -> Option<u64> {
+    pub(super) fn majority_offset(
+        &self,
+        counts: fn(&Follower) -> bool,
+        ctx: &MemberContext,
+    ) -> Option<u64> {
         let acked = self
             .followers
             .iter()
             .filter(|follower| counts(follower))
             .map(|follower| follower.acked);
         let mut offsets: Vec<u64> = acked.chain([self.log.end()]).collect();
-        let rank = majority(self.group.len()) - 1;
+        let rank = ctx.policy.write_majority(self.group.len()) - 1;
         if rank >= offsets.len() {
             return None;
         }

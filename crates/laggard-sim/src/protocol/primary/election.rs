@@ -20,7 +20,7 @@
 //! 2014, §9.6).
 //!
 //! The model is simplified: the primary's pings are the only heartbeats, and all priorities above 0
-//! are equal.
+//! are equal. The module `mongodb` lifts these limits for MongoDB itself.
 
 use std::cmp::Reverse;
 
@@ -30,9 +30,8 @@ use crate::{
 };
 
 use super::{
-    ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember,
-    ReplicaSetMessage as Message, ReplicationEvent, link::ConnectionState,
-    member_context::MemberContext, replica::Ballot,
+    ElectionKind, MemberRole, MemberState, MemberTimer, PromotionCause, ReplicaSetMember,
+    ReplicaSetMessage as Message, ReplicationEvent, member_context::MemberContext, replica::Ballot,
 };
 
 /// How often a member looks at its election timer within one timeout. The checks come at a fixed
@@ -55,10 +54,16 @@ impl ReplicaSetMember {
         policy: &PrimaryPolicy,
     ) -> Option<&'static str> {
         let members_elect = matches!(policy.failover, FailoverMode::Members { .. });
-        if members_elect && self.group.contains(&me) && policy.priority(me) == 0 {
-            return Some("a member with priority 0 never stands for election");
+        match self.state {
+            MemberState::Ready if members_elect && policy.priority(me) == 0 => {
+                Some("a member with priority 0 never stands for election")
+            }
+            MemberState::Ready => None,
+            MemberState::Arbiter => Some("an arbiter never stands for election"),
+            MemberState::InitialSync | MemberState::TooStale => {
+                Some("a member that is empty or too stale does not stand for election")
+            }
         }
-        None
     }
 
     /// Stands for election now, even if there is a primary (MongoDB: `replSetStepUp`).
@@ -74,7 +79,7 @@ impl ReplicaSetMember {
 
     /// Returns the election timeout with its random part, or `None` if members do not elect their
     /// primary.
-    fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
+    pub(super) fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
         let FailoverMode::Members { timeout } = ctx.policy.failover else {
             return None;
         };
@@ -108,6 +113,7 @@ impl ReplicaSetMember {
         } else {
             match ctx.policy.priority(ctx.me) {
                 0 => {}
+                _ if !self.has_usable_data() => {}
                 _ if ctx.policy.pre_vote => self.start_pre_vote(ctx),
                 _ => self.start_election(ctx),
             }
@@ -131,7 +137,7 @@ impl ReplicaSetMember {
     /// Asks the other members for their votes. In a set of one, the member's own vote is enough.
     fn request_votes(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let term = self.term;
-        let last = self.lineage.last_entry(self.log.end());
+        let last = self.last_entry();
         for to in self.others(ctx.me) {
             let message = Message::RequestVote {
                 term,
@@ -154,7 +160,7 @@ impl ReplicaSetMember {
             voters: vec![ctx.me],
         });
         self.role = MemberRole::Replica { of: None };
-        self.upstream = ConnectionState::Down;
+        self.drop_source();
         ctx.emit(ReplicationEvent::StartedElection { term });
         self.request_votes(ElectionKind::Member, ctx);
     }
@@ -190,8 +196,11 @@ impl ReplicaSetMember {
                 from: kind,
             } => {
                 self.enter_term(term, ctx);
-                let is_eligible =
-                    term == self.term && last >= self.lineage.last_entry(self.log.end());
+                if ctx.is_mongodb() && !self.is_primary() {
+                    // The candidate learns whether it will have to catch up with this member.
+                    self.send_heartbeat(from, ctx);
+                }
+                let is_eligible = term == self.term && last >= self.last_entry();
                 let is_granted =
                     is_eligible && (kind != ElectionKind::Member || self.cast_vote(ctx));
                 let message = Message::Vote {
@@ -211,7 +220,9 @@ impl ReplicaSetMember {
                     self.count_vote(from, term, kind, ctx);
                 }
             }
-            Message::StepUp { term } if term == self.term && !self.is_primary() => {
+            Message::StepUp { term }
+                if term == self.term && !self.is_primary() && self.has_usable_data() =>
+            {
                 self.start_election(ctx);
             }
             _ => {}
@@ -265,12 +276,19 @@ impl ReplicaSetMember {
             return self.start_election(ctx);
         }
         self.election.votes = None;
+        if !self.begin_catch_up(ctx) {
+            self.take_office(ctx);
+        }
+    }
+
+    /// Makes the winner of an election the primary.
+    pub(super) fn take_office(&mut self, ctx: &mut MemberContext) {
         self.become_primary(self.term, PromotionCause::Elected, ctx);
         self.ping(ctx);
     }
 
     /// Enters `term` if it is later than the member's own. A primary then steps down.
-    fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
+    pub(super) fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
         if term <= self.term {
             return;
         }
@@ -284,7 +302,7 @@ impl ReplicaSetMember {
             // The term of the earlier primary is over: this member must not accept its writes any
             // more.
             self.role = MemberRole::Replica { of: None };
-            self.upstream = ConnectionState::Down;
+            self.drop_source();
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::{
     },
 };
 
-use super::{MemberRole, ReplicaSetMember, member_context::MemberContext};
+use super::{MemberRole, MemberState, ReplicaSetMember, member_context::MemberContext};
 
 impl ReplicaSetMember {
     /// Lets the member act, then handles the messages between it and its own monitor.
@@ -33,6 +33,9 @@ impl ReplicaSetMember {
         run(self, &mut ctx);
         while let Some(message) = ctx.local_messages.pop_front() {
             self.on_message(me, &message, &mut ctx);
+        }
+        if ctx.is_mongodb() {
+            self.after_event(&mut ctx);
         }
     }
 }
@@ -72,7 +75,11 @@ impl ReplicaProtocol for ReplicaSetMember {
     fn shut_down(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |member, ctx| {
             member.save_snapshot(ctx);
-            member.hand_off(ctx);
+            if ctx.is_mongodb() {
+                member.begin_shutdown(ctx);
+            } else {
+                member.hand_off(ctx);
+            }
         });
     }
 
@@ -91,6 +98,9 @@ impl ReplicaProtocol for ReplicaSetMember {
     /// Returns how many members are known to have the operation's write.
     fn abandon(&mut self, op: OperationId, _: Placement) -> u16 {
         self.regional.abandon(op);
+        if self.mongo.waiting_reads.remove(op).is_some() {
+            return 1;
+        }
         self.replicating_writes
             .remove(op)
             .map_or(0, |write| 1 + self.acknowledged(write.offset))
@@ -103,6 +113,8 @@ impl ReplicaProtocol for ReplicaSetMember {
         _: &ChainMaster,
     ) -> Option<ReplicaRole> {
         let kind = match (self.role, settings.regions()) {
+            _ if self.state == MemberState::Arbiter => RoleKind::Arbiter,
+            _ if self.state != MemberState::Ready => RoleKind::Recovering,
             (MemberRole::Primary, None) => RoleKind::Primary,
             (MemberRole::Primary, Some(_)) => RoleKind::RegionLeader,
             (MemberRole::Replica { of: Some(_) }, _) => RoleKind::Replica,

@@ -5,6 +5,9 @@ use crate::base::{NodeId, OperationId, SimTime};
 /// The number of a connection, unique for the replica that opens it.
 pub(super) type ConnectionId = u64;
 
+/// The connection of a follower that copies from another replica, which passes its reports on.
+pub(super) const NO_CONNECTION: ConnectionId = 0;
+
 /// A connection, and the member at its other end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct PeerLink {
@@ -26,6 +29,12 @@ pub(super) struct Follower {
 }
 
 impl Follower {
+    /// Returns the connection on which the follower gets the log, or `None` if it copies from
+    /// another replica.
+    pub(super) fn connection(&self) -> Option<ConnectionId> {
+        Some(self.session).filter(|session| *session != NO_CONNECTION)
+    }
+
     pub(super) fn link(&self) -> PeerLink {
         PeerLink {
             node: self.node,
@@ -67,6 +76,8 @@ pub enum MemberTimer {
     Monitor,
     /// Stand for election if no primary has been in contact.
     Election,
+    /// Stand for election if the primary still has a lower priority.
+    Takeover,
     /// This write has waited long enough for replicas.
     WaitTimeout(OperationId),
     /// Write a snapshot to disk.

@@ -61,6 +61,10 @@ impl MemberContext<'_, '_, '_> {
         });
     }
 
+    pub(super) fn is_mongodb(&self) -> bool {
+        self.policy.mongodb.is_some()
+    }
+
     pub(super) fn is_believed_up(&self, node: NodeId) -> bool {
         self.inputs
             .believed_up

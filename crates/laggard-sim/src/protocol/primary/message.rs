@@ -25,6 +25,7 @@ use crate::{
 
 use super::{
     ConnectionId, EpochHistory, LastEntry, MemberRole, RegionMessage, ReplicationIdPair, Resync,
+    mongodb::MongoMessage,
 };
 
 /// A description of a member's data set.
@@ -35,6 +36,8 @@ pub struct DataSetInfo {
     pub term: u64,
     /// The end of its log.
     pub offset: u64,
+    /// The start of its log. The member cannot undo the writes before it.
+    pub log_start: u64,
 }
 
 /// A primary's answer to `Psync`.
@@ -139,6 +142,8 @@ pub enum ReplicaSetMessage {
         primary: NodeId,
         round: u64,
     },
+    /// A message that only MongoDB's members send.
+    Mongo(MongoMessage),
     /// A message between regions, or for a read within one.
     Region(Box<RegionMessage>),
 }
@@ -201,6 +206,7 @@ impl MessageInfo for ReplicaSetMessage {
                 (channel::ELECTIONS, Kind::FailoverCommand, Some(*term))
             }
             Self::Follow { round, .. } => (channel::ELECTIONS, Kind::FailoverCommand, Some(*round)),
+            Self::Mongo(message) => return message.header(),
             Self::Region(message) => return message.header(),
         };
         let carries = match self {

@@ -56,7 +56,7 @@ pub struct PrimaryPolicy {
     pub access: PrimaryAccess,
     /// The priority of each node. The node with the lowest number is promoted first, and a node
     /// with 0 is never promoted (Redis: `replica-priority`, 100). When members elect their primary,
-    /// all numbers above 0 are equal.
+    /// all numbers above 0 are equal. Under MongoDB's rules the highest number is preferred.
     pub priorities: Vec<u16>,
     /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
@@ -67,6 +67,23 @@ pub struct PrimaryPolicy {
     pub durability: Durability,
     /// How the sets form one table, each in its own region. With `None` they are independent.
     pub regions: Option<RegionPolicy>,
+    /// MongoDB's additions to elections and replication, or `None` without them. They need
+    /// [`FailoverMode::Members`] and a single replica set.
+    pub mongodb: Option<MongoRules>,
+}
+
+/// The settings that only a MongoDB replica set has.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct MongoRules {
+    /// The members that vote but hold no data. [`ClusterSettings::copies`] does not count them.
+    ///
+    /// [`ClusterSettings::copies`]: crate::action::ClusterSettings::copies
+    pub arbiters: Vec<NodeId>,
+}
+
+impl MongoRules {
+    /// The default priority of a member (`members[n].priority`).
+    pub const DEFAULT_PRIORITY: u16 = 1;
 }
 
 /// A replica set.
@@ -213,6 +230,7 @@ impl PrimaryPolicy {
             pre_vote: true,
             durability: Durability::Journal,
             regions: None,
+            mongodb: None,
         }
     }
 
@@ -248,6 +266,18 @@ impl PrimaryPolicy {
             .get(node.index())
             .copied()
             .unwrap_or(Self::DEFAULT_PRIORITY)
+    }
+
+    /// Returns the members that vote but hold no data.
+    pub fn arbiters(&self) -> &[NodeId] {
+        self.mongodb.as_ref().map_or(&[], |rules| &rules.arbiters)
+    }
+
+    /// Returns the number of members that must have a write before it is committed. That is a
+    /// majority of all `members`, or all that hold data if those are fewer (MongoDB:
+    /// `writeMajorityCount`).
+    pub(crate) fn write_majority(&self, members: usize) -> usize {
+        majority(members).min(members - self.arbiters().len())
     }
 
     /// Returns the settings of the monitors, or `None` if there are none.
@@ -349,6 +379,22 @@ impl ProtocolPolicy for PrimaryPolicy {
         let elects =
             matches!(self.failover, FailoverMode::Members { .. }) || self.regions.is_some();
         (!elects).then_some(Self::CONNECTION_TIMEOUT)
+    }
+
+    fn needs_both_directions(&self) -> bool {
+        self.mongodb.is_some()
+    }
+
+    fn keeps_requests_while_frozen(&self) -> bool {
+        self.mongodb.is_some()
+    }
+
+    fn serves_requests_first_after_thaw(&self) -> bool {
+        self.mongodb.is_some()
+    }
+
+    fn has_driver(&self) -> bool {
+        self.mongodb.is_some() && self.writes_elsewhere == NonPrimaryWrites::Redirect
     }
 
     fn durability(&self) -> Durability {

@@ -82,6 +82,13 @@ pub struct LastEntry {
     offset: u64,
 }
 
+impl LastEntry {
+    /// Returns the term of the primary that wrote the entry.
+    pub(super) fn term(self) -> u64 {
+        self.term
+    }
+}
+
 /// The part of the log that one primary wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct LeaderEpoch {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::{
-    ConnectionState, ENTRY_BYTES, MemberRole, RegionMessage, ReplicaSetMember,
+    ConnectionState, ENTRY_BYTES, MemberRole, MemberState, RegionMessage, ReplicaSetMember,
     ReplicaSetMessage as Message, ReplicationId, link::Follower, monitor::Monitor,
 };
 use crate::{
@@ -25,6 +25,10 @@ mod elections;
 pub struct MemberView {
     /// The role that the member believes it has.
     pub role: MemberRole,
+    /// Whether it has data that it may serve.
+    pub state: MemberState,
+    /// The member from which it copies the log. Under MongoDB's rules that may be a secondary.
+    pub source: Option<NodeId>,
     /// The newest term that it knows.
     pub term: u64,
     /// The id of its data set.
@@ -112,6 +116,8 @@ impl Simulation {
         let follower = primary.and_then(|primary| self.follower(primary, node));
         Some(MemberView {
             role: member.role,
+            state: member.state,
+            source: member.source(),
             term: member.term,
             replid: member.identity.replid,
             offset: member.log.end(),
@@ -148,10 +154,14 @@ impl Simulation {
     }
 
     /// Returns the number of bytes by which the log of `node` is behind that of `primary`, or
-    /// `None` if the logs have diverged.
+    /// `None` if the logs have diverged or one of the two has none.
     pub fn behind(&self, node: NodeId, primary: NodeId) -> Option<u64> {
         let own = self.member(node)?;
         let leading = self.member(primary)?;
+        let has_no_log = |state| matches!(state, MemberState::Arbiter | MemberState::InitialSync);
+        if has_no_log(own.state) || has_no_log(leading.state) {
+            return None;
+        }
         let common = own
             .lineage
             .common_offset(own.log.end(), &leading.lineage, leading.log.end());

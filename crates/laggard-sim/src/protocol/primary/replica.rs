@@ -10,12 +10,13 @@ use crate::{
 };
 
 use super::{
-    ConnectionId, DataSetInfo, ElectionKind, EpochHistory, LeaderEpoch, MemberReport, MemberRole,
-    MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId,
-    ReplicationIdPair,
+    ConnectionId, DataSetInfo, ElectionKind, EpochHistory, LastEntry, LeaderEpoch, MemberReport,
+    MemberRole, MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent,
+    ReplicationId, ReplicationIdPair,
     link::{ConnectionState, Follower, PeerLink},
     log::ReplicationLog,
     member_context::MemberContext,
+    mongodb::{MemberState, MongoState},
     monitor::Monitor,
     regional::RegionalState,
     stream::PrimaryProgress,
@@ -42,6 +43,8 @@ pub(crate) struct ReplicaSetMember {
     pub(super) disk: Option<DiskSnapshot>,
     pub(super) election: ElectionState,
     pub(super) monitor: Option<Monitor>,
+    /// Whether the member has data that it may serve. Only MongoDB's rules change this.
+    pub(super) state: MemberState,
     /// The state of replication between regions. It is empty unless several regions hold one table.
     pub(super) regional: RegionalState,
     /// The last writes rolled back, newest last. MongoDB keeps them in files.
@@ -67,6 +70,7 @@ pub(crate) struct ReplicaSetMember {
     pub(super) handover: Option<Box<Handover>>,
     /// When the last message came from each member, in the order of `group`.
     pub(super) last_heard: Vec<SimTime>,
+    pub(super) mongo: MongoState,
 }
 
 /// The last snapshot of a member without a journal. It is always a prefix of the member's log.
@@ -139,7 +143,8 @@ impl ReplicaSetMember {
         let replicas = members
             .iter()
             .copied()
-            .filter(|node| is_primary && *node != primary);
+            .filter(|node| is_primary && *node != primary && !policy.arbiters().contains(node));
+        let is_arbiter = policy.arbiters().contains(&me);
         let is_monitored = policy
             .monitors()
             .is_some_and(|monitors| monitors.nodes.contains(&me));
@@ -161,6 +166,11 @@ impl ReplicaSetMember {
             disk: None,
             election: ElectionState::default(),
             monitor: is_monitored.then(|| Monitor::new(primary, &members)),
+            state: if is_arbiter {
+                MemberState::Arbiter
+            } else {
+                MemberState::Ready
+            },
             regional: RegionalState::new(me, policy),
             rolled_back: Vec::new(),
             rolled_back_count: 0,
@@ -172,7 +182,7 @@ impl ReplicaSetMember {
             run_id: run_id(seed, me, 0),
             replicating_writes: OperationTable::default(),
             followers: replicas.map(follower).collect(),
-            upstream: if is_primary {
+            upstream: if is_primary || is_arbiter {
                 ConnectionState::Down
             } else {
                 ConnectionState::Up { session: 1 }
@@ -181,6 +191,7 @@ impl ReplicaSetMember {
             running_resyncs: Vec::new(),
             handover: None,
             last_heard: vec![SimTime::ZERO; members.len()],
+            mongo: MongoState::new(),
             group: members,
         }
     }
@@ -220,6 +231,9 @@ impl ReplicaSetMember {
         self.handover = None;
         self.regional.crash();
         self.restore_from_disk(ctx);
+        if ctx.is_mongodb() {
+            self.forget_volatile_state();
+        }
     }
 
     /// Replaces the data by an empty data set with a new id, because the disk is lost.
@@ -234,6 +248,9 @@ impl ReplicaSetMember {
         });
         self.identity = ReplicationIdPair::new(replid);
         self.disk = None;
+        if ctx.is_mongodb() && self.state != MemberState::Arbiter {
+            self.state = MemberState::InitialSync;
+        }
     }
 
     /// Restarts the process. If members elect their primary, this member returns as a replica.
@@ -263,6 +280,7 @@ impl ReplicaSetMember {
                 }
             }
             MemberTimer::Election => self.check_election_timeout(ctx),
+            MemberTimer::Takeover => self.try_takeover(ctx),
             MemberTimer::WaitTimeout(op) => self.on_wait_timeout(op, ctx),
             MemberTimer::Snapshot => self.save_snapshot(ctx),
             MemberTimer::RetryRead(op) => self.retry_read(op, ctx),
@@ -272,9 +290,7 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
-        if let Some(index) = self.group.iter().position(|node| *node == from) {
-            self.last_heard[index] = ctx.now();
-        }
+        self.note_contact(from, ctx);
         let link = |&session| PeerLink {
             node: from,
             session,
@@ -317,6 +333,7 @@ impl ReplicaSetMember {
                 self.on_not_primary(from, *term, *primary, ctx);
             }
             Message::Forward(request) => self.on_forward(request, ctx),
+            Message::Mongo(message) => self.on_mongo_message(from, message, ctx),
             Message::Region(message) => self.on_region_message(from, message, ctx),
             Message::ForwardReply { op, answer } => {
                 self.regional.abandon(*op);
@@ -356,6 +373,20 @@ impl ReplicaSetMember {
         }
     }
 
+    pub(super) fn note_contact(&mut self, node: NodeId, ctx: &MemberContext) {
+        if let Some(index) = self.group.iter().position(|member| *member == node) {
+            self.last_heard[index] = ctx.now();
+        }
+    }
+
+    /// Returns the time since the last message from `node`.
+    pub(super) fn silence_of(&self, node: NodeId, ctx: &MemberContext) -> SimDuration {
+        let index = self.group.iter().position(|member| *member == node);
+        index.map_or(SimDuration::ZERO, |index| {
+            ctx.now().since(self.last_heard[index])
+        })
+    }
+
     /// Makes this member the primary of `term`, writing under a new actor.
     pub(super) fn become_primary(
         &mut self,
@@ -390,11 +421,16 @@ impl ReplicaSetMember {
         if self.role == (MemberRole::Replica { of }) {
             return;
         }
+        if self.is_primary() {
+            self.interrupt_reads(ctx);
+        }
         self.role = MemberRole::Replica { of };
         self.stop_leading_region();
         self.disconnect_waiting(ctx);
         self.disconnect();
-        ctx.emit(ReplicationEvent::BecameReplica { of, term });
+        if self.state != MemberState::Arbiter {
+            ctx.emit(ReplicationEvent::BecameReplica { of, term });
+        }
         self.connect(ctx);
     }
 
@@ -402,7 +438,33 @@ impl ReplicaSetMember {
         self.followers.clear();
         self.awaiting_full_resync.clear();
         self.running_resyncs.clear();
+        self.drop_source();
+    }
+
+    /// Closes the connection to the member from which this one copies the log.
+    pub(super) fn drop_source(&mut self) {
         self.upstream = ConnectionState::Down;
+        self.mongo.chained_to = None;
+        self.mongo.is_catching_up = false;
+    }
+
+    /// Returns the member from which this one copies the log. That is its primary, unless it copies
+    /// from a secondary under MongoDB's rules.
+    pub(super) fn source(&self) -> Option<NodeId> {
+        match self.role {
+            MemberRole::Replica { of } if self.state != MemberState::Arbiter => {
+                self.mongo.chained_to.or(of)
+            }
+            MemberRole::Replica { .. } | MemberRole::Primary => None,
+        }
+    }
+
+    pub(super) fn last_entry(&self) -> LastEntry {
+        self.lineage.last_entry(self.log.end())
+    }
+
+    pub(crate) fn term(&self) -> u64 {
+        self.term
     }
 
     /// Returns a new actor, and the id of the data set that begins with that actor. Each period as
@@ -413,7 +475,7 @@ impl ReplicaSetMember {
         (actor, ReplicationId::of(ctx.inputs.seed, actor))
     }
 
-    pub(super) fn is_primary(&self) -> bool {
+    pub(crate) fn is_primary(&self) -> bool {
         self.role == MemberRole::Primary
     }
 

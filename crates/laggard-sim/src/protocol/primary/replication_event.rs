@@ -93,6 +93,18 @@ pub enum ReplicationEvent {
         /// The term of the election.
         term: u64,
     },
+    /// The member has won an election, and copies the writes that it lacks before it takes any.
+    CatchingUp {
+        /// The member that has those writes.
+        from: NodeId,
+    },
+    /// The member cannot copy from `source`, whose log no longer has the writes that it lacks.
+    TooStale {
+        /// The member that was asked for the writes.
+        source: NodeId,
+    },
+    /// The primary delays its shutdown until a secondary has its whole log.
+    AwaitsSuccessor,
     /// The member wrote a snapshot to its disk.
     Saved {
         /// The end of its log.

@@ -14,10 +14,11 @@ use crate::{
 };
 
 use super::{
-    ConnectionId, DataSetInfo, DiscardReason, MemberRole, MemberTimer, ReplicaSetMember,
-    ReplicaSetMessage as Message, ReplicationEvent, Resync, ResyncAnswer,
+    ConnectionId, DataSetInfo, DiscardReason, MemberRole, MemberState, MemberTimer,
+    ReplicaSetMember, ReplicaSetMessage as Message, ReplicationEvent, Resync, ResyncAnswer,
     link::{ConnectionState, Follower, PeerLink},
     member_context::MemberContext,
+    mongodb::MongoMessage,
 };
 
 /// The state that a primary reports in each ping.
@@ -43,33 +44,45 @@ impl ReplicaSetMember {
                 self.ping(ctx);
                 self.regions_cron(ctx);
             }
-            MemberRole::Replica { of: None } => {}
-            MemberRole::Replica { of: Some(primary) } => match self.upstream {
-                // If a process is gone, its machine resets the connection at once.
-                _ if !ctx.is_believed_up(primary) => self.upstream = ConnectionState::Down,
-                ConnectionState::Up { .. } if self.has_lost_its_primary(primary, ctx) => {
-                    self.connect(ctx);
+            MemberRole::Replica { .. } => {
+                self.keep_connection(ctx);
+                if ctx.is_mongodb() {
+                    self.review_source(ctx);
+                    self.send_heartbeats(ctx);
                 }
-                ConnectionState::Down => self.connect(ctx),
-                ConnectionState::Connecting { session } => self.send_psync(primary, session, ctx),
-                ConnectionState::Up { session } => {
-                    let ack = Message::Ack {
-                        session,
-                        offset: self.log.end(),
-                        round: Some(self.cron_count),
-                    };
-                    ctx.send(primary, ack);
-                }
-            },
+            }
+        }
+    }
+
+    /// Acknowledges the log to this replica's source, or connects to it again.
+    fn keep_connection(&mut self, ctx: &mut MemberContext) {
+        let Some(source) = self.source() else {
+            return;
+        };
+        match self.upstream {
+            // If a process is gone, its machine resets the connection at once.
+            _ if !ctx.is_believed_up(source) => self.upstream = ConnectionState::Down,
+            ConnectionState::Up { .. } if self.has_lost_its_primary(source, ctx) => {
+                self.connect(ctx);
+            }
+            // Asking the same source again would bring the same answer.
+            ConnectionState::Down if self.state == MemberState::TooStale => {}
+            ConnectionState::Down => self.connect(ctx),
+            ConnectionState::Connecting { session } => self.send_psync(source, session, ctx),
+            ConnectionState::Up { session } => {
+                let ack = Message::Ack {
+                    session,
+                    offset: self.log.end(),
+                    round: Some(self.cron_count),
+                };
+                ctx.send(source, ack);
+            }
         }
     }
 
     /// Returns true if the primary has been silent for so long that the connection times out.
     fn has_lost_its_primary(&self, primary: NodeId, ctx: &MemberContext) -> bool {
-        let index = self.group.iter().position(|node| *node == primary);
-        let silent = index.map_or(SimDuration::ZERO, |index| {
-            ctx.now().since(self.last_heard[index])
-        });
+        let silent = self.silence_of(primary, ctx);
         ctx.policy
             .connection_timeout()
             .is_some_and(|timeout| silent > timeout)
@@ -96,7 +109,7 @@ impl ReplicaSetMember {
         let pings_all = !matches!(ctx.policy.failover, FailoverMode::Monitors(_));
         for to in self.others(ctx.me) {
             let follower = self.followers.iter().find(|follower| follower.node == to);
-            let session = follower.map(|follower| follower.session);
+            let session = follower.and_then(Follower::connection);
             if (session.is_some() || pings_all) && ctx.is_believed_up(to) {
                 let ping = Message::Ping {
                     session,
@@ -117,7 +130,7 @@ impl ReplicaSetMember {
 
     /// Opens a new connection to the primary, if this member believes that the primary is up.
     pub(super) fn connect(&mut self, ctx: &mut MemberContext) {
-        let MemberRole::Replica { of: Some(primary) } = self.role else {
+        let Some(primary) = self.source() else {
             return;
         };
         if !ctx.is_believed_up(primary) {
@@ -144,6 +157,7 @@ impl ReplicaSetMember {
             lineage: self.lineage.clone(),
             term: self.term,
             offset: self.log.end(),
+            log_start: self.log.start(),
         }
     }
 
@@ -158,11 +172,14 @@ impl ReplicaSetMember {
             node: from,
             session,
         } = link;
-        if theirs.term > self.term && self.is_primary() {
+        if ctx.is_mongodb() {
+            self.enter_term(theirs.term, ctx);
+        } else if theirs.term > self.term && self.is_primary() {
             self.on_newer_term(theirs.term, None, ctx);
         }
+        let is_source = self.is_primary() || ctx.is_mongodb() && self.can_be_source_of(theirs);
         // With monitors, a primary stays in its role even if the replica knows a later term.
-        if !self.is_primary() || theirs.term > self.term {
+        if !is_source || theirs.term > self.term {
             let primary = match self.role {
                 MemberRole::Replica { of } => of,
                 MemberRole::Primary => None,
@@ -191,6 +208,8 @@ impl ReplicaSetMember {
             };
             ctx.send(from, Message::Resync { session, answer });
             self.add_follower(link, start, ctx);
+        } else if ctx.is_mongodb() && self.rollback_offset(theirs).is_some() {
+            ctx.send(from, Message::Mongo(MongoMessage::TooStale { session }));
         } else {
             self.request_full_resync(link, ctx);
         }
@@ -202,14 +221,8 @@ impl ReplicaSetMember {
         let backlog_start = self.log.start().max(end.saturating_sub(ctx.policy.backlog));
 
         if let FailoverMode::Members { .. } = ctx.policy.failover {
-            if !theirs.lineage.shares_an_epoch(&self.lineage) {
-                // The initial values are not in the log, so only a full copy brings them.
-                return None;
-            }
             // MongoDB resumes where the logs diverge, if the oplog reaches back that far.
-            let common = theirs
-                .lineage
-                .common_offset(theirs.offset, &self.lineage, end);
+            let common = self.rollback_offset(theirs)?;
             (common >= backlog_start).then_some(common)
         } else {
             let can_resume = !theirs.identity.has_unshared_offset
@@ -220,6 +233,19 @@ impl ReplicaSetMember {
                 );
             can_resume.then_some(theirs.offset)
         }
+    }
+
+    /// Returns the offset at which the log of `theirs` leaves this member's log, or `None` if the
+    /// other member cannot go back there.
+    fn rollback_offset(&self, theirs: &DataSetInfo) -> Option<u64> {
+        if !theirs.lineage.shares_an_epoch(&self.lineage) {
+            // The initial values are not in the log, so only a full copy brings them.
+            return None;
+        }
+        let common = theirs
+            .lineage
+            .common_offset(theirs.offset, &self.lineage, self.log.end());
+        (common >= theirs.log_start).then_some(common)
     }
 
     pub(super) fn add_follower(&mut self, link: PeerLink, acked: u64, ctx: &MemberContext) {
@@ -233,6 +259,8 @@ impl ReplicaSetMember {
             last_heard: ctx.now(),
         });
         self.followers.sort_by_key(|follower| follower.node);
+        // The new follower does not know the commit point yet.
+        self.mongo.announced = None;
     }
 
     /// Returns true if a message belongs to the current connection to the primary. Otherwise
@@ -240,8 +268,15 @@ impl ReplicaSetMember {
     pub(super) fn accepts(&mut self, link: PeerLink, term: u64, ctx: &mut MemberContext) -> bool {
         let is_accepted = self.is_upstream(link) && term >= self.term;
         if is_accepted {
+            if term > self.term && self.mongo.chained_to.is_some() {
+                // The source knows of an election that this member has missed.
+                self.role = MemberRole::Replica { of: None };
+                self.mongo.is_catching_up = false;
+            }
             self.term = term;
-            self.note_primary_alive(ctx);
+            if self.follows(link.node) {
+                self.note_primary_alive(ctx);
+            }
         } else {
             let message = Message::Reset {
                 session: link.session,
@@ -251,8 +286,8 @@ impl ReplicaSetMember {
         is_accepted
     }
 
-    fn is_upstream(&self, link: PeerLink) -> bool {
-        self.follows(link.node) && self.upstream.has_session(link.session)
+    pub(super) fn is_upstream(&self, link: PeerLink) -> bool {
+        self.source() == Some(link.node) && self.upstream.has_session(link.session)
     }
 
     /// Handles the answer to `Psync`. A repeated request may get two answers, and the second is
@@ -302,6 +337,9 @@ impl ReplicaSetMember {
             round: Some(session << 32),
         };
         ctx.send(from, message);
+        if ctx.is_mongodb() {
+            self.after_resync(ctx);
+        }
     }
 
     /// Handles the primary's write that follows offset `start`.
@@ -309,6 +347,9 @@ impl ReplicaSetMember {
         if matches!(self.upstream, ConnectionState::Connecting { .. }) || start > self.log.end() {
             // The answer to `Psync` was lost, or there is a hole in the stream.
             self.connect(ctx);
+        } else if start == self.log.end() && ctx.is_mongodb() {
+            self.append_and_stream(version, ctx);
+            self.report_progress(ctx);
         } else if start == self.log.end() {
             self.append(version, ctx);
         }
@@ -320,7 +361,7 @@ impl ReplicaSetMember {
         let start = self.log.end();
         self.append(version, ctx);
         self.drop_crashed(ctx);
-        for &Follower { node, session, .. } in &self.followers {
+        for PeerLink { node, session } in self.connected_followers() {
             let message = Message::Data {
                 session,
                 term,
@@ -331,8 +372,20 @@ impl ReplicaSetMember {
         }
     }
 
+    /// Returns the connections of the followers that copy from this member directly.
+    pub(super) fn connected_followers(&self) -> impl Iterator<Item = PeerLink> {
+        self.followers
+            .iter()
+            .filter(|follower| follower.connection().is_some())
+            .map(Follower::link)
+    }
+
     /// Asks every replica to acknowledge at once.
     pub(super) fn request_acks(&self, ctx: &mut MemberContext) {
+        if ctx.is_mongodb() {
+            // Its secondaries acknowledge every write without being asked.
+            return;
+        }
         for &Follower { node, session, .. } in &self.followers {
             ctx.send(node, Message::GetAck { session });
         }
@@ -370,8 +423,17 @@ impl ReplicaSetMember {
         follower.acked = follower.acked.max(offset);
         follower.last_heard = ctx.now();
         follower.has_acked = true;
+        if self.is_primary() {
+            self.on_progress(offset, ctx);
+        } else {
+            self.relay_ack(link.node, offset, ctx);
+        }
+    }
+
+    /// Does what a primary can do once a follower has the log up to `offset`.
+    pub(super) fn on_progress(&mut self, offset: u64, ctx: &mut MemberContext) {
         if Some(offset) > self.commit_point {
-            self.advance_commit_point();
+            self.advance_commit_point(ctx);
         }
         self.answer_acknowledged(ctx);
         self.advance_commit(ctx);
@@ -399,6 +461,9 @@ impl ReplicaSetMember {
             return ctx.send(from, refusal);
         }
 
+        if ctx.is_mongodb() && !self.is_primary() {
+            self.enter_term(term, ctx);
+        }
         let is_newer = match self.role {
             // If an administrator has promoted two members in the same term, the member with the
             // lower id stays primary.
@@ -410,6 +475,9 @@ impl ReplicaSetMember {
         }
         if self.follows(from) {
             self.note_primary_alive(ctx);
+            if ctx.is_mongodb() {
+                self.on_primary_ping(from, ctx);
+            }
         }
 
         let Some(session) = session else { return };
@@ -417,6 +485,21 @@ impl ReplicaSetMember {
             node: from,
             session,
         };
+        self.on_source_progress(link, offset, commit_point, ctx);
+    }
+
+    /// Handles a source's report that its log ends at `offset`.
+    pub(super) fn on_source_progress(
+        &mut self,
+        link: PeerLink,
+        offset: u64,
+        commit_point: Option<u64>,
+        ctx: &mut MemberContext,
+    ) {
+        let PeerLink {
+            node: from,
+            session,
+        } = link;
         if !self.is_upstream(link) {
             ctx.send(from, Message::Reset { session });
         } else if self.upstream == (ConnectionState::Up { session }) {
@@ -446,7 +529,12 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         if term > self.term {
+            if ctx.is_mongodb() && !self.is_primary() {
+                self.enter_term(term, ctx);
+            }
             self.on_newer_term(term, primary, ctx);
+        } else if self.mongo.chained_to == Some(from) {
+            self.give_up_source(ctx);
         } else if self.follows(from) {
             self.upstream = ConnectionState::Down;
             // An administrator promoted two members in the same term, and this member was following

@@ -9,8 +9,8 @@ use std::{mem, sync::Arc};
 
 use crate::{
     action::{DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference},
-    base::{OperationId, SimDuration},
-    data::Version,
+    base::{OperationId, SimDuration, WriteId},
+    data::{ConflictResolution, Version},
     protocol::{
         ClientRequest, OperationOutcome, actor,
         in_order::{failed_condition, next_version},
@@ -18,8 +18,9 @@ use crate::{
 };
 
 use super::{
-    MemberRole, MemberTimer, ReplicaSetMember, ReplicaSetMessage, link::ConnectionState,
-    member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
+    MemberRole, MemberTimer, MongoError, ReplicaSetMember, ReplicaSetMessage,
+    link::ConnectionState, member_context::MemberContext, regional::reject_outdated,
+    replica::ReplicatingWrite,
 };
 
 /// The time after which a primary forgets a forwarded write. The primary does not learn when the
@@ -33,6 +34,12 @@ impl ReplicaSetMember {
         let redirects = ctx.policy.writes_elsewhere == NonPrimaryWrites::Redirect;
         match self.role {
             MemberRole::Primary => self.execute(request, ctx),
+            MemberRole::Replica { .. }
+                if answers_reads && request.is_read() && !self.has_usable_data() =>
+            {
+                let error = MongoError::NoUsableData(self.state);
+                ctx.reply(request.op, OperationOutcome::Mongo(error));
+            }
             MemberRole::Replica { .. } if answers_reads && request.is_read() => {
                 let is_connected = matches!(self.upstream, ConnectionState::Up { .. });
                 let answer = if is_connected || ctx.policy.cut_off == DisconnectedReads::Answer {
@@ -40,7 +47,12 @@ impl ReplicaSetMember {
                 } else {
                     OperationOutcome::PrimaryUnreachable
                 };
-                ctx.reply(request.op, answer);
+                self.answer_read(request, answer, ctx);
+            }
+            MemberRole::Replica { of: Some(primary) }
+                if ctx.is_mongodb() && !ctx.is_believed_up(primary) =>
+            {
+                ctx.reply(request.op, OperationOutcome::NotPrimary { primary: None });
             }
             MemberRole::Replica { of: Some(primary) } if redirects => {
                 ctx.send(primary, ReplicaSetMessage::Forward(Arc::clone(request)));
@@ -69,7 +81,12 @@ impl ReplicaSetMember {
         if request.is_read() && ctx.uses_timestamps() {
             self.confirm_read(request, ctx);
         } else if request.is_read() {
-            reply(request, self.read(request, ctx), ctx);
+            let answer = self.read(request, ctx);
+            self.answer_read(request, answer, ctx);
+        } else if self.is_stopping() {
+            reply(request, OperationOutcome::NotPrimary { primary: None }, ctx);
+        } else if let Some(earlier) = surviving_attempt(request, ctx) {
+            self.await_replicas(request, earlier, ctx);
         } else if ctx.policy.access == PrimaryAccess::ReadOnly {
             reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
         } else if let Some(handover) = &mut self.handover {
@@ -105,11 +122,22 @@ impl ReplicaSetMember {
         }
         self.append_and_stream(&version, ctx);
         self.track_unreplicated(ctx);
+        self.await_replicas(request, version.id, ctx);
+    }
 
+    /// Answers a write once enough replicas have the log as it is now.
+    fn await_replicas(
+        &mut self,
+        request: &Arc<ClientRequest>,
+        write: WriteId,
+        ctx: &mut MemberContext,
+    ) {
+        let op = request.op;
+        let is_retry = request.earlier_attempt.is_some();
         let offset = self.log.end();
         let request = Arc::clone(request);
         let write = ReplicatingWrite {
-            write: version.id,
+            write,
             offset,
             request,
         };
@@ -128,6 +156,10 @@ impl ReplicaSetMember {
         self.request_acks(ctx);
         self.replicating_writes.insert(op, write);
         self.advance_commit(ctx);
+        if is_retry {
+            // The replicas may have acknowledged this offset already.
+            self.answer_acknowledged(ctx);
+        }
         if timeout > SimDuration::ZERO {
             ctx.set_timer(MemberTimer::WaitTimeout(op), timeout);
         }
@@ -189,11 +221,14 @@ impl ReplicaSetMember {
     }
 
     /// Closes the connections of clients in `WAIT`, because the member is no longer primary. A
-    /// client with a write concern gets no answer.
+    /// client with a write concern gets an error under MongoDB's rules, and otherwise no answer.
     pub(super) fn disconnect_waiting(&mut self, ctx: &mut MemberContext) {
         for (_, write) in mem::take(&mut self.replicating_writes).iter() {
             if write.request.wait.is_some() {
                 reply(&write.request, OperationOutcome::Disconnected, ctx);
+            } else if ctx.is_mongodb() {
+                let error = OperationOutcome::Mongo(MongoError::SteppedDown);
+                reply(&write.request, error, ctx);
             }
         }
     }
@@ -220,6 +255,14 @@ impl ReplicatingWrite {
         };
         reply(&self.request, answer, ctx);
     }
+}
+
+/// Returns the write that an earlier attempt of `request` made, if this member's log has it.
+fn surviving_attempt(request: &ClientRequest, ctx: &MemberContext) -> Option<WriteId> {
+    let earlier = request.earlier_attempt.as_ref()?;
+    let held = ctx.store.held(request.key);
+    held.reflects(earlier, ConflictResolution::LogOrder)
+        .then_some(earlier.id)
 }
 
 /// Answers a client through the member to which the client sent its request.

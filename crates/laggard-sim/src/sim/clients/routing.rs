@@ -6,7 +6,7 @@
 use crate::{
     action::{ClientOperation, NodeStatus, RoutingPolicy, SessionMechanism},
     base::{ClientId, NodeId, RandomPurpose},
-    protocol::EventKind,
+    protocol::{EventKind, primary::ReplicaSetMember},
     sim::Simulation,
 };
 
@@ -59,7 +59,11 @@ pub(super) fn nearest_up(
 }
 
 fn accepts_connections(simulation: &Simulation, node: NodeId) -> bool {
+    // A MongoDB driver selects no member that would refuse its reads.
     simulation.status(node) != NodeStatus::Crashed
+        && simulation
+            .member(node)
+            .is_none_or(ReplicaSetMember::has_usable_data)
 }
 
 /// Returns the replica of a sticky session. If that replica is down, the session moves to the

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::driver::DriverState;
 use crate::{
     action::{
         ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,
@@ -77,6 +78,8 @@ pub(in crate::sim) struct OpenOperation {
     pub(super) has_retry_timer: bool,
     /// The version that a write made.
     pub(in crate::sim) version: Option<Arc<Version>>,
+    /// Set if a driver takes the operation to the primary.
+    pub(in crate::sim) driver: Option<Box<DriverState>>,
 }
 
 impl OpenOperation {

@@ -446,6 +446,10 @@ impl<'a> CommandChecker<'a> {
 
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
+        if fault == NodeFault::Restart && self.simulation.replica_at(node).is_stopping() {
+            // The restart cuts the shutdown short.
+            return Ok(());
+        }
         let info = fault.info();
         let status = self.simulation.status(node);
         if !info.applies_to.contains(&status) {

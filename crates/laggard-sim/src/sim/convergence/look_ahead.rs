@@ -196,6 +196,7 @@ impl LookAhead {
             }
             ScheduledEvent::Gossip(_)
             | ScheduledEvent::WorkloadOperation { .. }
+            | ScheduledEvent::DriverCheck
             | ScheduledEvent::HealthCheck => false,
         }
     }

@@ -13,6 +13,8 @@ use crate::{
 pub(crate) struct SimulatedNode {
     pub(crate) replica: Replica,
     pub(crate) status: NodeStatus,
+    /// The start of the last freeze.
+    pub(in crate::sim) frozen_at: SimTime,
     pub(in crate::sim) skew: i64,
     pub(super) drift: i32,
     /// Messages that arrived while it was frozen, in order.
@@ -37,6 +39,7 @@ impl SimulatedNode {
         Self {
             replica: Replica::new(id, scenario.keys.len(), &scenario.settings, seed),
             status: NodeStatus::Up,
+            frozen_at: SimTime::ZERO,
             skew: spec.skew,
             drift: spec.drift,
             inbox: Vec::new(),

@@ -12,7 +12,11 @@ use proptest::prelude::*;
 use super::{CheckedRun, FailoverKind, KEYS, for_replica_sets, nodes};
 
 /// Returns the version that a majority read at `node` would return at once, if there is one.
-fn majority_read(simulation: &Simulation, node: NodeId, key: KeyId) -> Option<Arc<Version>> {
+pub(super) fn majority_read(
+    simulation: &Simulation,
+    node: NodeId,
+    key: KeyId,
+) -> Option<Arc<Version>> {
     let read = ClientOperation {
         client: ClientId(0),
         node: Some(node),

@@ -4,6 +4,7 @@
 use crate::{
     action::{FailoverMode, PrimaryPolicy, majority},
     base::{NodeId, Probability, SimDuration},
+    protocol::primary::ReplicaSetMember,
     sim::Simulation,
 };
 
@@ -23,6 +24,7 @@ impl Simulation {
         let takes_data = |receiver, source| {
             self.can_talk(receiver, source)
                 && self.differ(receiver, source)
+                && !policy.arbiters().contains(&receiver)
                 && (self.group(source).contains(&receiver)
                     || (policy.regions.is_some() && self.may_lead(receiver, policy)))
         };
@@ -73,6 +75,9 @@ impl Simulation {
             primary == node || self.follows(node) == Some(primary) && self.can_reach(primary, node)
         };
         policy.priority(node) > 0
+            && self
+                .member(node)
+                .is_some_and(ReplicaSetMember::has_usable_data)
             && !self.primaries().any(is_heard)
             && self
                 .group(node)

@@ -247,7 +247,7 @@ impl ReplicaSetMember {
         if !self.is_primary() || ctx.policy.regions.is_none() {
             return;
         }
-        let reached = self.majority_offset(|_| true).unwrap_or(0);
+        let reached = self.majority_offset(|_| true, ctx).unwrap_or(0);
         self.regional.committed = self.regional.committed.max(reached.min(self.log.end()));
         for region in 0..self.regional.upstreams.len() {
             self.send_writes(region, EmptyBatch::Skip, ctx);

@@ -1,0 +1,70 @@
+//! The errors of a MongoDB replica set, with their real codes.
+
+use laggard_sim::{
+    OperationOutcome,
+    action::OperationKind,
+    protocol::primary::{MemberState, MongoError},
+};
+
+use super::outcomes::{OutcomeText, text, unknown_outcome_advice};
+
+/// Describes an error that only MongoDB has, without its code.
+pub(super) fn mongo_error_text(
+    error: MongoError,
+    replica: &str,
+    operation: OperationKind,
+) -> OutcomeText {
+    const ASK_ANOTHER: &str = "Ask another member (?at=NAME).";
+    match error {
+        MongoError::NoUsableData(MemberState::Arbiter) => text(
+            "arbiter",
+            format!("{replica} is an arbiter and holds no data"),
+            ASK_ANOTHER,
+        ),
+        MongoError::NoUsableData(MemberState::TooStale) => text(
+            "too stale",
+            format!("{replica} has missed more than the oplog holds"),
+            "Ask another member (?at=NAME), or destroy this one's disk and restart it.",
+        ),
+        MongoError::NoUsableData(MemberState::InitialSync | MemberState::Ready) => text(
+            "initial sync",
+            format!("{replica} has not copied all data yet"),
+            ASK_ANOTHER,
+        ),
+        MongoError::SteppedDown => text(
+            "stepped down",
+            "the primary stepped down before it could answer".into(),
+            unknown_outcome_advice(operation),
+        ),
+        MongoError::NoPrimaryFound => text(
+            "no primary",
+            "the driver found no primary in time (ServerSelectionTimeoutError)".into(),
+            "Wait until there is a primary.",
+        ),
+    }
+}
+
+/// Adds MongoDB's code to the label and to the reason, if MongoDB has one for this outcome.
+pub(super) fn add_error_code(
+    general: OutcomeText,
+    outcome: &OperationOutcome,
+    operation: OperationKind,
+) -> OutcomeText {
+    let label = general.label.as_str();
+    let (code, label) = match (outcome, operation) {
+        (OperationOutcome::Mongo(MongoError::NoUsableData(_)), _) => (13_436, label),
+        (OperationOutcome::Mongo(MongoError::SteppedDown), _) => (11_602, label),
+        (OperationOutcome::NotPrimary { .. }, OperationKind::Write) => (10_107, "not primary"),
+        (OperationOutcome::NotPrimary { .. }, OperationKind::Read) => (13_435, label),
+        // Without any answer the server is silent, and sends no code either.
+        (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Write) => (64, label),
+        (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Read) => {
+            let reason = "the member could not tell in time what a majority has (50)";
+            return text("50 TIMEOUT", reason.into(), &general.advice);
+        }
+        (OperationOutcome::NotFresh(_), OperationKind::Read) => (50, label),
+        _ => return general,
+    };
+    let reason = format!("{} ({code})", general.reason);
+    text(&format!("{code} {label}"), reason, &general.advice)
+}

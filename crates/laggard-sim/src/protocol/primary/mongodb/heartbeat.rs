@@ -1,0 +1,122 @@
+//! Heartbeats of the members that are not the primary, and the spread of the commit point.
+
+use crate::{
+    base::NodeId,
+    protocol::primary::{
+        ConnectionId, ConnectionState, LastEntry, MemberRole, ReplicaSetMember,
+        ReplicaSetMessage as Message,
+        link::{Follower, PeerLink},
+        member_context::MemberContext,
+    },
+};
+
+use super::MongoMessage;
+
+/// The state of a member that is not the primary.
+#[derive(Debug, Clone, Copy)]
+pub struct Heartbeat {
+    pub(super) term: u64,
+    pub(super) last: LastEntry,
+    /// The end of the sender's log.
+    offset: u64,
+    commit_point: Option<u64>,
+    /// The connection on which the receiver copies from the sender, if it does.
+    session: Option<ConnectionId>,
+    /// True if the sender may pass its log on.
+    pub(super) has_usable_data: bool,
+    /// True if the sender is in direct contact with a primary.
+    pub(super) hears_primary: bool,
+    /// The seed key of the message.
+    pub(super) round: u64,
+}
+
+impl ReplicaSetMember {
+    /// Sends a heartbeat to every other member. A primary that gets acknowledgements needs none.
+    pub(in crate::protocol::primary) fn send_heartbeats(&self, ctx: &mut MemberContext) {
+        let is_connected = matches!(self.upstream, ConnectionState::Up { .. });
+        let acknowledges_to_primary = is_connected && self.mongo.chained_to.is_none();
+        for &to in self.group.iter() {
+            let gets_acks = acknowledges_to_primary && self.follows(to);
+            if to != ctx.me && !gets_acks && ctx.is_believed_up(to) {
+                self.send_heartbeat(to, ctx);
+            }
+        }
+    }
+
+    pub(in crate::protocol::primary) fn send_heartbeat(&self, to: NodeId, ctx: &mut MemberContext) {
+        let follower = self.followers.iter().find(|follower| follower.node == to);
+        let heartbeat = Heartbeat {
+            term: self.term,
+            last: self.last_entry(),
+            offset: self.log.end(),
+            commit_point: self.commit_point,
+            session: follower.and_then(Follower::connection),
+            has_usable_data: self.has_usable_data(),
+            hears_primary: self.hears_primary(ctx),
+            round: self.cron_count,
+        };
+        ctx.send(to, Message::Mongo(MongoMessage::Heartbeat(heartbeat)));
+    }
+
+    /// Returns true if this member follows a primary that has missed no more than one ping.
+    pub(super) fn hears_primary(&self, ctx: &MemberContext) -> bool {
+        let MemberRole::Replica { of: Some(primary) } = self.role else {
+            return false;
+        };
+        self.is_in_contact(primary, ctx)
+    }
+
+    /// Returns true if `node` has missed no more than one heartbeat.
+    pub(super) fn is_in_contact(&self, node: NodeId, ctx: &MemberContext) -> bool {
+        let limit = ctx.policy.ack_every.0.saturating_mul(2);
+        ctx.is_believed_up(node) && self.silence_of(node, ctx).0 <= limit
+    }
+
+    pub(super) fn on_heartbeat(
+        &mut self,
+        from: NodeId,
+        heartbeat: Heartbeat,
+        ctx: &mut MemberContext,
+    ) {
+        self.enter_term(heartbeat.term, ctx);
+        self.mongo.heartbeats.retain(|(node, _)| *node != from);
+        self.mongo.heartbeats.push((from, heartbeat));
+        if self.follows(from) && heartbeat.term == self.term {
+            // A primary sends pings, so this one has stepped down or was restarted.
+            self.role = MemberRole::Replica { of: None };
+            self.drop_source();
+        }
+
+        if let Some(session) = heartbeat.session {
+            let link = PeerLink {
+                node: from,
+                session,
+            };
+            if self.is_upstream(link) && heartbeat.hears_primary && heartbeat.term == self.term {
+                // The writes still arrive, so there is no reason for an election (MongoDB rule 9).
+                self.note_primary_alive(ctx);
+            }
+            self.on_source_progress(link, heartbeat.offset, heartbeat.commit_point, ctx);
+        }
+        self.review_source(ctx);
+    }
+
+    /// Sends the commit point to the followers at once (MongoDB rule 2).
+    pub(super) fn announce_commit_point(&self, ctx: &mut MemberContext) {
+        for PeerLink { node, session } in self.connected_followers() {
+            if !self.is_primary() {
+                self.send_heartbeat(node, ctx);
+                continue;
+            }
+            let ping = Message::Ping {
+                session: Some(session),
+                term: self.term,
+                offset: self.log.end(),
+                commit_point: self.commit_point,
+                // The periodic pings have the small numbers.
+                round: !self.commit_point.unwrap_or(0),
+            };
+            ctx.send(node, ping);
+        }
+    }
+}
