@@ -44,7 +44,7 @@ presets! {
     "lossy-network"
     "postgres-saved-profile" "postgres-price" "postgres-standby-ahead" "postgres-untold-standby"
     "patroni-follows-nobody" "mariadb-lost-order" "mariadb-zero-lag"
-    "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "chain"
+    "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "mongodb-arbiter" "chain"
     "dynamodb-global" "cosmos-levels"
     "sixty-four"
 }

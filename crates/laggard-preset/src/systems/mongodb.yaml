@@ -1,6 +1,6 @@
 title: MongoDB replica set
 reference: "MongoDB 5 to 8: manual, repl_set_config.idl"
-presets: [mongodb-rollback]
+presets: [mongodb-rollback, mongodb-arbiter]
 
 own_settings:
   acks=majority: "w=majority"
