@@ -16,6 +16,8 @@ mod reads;
 mod succession;
 mod sync_source;
 
+use std::collections::BTreeMap;
+
 use crate::{
     base::{NodeId, OperationTable},
     protocol::{MessageHeader, MessageKind, message_info::channel},
@@ -25,6 +27,9 @@ use super::{ConnectionId, ReplicaSetMember, link::PeerLink, member_context::Memb
 use heartbeat::Heartbeat;
 use reads::WaitingRead;
 use succession::Shutdown;
+
+/// A member counts as in contact for this many heartbeat intervals after its last message.
+pub(super) const CONTACT_PERIODS: u64 = 2;
 
 /// Whether a member has data that it may serve.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,7 +60,7 @@ pub enum MongoError {
 #[derive(Debug, Clone, Copy)]
 pub enum MongoMessage {
     /// The state of a member that is not the primary.
-    Heartbeat(Heartbeat),
+    Heartbeat { heartbeat: Heartbeat, round: u64 },
     /// A secondary passes on the acknowledgement of a member that copies from it.
     Progress(RelayedAck),
     /// The answer to `Psync` if the log no longer reaches back far enough.
@@ -75,7 +80,7 @@ pub struct RelayedAck {
 impl MongoMessage {
     pub(super) fn header(&self) -> MessageHeader<'_> {
         let (kind, own_cause) = match self {
-            Self::Heartbeat(heartbeat) => (MessageKind::Heartbeat, Some(heartbeat.round)),
+            Self::Heartbeat { round, .. } => (MessageKind::Heartbeat, Some(*round)),
             Self::Progress(_) => (MessageKind::StreamAck, None),
             Self::TooStale { session } => (MessageKind::Reset, Some(*session)),
         };
@@ -87,7 +92,7 @@ impl MongoMessage {
 }
 
 /// The part of a MongoDB member's state that a crash resets.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct MongoState {
     /// The member from which this one copies instead of from its primary.
     pub(super) chained_to: Option<NodeId>,
@@ -97,7 +102,7 @@ pub(super) struct MongoState {
     pub(super) announced: Option<u64>,
     pub(super) waiting_reads: OperationTable<WaitingRead>,
     /// The last heartbeat of each member that has sent one.
-    heartbeats: Vec<(NodeId, Heartbeat)>,
+    heartbeats: BTreeMap<NodeId, Heartbeat>,
     /// The term of the primary against which the takeover timer runs.
     takeover_term: Option<u64>,
     shutdown: Option<Shutdown>,
@@ -111,7 +116,7 @@ impl MongoState {
             is_catching_up: false,
             announced: Some(0),
             waiting_reads: OperationTable::default(),
-            heartbeats: Vec::new(),
+            heartbeats: BTreeMap::new(),
             takeover_term: None,
             shutdown: None,
         }
@@ -140,7 +145,7 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         match *message {
-            MongoMessage::Heartbeat(heartbeat) => self.on_heartbeat(from, heartbeat, ctx),
+            MongoMessage::Heartbeat { heartbeat, .. } => self.on_heartbeat(from, heartbeat, ctx),
             MongoMessage::Progress(ack) => self.on_relayed_ack(ack, ctx),
             MongoMessage::TooStale { session } => {
                 let link = PeerLink {

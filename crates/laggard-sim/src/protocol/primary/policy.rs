@@ -6,6 +6,7 @@ use strum::IntoStaticStr;
 
 use super::{
     election::CHECKS_PER_TIMEOUT,
+    mongodb::CONTACT_PERIODS,
     monitor::{ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD},
     regions::MAX_SILENT_PERIODS,
 };
@@ -409,6 +410,9 @@ impl ProtocolPolicy for PrimaryPolicy {
             .map_or(u64::MAX, |timeout| timeout.0);
         if self.regions.is_some() {
             silence = silence.min(self.ack_every.0.saturating_mul(MAX_SILENT_PERIODS));
+        }
+        if self.mongodb.is_some() {
+            silence = silence.min(self.ack_every.0.saturating_mul(CONTACT_PERIODS));
         }
         let mut jitter = u64::MAX;
         match &self.failover {

@@ -10,10 +10,10 @@ use crate::{
     },
 };
 
-use super::MongoMessage;
+use super::{CONTACT_PERIODS, MongoMessage};
 
 /// The state of a member that is not the primary.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Heartbeat {
     pub(super) term: u64,
     pub(super) last: LastEntry,
@@ -26,8 +26,6 @@ pub struct Heartbeat {
     pub(super) has_usable_data: bool,
     /// True if the sender is in direct contact with a primary.
     pub(super) hears_primary: bool,
-    /// The seed key of the message.
-    pub(super) round: u64,
 }
 
 impl ReplicaSetMember {
@@ -53,9 +51,12 @@ impl ReplicaSetMember {
             session: follower.and_then(Follower::connection),
             has_usable_data: self.has_usable_data(),
             hears_primary: self.hears_primary(ctx),
-            round: self.cron_count,
         };
-        ctx.send(to, Message::Mongo(MongoMessage::Heartbeat(heartbeat)));
+        let round = self.cron_count;
+        ctx.send(
+            to,
+            Message::Mongo(MongoMessage::Heartbeat { heartbeat, round }),
+        );
     }
 
     /// Returns true if this member follows a primary that has missed no more than one ping.
@@ -68,7 +69,7 @@ impl ReplicaSetMember {
 
     /// Returns true if `node` has missed no more than one heartbeat.
     pub(super) fn is_in_contact(&self, node: NodeId, ctx: &MemberContext) -> bool {
-        let limit = ctx.policy.ack_every.0.saturating_mul(2);
+        let limit = ctx.policy.ack_every.0.saturating_mul(CONTACT_PERIODS);
         ctx.is_believed_up(node) && self.silence_of(node, ctx).0 <= limit
     }
 
@@ -79,8 +80,7 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         self.enter_term(heartbeat.term, ctx);
-        self.mongo.heartbeats.retain(|(node, _)| *node != from);
-        self.mongo.heartbeats.push((from, heartbeat));
+        self.mongo.heartbeats.insert(from, heartbeat);
         if self.follows(from) && heartbeat.term == self.term {
             // A primary sends pings, so this one has stepped down or was restarted.
             self.role = MemberRole::Replica { of: None };

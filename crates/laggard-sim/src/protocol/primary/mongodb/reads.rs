@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// A read that waits for a commit point.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::protocol::primary) struct WaitingRead {
     request: Arc<ClientRequest>,
     /// The time after which its client no longer waits.

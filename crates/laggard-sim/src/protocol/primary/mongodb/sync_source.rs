@@ -64,9 +64,8 @@ impl ReplicaSetMember {
             return false;
         }
         self.mongo.chained_to.is_none()
-            || self.mongo.heartbeats.iter().any(|(node, heartbeat)| {
-                *node == source
-                    && heartbeat.has_usable_data
+            || self.mongo.heartbeats.get(&source).is_some_and(|heartbeat| {
+                heartbeat.has_usable_data
                     && (heartbeat.hears_primary || heartbeat.last > self.last_entry())
             })
     }
@@ -78,7 +77,7 @@ impl ReplicaSetMember {
             .heartbeats
             .iter()
             .filter(|(node, heartbeat)| {
-                heartbeat.has_usable_data && heartbeat.last > own && self.is_in_contact(*node, ctx)
+                heartbeat.has_usable_data && heartbeat.last > own && self.is_in_contact(**node, ctx)
             })
             .max_by_key(|(node, heartbeat)| (heartbeat.last, Reverse(*node)))
             .map(|(node, _)| *node)
@@ -99,10 +98,9 @@ impl ReplicaSetMember {
 
     /// Stops copying from a secondary. The winner of an election then leads with the log it has.
     pub(in crate::protocol::primary) fn give_up_source(&mut self, ctx: &mut MemberContext) {
-        let source = self.mongo.chained_to;
-        self.mongo
-            .heartbeats
-            .retain(|(node, _)| Some(*node) != source);
+        if let Some(source) = self.mongo.chained_to {
+            self.mongo.heartbeats.remove(&source);
+        }
         if self.mongo.is_catching_up {
             self.take_office(ctx);
         } else {
