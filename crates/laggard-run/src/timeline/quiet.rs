@@ -100,8 +100,6 @@ impl Timeline {
         let here = self.position();
         self.end = self.end.max(here);
         self.quiet.restart(here.at);
-        // A seek to a later position must not repeat the quiet time step by step.
-        self.add_keyframe();
         true
     }
 }

@@ -265,6 +265,29 @@ fn the_hours_of_cassandras_hint_window_are_passed_over() {
 }
 
 #[test]
+fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
+    // They come once a second, and later ones at longer and longer intervals.
+    let mariadb = ("system: mariadb".to_owned(), THREE.to_owned());
+    let scenario = preset(&mariadb, "80ms", "  - isolate: a\n  - pause: 1s\n");
+    let mut whole = run_with(&scenario, Seed(1), RunOptions::default(), |_, _| ())
+        .timeline
+        .simulation()
+        .clone();
+    whole.advance_by(SimDuration::secs(1_200), &mut Vec::new());
+    for _ in 0..240 {
+        whole.advance_by(SimDuration::millis(500), &mut Vec::new());
+        let mut short = whole.clone();
+        let until = short.position().at + SimDuration::secs(100);
+        if short.pass_quiet_time(until, &|_| true).is_some() {
+            let mut later = whole.clone();
+            later.advance_to(short.position().at, &mut Vec::new());
+            assert_eq!(short.position(), later.position());
+            assert_same_future(&mut short, &mut later);
+        }
+    }
+}
+
+#[test]
 fn timers_of_one_instant_keep_their_order() {
     // All snapshots are due after an hour. Only that of the crashed replica is not a chore.
     let redis = ("system: redis".to_owned(), THREE.to_owned());

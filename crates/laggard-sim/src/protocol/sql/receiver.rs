@@ -80,6 +80,7 @@ impl SqlServer {
             self.upstream.connection += 1;
             self.upstream.state = ReceiverState::Connecting;
             self.upstream.since = ctx.now;
+            self.upstream.requests = 0;
             self.upstream.last_packet = 0;
             self.request_connection(ctx);
         }
@@ -105,6 +106,7 @@ impl SqlServer {
             return self.rest(ctx);
         }
 
+        self.upstream.requests += 1;
         let body = match self.upstream.needs {
             Some(_) => Body::RequestCopy,
             None => Body::Connect(self.log.history().clone()),

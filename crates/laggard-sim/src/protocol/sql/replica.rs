@@ -188,6 +188,9 @@ pub(super) struct UpstreamLink {
     /// When the primary last sent anything, or when the attempt to connect began.
     pub(super) since: SimTime,
     pub(super) check_at: SimTime,
+    /// The requests of the current attempt to connect. The time until the next one depends on their
+    /// number, so the count keeps the first few from looking like periodic work.
+    pub(super) requests: u64,
     pub(super) last_packet: u64,
     /// The reason why the primary refused the last attempt to connect.
     pub(super) fault: Option<ReplicationFault>,

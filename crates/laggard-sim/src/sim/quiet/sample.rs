@@ -337,7 +337,9 @@ impl<'a> Cycle<'a> {
             })
         });
         let end = &self.end.copy;
+        let shift = SimDuration(all * self.period.0);
         let is_same = has_grown_evenly
+            && last.sort_timers(&self.split_end, shift).is_some()
             && last.rest.copy.rhythmic_steps == end.rhythmic_steps + all * self.rhythmic_steps
             && last.rest.copy.sent == end.sent + all * self.sent
             && last.has_same_rest(&self.split_end);
