@@ -404,28 +404,33 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
     /// limit.
     fn reach(&mut self, target: &RunTarget) -> Option<()> {
         let mut left = self.steps_left();
+        let quiet_until = target.is_unmoved_by_quiet_time().then(|| target.limit());
         let mut is_over = target.state(&self.timeline).is_some();
         while !is_over {
             if left == 0 || self.timeline.simulation().is_flooded() {
                 return None;
             }
-            if let RunTarget::Time(end) | RunTarget::Moment(RunPosition { at: end, .. }) = target {
-                self.timeline.pass_quiet_time(*end);
-            }
             let began = self.timeline.position();
+            let steps_before = self.timeline.simulation().performed_steps();
             let until = if let RunTarget::Time(time) = target {
                 *time
             } else {
                 began.at + CHECK_INTERVAL
             };
             for _ in 0..DELIVERY_INTERVAL {
+                if let Some(end) = quiet_until
+                    && self.timeline.pass_quiet_time(end)
+                {
+                    break;
+                }
                 let has_stepped = target.advance(&mut self.timeline, until);
                 is_over = target.state(&self.timeline).is_some();
                 if is_over || !has_stepped {
                     break;
                 }
             }
-            left = left.saturating_sub((self.timeline.position().step - began.step).max(1));
+            let steps = self.timeline.simulation().performed_steps() - steps_before;
+            left = left.saturating_sub(steps.max(1));
             self.deliver();
         }
         Some(())

@@ -247,6 +247,15 @@ impl RunTarget {
         }
     }
 
+    /// Returns true if quiet time before [`Self::limit`] cannot reach the target.
+    pub(crate) fn is_unmoved_by_quiet_time(&self) -> bool {
+        match self {
+            Self::Time(_) | Self::Moment(_) => true,
+            Self::Condition { condition, .. } => depends_only_on_events(condition),
+            Self::Answer { .. } | Self::Anomaly { .. } | Self::Event { .. } => false,
+        }
+    }
+
     /// Returns the time at which the run reaches the target if nobody gives a command. Returns
     /// `None` if it does not within 20,000 steps.
     pub fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
@@ -502,6 +511,19 @@ impl Obstacle {
             Some(false) => Some(Self::Missed(target)),
             None => Some(Self::Pending(target)),
         }
+    }
+}
+
+/// Returns true if neither the time nor background messages can change whether `condition` holds.
+fn depends_only_on_events(condition: &Condition) -> bool {
+    match condition {
+        Condition::Converged { within: None }
+        | Condition::Diverged
+        | Condition::Replica { .. }
+        | Condition::Primary(_) => true,
+        Condition::All(parts) | Condition::Any(parts) => parts.iter().all(depends_only_on_events),
+        Condition::Not(inner) => depends_only_on_events(inner),
+        _ => false,
     }
 }
 

@@ -306,3 +306,15 @@ fn timers_of_one_instant_keep_their_order() {
         "redis"
     ));
 }
+
+#[test]
+fn a_long_wait_for_a_condition_ends_at_the_same_time() {
+    let cluster = format!(
+        "{THREE}, replication: {{leaderless: {{anti_entropy: {{every: 3h}}, hints: off}}}}"
+    );
+    let cassandra = ("system: cassandra".to_owned(), cluster);
+    let script = "  - crash: c\n  - write: {key: x, value: 1}\n  - pause: 1s\n  - restart: c\n  \
+        - until: converged\n    within: 12h\n";
+    let scenario = preset(&cassandra, "20ms", script);
+    assert!(assert_same_run(&scenario, Seed(1), "until"));
+}
