@@ -39,7 +39,7 @@ fn for_mongodb(mut plan: Plan) -> Plan {
         match command {
             Command::Submit(operation) if index % 2 == 0 => operation.node = None,
             Command::Fault(fault @ NodeFault::Crash, _) if index % 2 == 0 => {
-                *fault = NodeFault::Stop
+                *fault = NodeFault::Stop;
             }
             Command::Set(SettingChange::MaxLag(_)) => {
                 *command = Command::Promote(node, PromotionMethod::Hand);
