@@ -84,7 +84,8 @@ pub struct StepConfig {
     /// Shuts a replica down cleanly. It saves all its data, and announces the shutdown to replicas
     /// that watch its heartbeats (`failure_detector`) and to the master of a chain. If it is an
     /// elected primary, the replica that has the most of its log stands for election at once.
-    /// Monitors such as Redis Sentinel are not informed.
+    /// Monitors such as Redis Sentinel are not informed. A MongoDB primary first waits up to 15s for
+    /// a secondary to catch up.
     pub stop: Option<String>,
     /// Starts a crashed replica again.
     pub restart: Option<String>,
@@ -103,7 +104,7 @@ pub struct StepConfig {
 
     /// Changes settings while everything runs.
     pub set: Option<SettingsStep>,
-    /// Makes a replica the primary.
+    /// Makes a replica the primary. If the members elect their primary, it only stands for election.
     pub promote: Option<PromoteStep>,
     /// An administrator acts on a server of PostgreSQL or MariaDB.
     pub admin: Option<AdminStep>,
