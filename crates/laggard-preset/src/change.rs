@@ -1,5 +1,7 @@
 //! Changes a preset by `PATH=VALUE`, as `laggard run --set` does.
 
+mod levels;
+
 use std::sync::Arc;
 
 use laggard_sim::scenario::{DEFAULT_CLIENT, Scenario};
@@ -11,7 +13,6 @@ use crate::{
     problem::{DocumentErrors, quoted},
     protocol,
     systems::find_profile,
-    validate::rules::OPERATIONS,
 };
 
 /// The settings that PostgreSQL and MariaDB share, and that no other protocol has.
@@ -32,6 +33,7 @@ pub trait WithChanges: Sized {
     ///
     /// ```text
     /// levels=quorum              sets every level of reads and writes
+    /// levels={write: 3, read: 1} sets one level for writes and another for reads
     /// clocks=right               corrects every clock
     /// set.n=3                    gives this value to every `set` step that changes `n`
     /// if_version.ann=last        makes every write of ann conditional
@@ -83,6 +85,18 @@ pub enum ChangeProblem {
     /// The short form `clocks` has a value other than `right`.
     #[error("`clocks` can only be set to `right`; cluster.clocks chooses the kind of timestamp")]
     UnknownClocksValue,
+    /// The short form `levels` is a map, but not one of `write` and `read`.
+    #[error("give one level, or two as in levels={{write: all, read: one}}")]
+    IncompleteLevels,
+    /// The short form `levels` has a value that means nothing under a primary.
+    #[error("under a primary a level is one, two, three, quorum, majority, all or a number")]
+    NoLevelOfPrimary,
+    /// The short form `levels` asks MariaDB to wait for more than one replica.
+    #[error("MariaDB waits for at most one replica, so write levels=one or levels=two")]
+    LevelAboveSemiSync,
+    /// The short form `levels` is applied to a chain.
+    #[error("a chain has no levels, because every write passes all replicas")]
+    ProtocolWithoutLevels,
     /// The path names an item that a list does not have.
     #[error(
         "{list} is a list of {length}: expected a name in it or an index from 0, not {}",
@@ -126,7 +140,7 @@ impl WithChanges for Scenario {
         let document = DocumentTree::new("the preset", self.text.as_bytes())?;
         let mut preset: Value = document.read().map_err(ChangeError::conversion)?;
         for change in changes {
-            apply_change(&mut preset, change).map_err(|problem| ChangeError::Inapplicable {
+            apply_change(&mut preset, change, self.replicas.len()).map_err(|problem| ChangeError::Inapplicable {
                 change: change.clone(),
                 problem,
             })?;
@@ -148,7 +162,8 @@ impl WithChanges for Scenario {
     }
 }
 
-fn apply_change(preset: &mut Value, change: &str) -> Result<(), ChangeProblem> {
+/// Applies one change. `replicas` is the size of the cluster before any change.
+fn apply_change(preset: &mut Value, change: &str, replicas: usize) -> Result<(), ChangeProblem> {
     let (path, value) = change.split_once('=').ok_or(ChangeProblem::MissingEquals)?;
     let value: Value =
         serde_yaml::from_str(value).map_err(|error| ChangeProblem::InvalidValue {
@@ -161,7 +176,7 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), ChangeProblem> {
     }
 
     if path == "levels" {
-        set_all_levels(preset, &value)?;
+        levels::set_all_levels(preset, &value, replicas)?;
     } else if path == "clocks" {
         if value != "right" {
             return Err(ChangeProblem::UnknownClocksValue);
@@ -359,27 +374,6 @@ fn item_mut<'a>(
 
 fn is_named(item: &Value, name: &str) -> bool {
     item.as_str() == Some(name) || item.get("name").and_then(Value::as_str) == Some(name)
-}
-
-/// Sets the consistency level of the cluster and of `set` steps, and removes the levels of clients
-/// and operations.
-fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), ChangeProblem> {
-    for path in protocol::level_paths(level.as_str().unwrap_or_default()) {
-        *entry_mut(preset, &format!("cluster.replication.{path}"))? = level.clone();
-    }
-    for client in items_mut(preset, "clients") {
-        remove_key(client, "level");
-    }
-    for step in items_mut(preset, "script") {
-        for name in OPERATIONS {
-            if let Some(operation) = step.get_mut(name) {
-                remove_key(operation, "level");
-            }
-        }
-        override_setting(step, "write", level);
-        override_setting(step, "read", level);
-    }
-    Ok(())
 }
 
 /// Removes the skew and drift of every clock, and sets every `skew` step to zero.

@@ -7,7 +7,7 @@ pub(crate) mod sql;
 mod unsupported_settings;
 
 use laggard_sim::{
-    action::{ClusterSettings, ErrorText, ReadConsistency},
+    action::{ClusterSettings, ErrorText},
     scenario::PresetChange,
 };
 use serde::Deserialize;
@@ -87,14 +87,5 @@ pub fn protocol_changes(settings: &ClusterSettings, replicas: usize) -> Vec<Pres
         sql::mitigations(policy)
     } else {
         Vec::new()
-    }
-}
-
-/// Returns the paths below `replication` that must be set to give all operations this `level`.
-pub(crate) fn level_paths(level: &str) -> &'static [&'static str] {
-    if ReadConsistency::parse(level).is_some() {
-        &["multi_region.read"]
-    } else {
-        &["leaderless.write", "leaderless.read"]
     }
 }

@@ -13,6 +13,7 @@ mod coordination;
 mod elected_primary;
 mod joining;
 mod level_any;
+mod level_changes;
 mod mongodb;
 mod one_log;
 mod primary;
