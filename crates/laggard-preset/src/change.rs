@@ -140,9 +140,11 @@ impl WithChanges for Scenario {
         let document = DocumentTree::new("the preset", self.text.as_bytes())?;
         let mut preset: Value = document.read().map_err(ChangeError::conversion)?;
         for change in changes {
-            apply_change(&mut preset, change, self.replicas.len()).map_err(|problem| ChangeError::Inapplicable {
-                change: change.clone(),
-                problem,
+            apply_change(&mut preset, change, self.replicas.len()).map_err(|problem| {
+                ChangeError::Inapplicable {
+                    change: change.clone(),
+                    problem,
+                }
             })?;
         }
 

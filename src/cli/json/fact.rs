@@ -635,6 +635,11 @@ enum CoordinatorFact<'a> {
         /// The replica that handles the request instead.
         to: &'a str,
     },
+    /// The coordinator answered a read with the data of one other replica.
+    Relayed {
+        /// The replica whose data the client received.
+        from: &'a str,
+    },
     /// The digests of a read differed, so the coordinator asked for the contents.
     DigestsDiffered,
     /// An answer was late, so the coordinator asked one more replica.
@@ -663,6 +668,9 @@ impl<'a> CoordinatorFact<'a> {
     fn new(action: CoordinatorAction, names: &'a DisplayNames) -> Self {
         match action {
             CoordinatorAction::Forwarded { to } => Self::Forwarded { to: names.node(to) },
+            CoordinatorAction::Relayed { from } => Self::Relayed {
+                from: names.node(from),
+            },
             CoordinatorAction::DigestsDiffered => Self::DigestsDiffered,
             CoordinatorAction::Speculated { to } => Self::Speculated { to: names.node(to) },
             CoordinatorAction::Repaired { to, write } => Self::Repaired {

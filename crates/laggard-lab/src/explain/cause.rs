@@ -73,6 +73,10 @@ impl Snapshot {
         let words = self.write_words(write)?;
         let client = self.short_client_name(stale.read);
         let source = match self.quorum_of(stale.read) {
+            [] if stale.read.contacts.last() != Some(&anomaly.node) => ReadSource::Relayed {
+                contact: self.contact_name(stale.read),
+                source: self.short_replica_name(anomaly.node),
+            },
             [] => ReadSource::At(self.contact_name(stale.read)),
             [only] if stale.read.asked.len() == 1 => {
                 ReadSource::Only(self.short_replica_name(*only))

@@ -14,7 +14,7 @@ use laggard_sim::{
     Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{Command, NodeStatus},
     data::{CausalOrder, Value},
-    protocol::{Liveness, primary::ReplicationEvent},
+    protocol::{CoordinatorAction, Liveness, primary::ReplicationEvent},
 };
 use serde::Serialize;
 
@@ -194,6 +194,11 @@ impl Narrator<'_> {
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
             EventKind::NodeFault { fault, .. } => EventCategory::Stands(fault.info().status_after),
+            // The line of the read itself names the replica that answered.
+            CoordinatorActed {
+                effort: CoordinatorAction::Relayed { .. },
+                ..
+            } => return None,
             CoordinatorActed { .. } => EventCategory::Effort,
             HintStored { .. } | HintDelivered { .. } => EventCategory::Hinted,
             LivenessChanged {
@@ -226,7 +231,7 @@ impl Narrator<'_> {
     /// Returns the replica at which an event happened, or the replica that gave an answer.
     fn place(self, event: &EventKind) -> Option<NodeId> {
         match event {
-            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.node),
+            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.source),
             _ => node_of(event),
         }
     }

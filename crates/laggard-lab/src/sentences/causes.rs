@@ -82,6 +82,13 @@ pub enum ReadSource {
     Answers(Vec<String>),
     /// The replica that the client contacted.
     At(String),
+    /// The replica that the client contacted passed on the answer of another.
+    Relayed {
+        /// The replica that the client contacted.
+        contact: String,
+        /// The replica that answered.
+        source: String,
+    },
 }
 
 fn text(text: impl Into<String>) -> StepPart {
@@ -194,6 +201,9 @@ impl CauseStep {
                     possessive(client),
                     name_list(replicas)
                 )
+            }
+            ReadSource::Relayed { contact, source } => {
+                format!("{client} asked {contact}, but {source} answered, with")
             }
             ReadSource::At(replica) => {
                 format!("{} read at {replica} still returned", possessive(client))

@@ -13,7 +13,7 @@ use laggard_sim::{
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
-        CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
+        CoordinatorAction::{DigestsDiffered, Forwarded, Relayed, Repaired, Speculated, StoodIn},
         Liveness, MessageKind,
         primary::{
             DiscardReason, MongoError, PromotionCause,
@@ -161,6 +161,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 Forwarded { to } => {
                     format!("{node} passed the request for {key} on to {}", name(to))
                 }
+                Relayed { from } => format!("{node} got {key} from {}", name(from)),
                 DigestsDiffered => {
                     format!("{node} got different digests of {key}, and asked for the data")
                 }
@@ -437,6 +438,12 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                     pluralize(staleness.versions, "version")
                 )
             });
+            let place = match ctx.operation {
+                Some(read) if read.source != read.node => {
+                    format!("{} through {place}", names.node(read.source))
+                }
+                _ => place.to_owned(),
+            };
             format!("{client} read {key}{} at {place}{stale}", values_text(held))
         }
         OperationOutcome::Waited {

@@ -150,6 +150,7 @@ fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperatio
         op: OP,
         client: ALICE,
         node: AMS,
+        source: AMS,
         key: X,
         failed_action: Some(act.into()),
         at,

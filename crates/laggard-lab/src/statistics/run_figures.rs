@@ -30,7 +30,7 @@ macro_rules! run_counts {
 run_counts! {
     Reads "reads" "Reads that were answered without an error",
     StaleReads "stale_reads" "Reads that missed an acknowledged write",
-    PrimaryReads "primary_reads" "Reads that the client sent straight to a primary",
+    PrimaryReads "primary_reads" "Reads that a primary answered, also if another replica passed them on",
     Writes "writes" "Writes that were acknowledged",
     LostWrites "lost_writes" "Acknowledged writes that are lost at the end",
     StrandedWrites "stranded_writes" "Acknowledged writes that the newest SQL primary lacks, and another server still has",

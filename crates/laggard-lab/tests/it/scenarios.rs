@@ -19,6 +19,7 @@ mod one_log;
 mod primary;
 mod real_systems;
 mod regions;
+mod relayed_reads;
 mod repair;
 mod routes;
 mod sessions;

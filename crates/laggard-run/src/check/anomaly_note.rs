@@ -32,6 +32,8 @@ pub(super) enum AnomalyDetail {
     /// acknowledgement.
     StaleRead {
         asked: SimTime,
+        /// The replica that the client asked.
+        contact: NodeId,
         found: KeyState,
         staleness: Arc<Staleness>,
         missed: Option<(WriteOrigin, Option<SimTime>)>,
@@ -41,6 +43,8 @@ pub(super) enum AnomalyDetail {
     BrokenRead {
         guarantee: SessionGuarantee,
         asked: SimTime,
+        /// The replica that the client asked.
+        contact: NodeId,
         found: KeyState,
         missed: Arc<Version>,
         since: Option<RunPosition>,
@@ -114,6 +118,7 @@ impl AnomalyNote {
         match &self.detail {
             AnomalyDetail::StaleRead {
                 asked,
+                contact,
                 found,
                 staleness,
                 missed,
@@ -121,13 +126,14 @@ impl AnomalyNote {
                 let before = missed
                     .as_ref()
                     .map(|(origin, acked)| origin.evidence(&acknowledged_text(*acked), names));
-                let read = self.read_text(*asked, found, names);
+                let read = self.read_text(*asked, *contact, found, names);
                 let versions = pluralize(staleness.versions, "version");
                 self.after(before, sentence!("{read}: {versions} behind"))
             }
             AnomalyDetail::BrokenRead {
                 guarantee,
                 asked,
+                contact,
                 found,
                 missed,
                 since,
@@ -153,7 +159,7 @@ impl AnomalyNote {
                 } else {
                     &missed
                 };
-                let read = self.read_text(*asked, found, names);
+                let read = self.read_text(*asked, *contact, found, names);
                 self.after(before, sentence!("{read}, which misses {lacked}"))
             }
             AnomalyDetail::BrokenOrder {
@@ -216,9 +222,20 @@ impl AnomalyNote {
     }
 
     /// Describes the read that showed the anomaly.
-    fn read_text(&self, asked: SimTime, found: &KeyState, names: &DisplayNames) -> String {
+    fn read_text(
+        &self,
+        asked: SimTime,
+        contact: NodeId,
+        found: &KeyState,
+        names: &DisplayNames,
+    ) -> String {
         let client = names.client(self.client.unwrap_or_default());
-        let node = names.node(self.node);
+        let source = if contact == self.node {
+            String::new()
+        } else {
+            sentence!(" from {}", names.node(self.node))
+        };
+        let node = names.node(contact);
         let found = match found.versions() {
             [] => sentence!("nothing of {}", names.key(self.key)),
             versions => {
@@ -229,7 +246,7 @@ impl AnomalyNote {
                 writes.join(" and ")
             }
         };
-        sentence!("{client} asked {node} at {asked} and read {found}")
+        sentence!("{client} asked {node} at {asked} and read {found}{source}")
     }
 }
 

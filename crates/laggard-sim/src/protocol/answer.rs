@@ -15,6 +15,12 @@ pub enum CoordinatorAction {
         /// The replica that coordinates instead.
         to: NodeId,
     },
+    /// The coordinator answered a read with the data of one other replica. Leaderless coordinators
+    /// merge several answers, and do not report this.
+    Relayed {
+        /// The replica whose data the client received.
+        from: NodeId,
+    },
     /// Digests differed, and the coordinator asked for the contents.
     DigestsDiffered,
     /// An answer was late, and the coordinator asked one more replica.

@@ -27,6 +27,9 @@ pub enum ReplicaOutput {
         op: OperationId,
         /// The outcome of the operation.
         answer: OperationOutcome,
+        /// The replica that produced the outcome. It is another replica if this one only passes
+        /// the outcome on.
+        source: NodeId,
     },
     /// Wake the replica once.
     SetTimer {

@@ -38,7 +38,12 @@ impl ReplicaContext<'_, '_> {
 
     /// Answers a client that asked this replica.
     pub(super) fn reply(&mut self, op: OperationId, answer: OperationOutcome) {
-        self.out.push(ReplicaOutput::Reply { op, answer });
+        self.relay(op, answer, self.me);
+    }
+
+    /// Passes the answer of `source` on to a client that asked this replica.
+    pub(super) fn relay(&mut self, op: OperationId, answer: OperationOutcome, source: NodeId) {
+        self.out.push(ReplicaOutput::Reply { op, answer, source });
     }
 
     /// Reports the version that this replica has made for a client's write.

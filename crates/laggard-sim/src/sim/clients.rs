@@ -34,7 +34,7 @@ use crate::{
     base::{ClientId, NodeId, OperationId, SimDuration},
     data::VersionVector,
     protocol::{
-        ClientRequest, EventKind, OperationOutcome, Placement, ReplicaEvent,
+        ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaEvent,
         sql::{ServerPool, SqlError},
     },
 };
@@ -259,7 +259,7 @@ impl Simulation {
     }
 
     /// Passes a coordinator's answer to the client, unless it would break a session guarantee.
-    pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome) {
+    pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome, source: NodeId) {
         let Some(open) = self.open.get(op) else {
             return;
         };
@@ -273,8 +273,24 @@ impl Simulation {
             .observe_clock(stamp);
         match broken {
             Some(guarantee) => self.on_ineligible_replica(op, guarantee),
-            None => self.finish_attempt(op, answer),
+            None => self.accept_answer(op, answer, source),
         }
+    }
+
+    /// Ends an operation with the answer that `source` has produced.
+    fn accept_answer(&mut self, op: OperationId, answer: OperationOutcome, source: NodeId) {
+        let Some(&OpenOperation { node, key, .. }) = self.open.get(op) else {
+            return;
+        };
+        if source != node && matches!(answer, OperationOutcome::Found(_)) {
+            self.record(EventKind::CoordinatorActed {
+                op,
+                node,
+                key,
+                effort: CoordinatorAction::Relayed { from: source },
+            });
+        }
+        self.finish_attempt(op, answer);
     }
 
     /// Fails, redirects or defers an operation whose replica cannot provide `guarantee`.

@@ -141,9 +141,9 @@ impl Simulation {
         };
         match output {
             ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
-            ReplicaOutput::Reply { op, answer } => {
+            ReplicaOutput::Reply { op, answer, source } => {
                 if !self.has_driver_moved_on(op, node) {
-                    self.on_reply(op, answer);
+                    self.on_reply(op, answer, source);
                 }
             }
             ReplicaOutput::SetTimer { timer, after } => {

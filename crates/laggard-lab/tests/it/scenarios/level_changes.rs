@@ -41,7 +41,9 @@ fn levels_under_a_sql_database_set_what_a_commit_waits_for() {
         let policy = settings.sql().expect("still PostgreSQL");
         assert_eq!(policy.synchronous_standbys(), standbys, "{change}");
     }
-    let settings = changed("system: mariadb", "levels=quorum").expect("levels").settings;
+    let settings = changed("system: mariadb", "levels=quorum")
+        .expect("levels")
+        .settings;
     let policy = settings.sql().expect("still MariaDB");
     assert_eq!(policy.semi_sync, SemiSyncMode::AfterSync);
 }
@@ -61,7 +63,11 @@ fn a_level_that_the_protocol_lacks_is_refused_and_does_not_replace_the_protocol(
         ("system: mariadb", "levels=all", "at most one replica"),
         ("system: redis", "levels=local_quorum", "under a primary"),
         ("system: dynamodb", "levels=all", "`strong`"),
-        ("cluster: {replication: {chain: {}}}", "levels=all", "no levels"),
+        (
+            "cluster: {replication: {chain: {}}}",
+            "levels=all",
+            "no levels",
+        ),
         ("system: riak", "levels={write: all}", "read: one"),
     ] {
         let message = changed(preset, change).expect_err(change);

@@ -227,6 +227,7 @@ impl Ledger {
                 AnomalyDetail::BrokenRead {
                     guarantee,
                     asked,
+                    contact: request.node,
                     found,
                     missed,
                     since,
@@ -465,7 +466,7 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         self.complete_pasts();
-        let node = read.node;
+        let node = read.source;
         let writer = write.client;
         let Some(lacked) = self.lacked_write(node, writer, kind, write.pasts, simulation) else {
             return;
@@ -613,7 +614,7 @@ impl OperationRequest {
         AnomalyNote {
             at,
             key: self.key,
-            node: self.node,
+            node: self.source,
             client: Some(self.client),
             op: Some(self.op),
             detail,

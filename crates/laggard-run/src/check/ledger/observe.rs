@@ -8,7 +8,7 @@ use laggard_sim::{
     Simulation, WriteId,
     action::{Command, NodeFault, NodeStatus, SettingChange},
     data::{CausalOrder, KeyState},
-    protocol::primary::DiscardReason,
+    protocol::{CoordinatorAction, primary::DiscardReason},
 };
 
 use super::{
@@ -201,6 +201,16 @@ impl Ledger {
             EventKind::Redirected { op, to, .. } => {
                 if let Some(open) = self.open.get_mut(op) {
                     open.request.node = to;
+                    open.request.source = to;
+                }
+            }
+            EventKind::CoordinatorActed {
+                op,
+                effort: CoordinatorAction::Relayed { from },
+                ..
+            } => {
+                if let Some(open) = self.open.get_mut(op) {
+                    open.request.source = from;
                 }
             }
             EventKind::Discarded {

@@ -51,6 +51,7 @@ impl Ledger {
             op: asked.op,
             client: asked.client,
             node: asked.node,
+            source: asked.node,
             key: asked.key,
             at: asked.at,
             side: side_index(asked.node, &mut self.sides, simulation),
@@ -240,6 +241,7 @@ impl Ledger {
             op: request.op,
             client: request.client,
             node: request.node,
+            source: request.source,
             key: request.key,
             failed_action,
             at: request.at.at,
@@ -303,7 +305,7 @@ impl Ledger {
         let OperationRequest {
             op,
             client,
-            node,
+            source: node,
             key,
             acks,
             at: asked,
@@ -380,6 +382,7 @@ impl Ledger {
             };
             let detail = AnomalyDetail::StaleRead {
                 asked,
+                contact: request.node,
                 found: found.clone(),
                 staleness,
                 missed,

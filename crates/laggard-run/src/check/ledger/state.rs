@@ -76,7 +76,7 @@ pub struct Tally {
     pub reads: u64,
     /// Reads that missed an acknowledged write.
     pub stale_reads: u64,
-    /// Reads that a client sent straight to a primary.
+    /// Reads that a primary answered, also if another replica passed them on.
     pub primary_reads: u64,
     /// Acknowledged writes.
     pub writes: u64,
@@ -91,7 +91,7 @@ pub struct Tally {
 pub struct ReadRecord {
     /// The id of the operation.
     pub op: OperationId,
-    /// The replica that the client asked.
+    /// The replica that answered. See [`FinishedOperation::source`].
     pub node: NodeId,
     /// The key that was read.
     pub key: KeyId,
@@ -114,6 +114,9 @@ pub struct FinishedOperation {
     pub client: ClientId,
     /// The replica that the client asked last.
     pub node: NodeId,
+    /// The replica whose data a read returned. It is `node`, unless that replica passed on the
+    /// answer of one other replica.
+    pub source: NodeId,
     /// The key that it read or wrote.
     pub key: KeyId,
     /// What the client had asked for, if the operation failed.
@@ -132,6 +135,8 @@ pub(super) struct OperationRequest {
     pub(super) op: OperationId,
     pub(super) client: ClientId,
     pub(super) node: NodeId,
+    /// The replica that answers. It is `node` until that replica relays the answer of another.
+    pub(super) source: NodeId,
     pub(super) key: KeyId,
     pub(super) at: RunPosition,
     /// The index of its side of a partition.

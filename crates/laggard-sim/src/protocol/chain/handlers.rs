@@ -40,7 +40,7 @@ impl ReplicaProtocol for ChainReplica {
             // A forwarded request and its answer are valid in any configuration, because the
             // receiver routes the request by the current chain.
             Body::Forward(request) => self.serve(request, ctx),
-            Body::ForwardReply { op, answer } => ctx.reply(*op, answer.clone()),
+            Body::ForwardReply { op, answer } => ctx.relay(*op, answer.clone(), from),
             _ if message.configuration != self.configuration => {}
             Body::Writes { first, writes } => self.on_writes(from, *first, writes, ctx),
             Body::Acknowledge { writes } if self.join.joining_replicas.contains(&from) => {

@@ -147,6 +147,7 @@ pub(super) struct RegionalRead {
 /// A member's answer to a read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct MemberData {
+    pub(super) member: NodeId,
     pub(super) held: KeyState,
     /// The end of the member's log.
     pub(super) offset: u64,

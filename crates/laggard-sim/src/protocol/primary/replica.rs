@@ -337,7 +337,7 @@ impl ReplicaSetMember {
             Message::Region(message) => self.on_region_message(from, message, ctx),
             Message::ForwardReply { op, answer } => {
                 self.regional.abandon(*op);
-                ctx.reply(*op, answer.clone());
+                ctx.relay(*op, answer.clone(), from);
             }
             Message::Probe { round } => {
                 let report = MemberReport {

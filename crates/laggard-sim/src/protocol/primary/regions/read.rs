@@ -130,12 +130,13 @@ impl ReplicaSetMember {
                 self.ask_next(op, ctx);
             }
             ReadConsistency::Prefix | ReadConsistency::Eventual | ReadConsistency::Session => {
-                self.finish_read(op, held.clone(), ctx);
+                self.finish_read(op, held.clone(), from, ctx);
             }
             ReadConsistency::Bounded | ReadConsistency::Strong => {
                 read.answered.push(from);
                 if read.best.as_ref().is_none_or(|best| best.offset < offset) {
                     read.best = Some(MemberData {
+                        member: from,
                         held: held.clone(),
                         offset,
                     });
@@ -145,9 +146,15 @@ impl ReplicaSetMember {
         }
     }
 
-    fn finish_read(&mut self, op: OperationId, found: KeyState, ctx: &mut MemberContext) {
+    fn finish_read(
+        &mut self,
+        op: OperationId,
+        found: KeyState,
+        source: NodeId,
+        ctx: &mut MemberContext,
+    ) {
         self.regional.pending_reads.remove(op);
-        ctx.reply(op, OperationOutcome::Found(found));
+        ctx.relay(op, OperationOutcome::Found(found), source);
     }
 
     /// Answers the client once enough members have answered. A strong read also waits until every
@@ -157,13 +164,19 @@ impl ReplicaSetMember {
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
             return;
         };
-        let Some(MemberData { held, offset }) = &read.best else {
+        let Some(MemberData {
+            member,
+            held,
+            offset,
+        }) = &read.best
+        else {
             return;
         };
         let is_everywhere = read.level != ReadConsistency::Strong || *offset <= global_offset;
         if is_everywhere && read.answered.len() >= read.required {
             let found = held.clone();
-            self.finish_read(op, found, ctx);
+            let source = *member;
+            self.finish_read(op, found, source, ctx);
         }
     }
 
