@@ -72,7 +72,7 @@ fn the_list_can_be_filtered_and_drawn_at_any_size_and_in_ascii() {
     }
     stage.glyphs(&ASCII);
     assert!(stage.text(200, 55).is_ascii());
-    stage.keys("at ALL");
+    stage.keys("and writes at ALL");
     let text = stage.text(120, 36);
     assert!(
         text.contains("--set levels=all") && !text.contains("--set levels=quorum"),

@@ -2,6 +2,7 @@
 //! that it builds on.
 
 mod actor;
+mod candidates;
 mod cost;
 mod headless;
 mod laws;

@@ -131,10 +131,7 @@ pub(super) fn mitigations(
         )
     };
 
-    let mut changes = vec![
-        PresetChange::new("levels=quorum", "reads and writes at QUORUM"),
-        PresetChange::new("levels=all", "reads and writes at ALL"),
-    ];
+    let mut changes = level_changes(settings);
     if settings.clocks == ClockKind::Physical {
         changes.push(PresetChange::new(
             "cluster.clocks=hlc",
@@ -172,6 +169,35 @@ pub(super) fn mitigations(
         let description = format!("a repair before tombstones expire, every {every}");
         changes.push(in_section(&setting, &description));
     }
+    changes
+}
+
+/// Returns the consistency levels that are worth trying. The levels that count by zone come first,
+/// because they wait for other zones less often.
+fn level_changes(settings: &ClusterSettings) -> Vec<PresetChange> {
+    let both = |level: &str| {
+        let description = format!("reads and writes at {}", level.to_uppercase());
+        PresetChange::new(format!("levels={level}"), description)
+    };
+    let each = |write: &str, read: &str| {
+        let set = format!("levels={{write: {write}, read: {read}}}");
+        let write = write.to_uppercase();
+        let read = read.to_uppercase();
+        PresetChange::new(set, format!("writes at {write} and reads at {read}"))
+    };
+
+    let mut changes = Vec::new();
+    let mut one = "one";
+    if !settings.per_zone.is_empty() {
+        one = "local_one";
+        changes.push(both("local_quorum"));
+        changes.push(each("each_quorum", "local_quorum"));
+        changes.push(each("local_quorum", "each_quorum"));
+    }
+    changes.push(both("quorum"));
+    changes.push(each("all", one));
+    changes.push(each(one, "all"));
+    changes.push(both("all"));
     changes
 }
 

@@ -4,7 +4,10 @@ presets: [riak-siblings, sibling-explosion]
 
 own_settings:
   levels=one: "w=1, r=1"
-  levels: "w={}, r={}"
+  levels=quorum: "w=quorum, r=quorum"
+  levels=all: "w=all, r=all"
+  "levels={write: all, read: one}": "w=all, r=1"
+  "levels={write: one, read: all}": "w=1, r=all"
   sloppy=false: "pw and pr as high as w and r"
   cluster.conflicts=siblings: "allow_mult true"
   anti_entropy: "anti_entropy = active, anti_entropy.tick = {s}s"

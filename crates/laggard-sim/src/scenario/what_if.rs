@@ -29,6 +29,9 @@ impl PresetChange {
             return false;
         };
         match own.split_once('=') {
+            Some(("levels", "local_quorum")) => {
+                other == "levels=all" || other.contains("each_quorum")
+            }
             Some(("levels", "quorum")) => other == "levels=all",
             Some((path, "majority")) => other.starts_with(path),
             _ => false,

@@ -1,0 +1,4 @@
+//! The fixes that `laggard cures` and the explanation of an anomaly try.
+
+mod levels;
+mod support;
