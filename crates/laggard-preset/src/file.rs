@@ -22,7 +22,10 @@ mod value;
 
 use std::collections::BTreeMap;
 
-pub use client::{ClientConfig, WorkloadConfig, WorkloadEnd, WorkloadKeys};
+pub use client::{
+    AskPrimaryKeyword, ClientConfig, MissConfig, RetryConfig, WorkloadConfig, WorkloadEnd,
+    WorkloadKeys,
+};
 pub use cluster::{
     ClockKindConfig, ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig,
 };

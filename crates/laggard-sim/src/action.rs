@@ -32,7 +32,9 @@ pub use crate::protocol::{
         AdminOrder, AdminTask, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
     },
 };
-pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};
+pub use client::{
+    ClientChange, ClientPolicy, GuaranteeFallback, MissHandling, RoutingPolicy, SessionMechanism,
+};
 pub use client_spec::ClientSpec;
 pub use command::{
     CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault,

@@ -164,6 +164,15 @@ enum FactJson<'a> {
         /// The guarantee that an answer would have broken.
         guarantee: SessionGuarantee,
     },
+    /// A read found no value, so its client reads again.
+    ReadRepeated {
+        /// The read.
+        op: u32,
+        /// The replica that was asked before.
+        from: &'a str,
+        /// The replica that is asked now.
+        to: &'a str,
+    },
     /// The load balancer bound a sticky session to another replica.
     Rebound {
         /// The client of the session.
@@ -438,6 +447,11 @@ impl<'a> FactJson<'a> {
                 op: op.0,
                 at: names.node(node),
                 guarantee,
+            },
+            EventKind::ReadRepeated { op, from, to, .. } => Self::ReadRepeated {
+                op: op.0,
+                from: names.node(from),
+                to: names.node(to),
             },
             EventKind::SessionMoved { client, from, to } => Self::Rebound {
                 client: names.client(client),

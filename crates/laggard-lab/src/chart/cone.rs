@@ -35,7 +35,10 @@ impl CausalPast {
                 EventKind::Asked { client, node, .. } if last.contains_key(node) => {
                     clients.insert(*client);
                 }
-                EventKind::Redirected { from, to, .. } if last.contains_key(to) => {
+                EventKind::Redirected { from, to, .. }
+                | EventKind::ReadRepeated { from, to, .. }
+                    if last.contains_key(to) =>
+                {
                     last.entry(*from).or_insert(fact.at);
                 }
                 EventKind::Answered { op, .. } => {
@@ -75,7 +78,7 @@ fn last_contacts(timeline: &Timeline) -> BTreeMap<OperationId, (ClientId, NodeId
             } => {
                 contacts.insert(op, (client, node));
             }
-            EventKind::Redirected { op, to, .. } => {
+            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
                 if let Some((_, contact)) = contacts.get_mut(&op) {
                     *contact = to;
                 }

@@ -316,7 +316,7 @@ impl Follower {
                 self.requests.insert(*op, request);
                 return;
             }
-            EventKind::Redirected { op, to, .. } => {
+            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
                 if let Some(request) = self.requests.get_mut(op) {
                     request.node = *to;
                 }

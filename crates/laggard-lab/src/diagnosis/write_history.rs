@@ -253,7 +253,7 @@ impl WriteObserver {
                     },
                 );
             }
-            EventKind::Redirected { op, to, .. } => {
+            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
                 self.open
                     .entry(*op)
                     .and_modify(|request| request.node = *to);

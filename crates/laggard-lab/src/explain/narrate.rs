@@ -8,8 +8,8 @@ use laggard_sim::{
     EventKind::{
         self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered,
         Discarded, Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
-        PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
-        SessionMoved, Stored,
+        PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
+        Replication, Sent, SessionMoved, Stored,
     },
     Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{Command, NodeStatus},
@@ -176,7 +176,9 @@ impl Narrator<'_> {
                 }
                 EventCategory::Stored
             }
-            HeldBack { .. } | Redirected { .. } | Deferred { .. } => EventCategory::HeldBack,
+            HeldBack { .. } | Redirected { .. } | Deferred { .. } | ReadRepeated { .. } => {
+                EventCategory::HeldBack
+            }
             Dropped {
                 kind, to, carries, ..
             } => {
@@ -364,9 +366,11 @@ fn number_read(event: &EventKind) -> Option<u32> {
 
 fn operation_of(event: &EventKind) -> Option<OperationId> {
     match event {
-        Answered { op, .. } | Accepted { op, .. } | Redirected { op, .. } | Deferred { op, .. } => {
-            Some(*op)
-        }
+        Answered { op, .. }
+        | Accepted { op, .. }
+        | Redirected { op, .. }
+        | Deferred { op, .. }
+        | ReadRepeated { op, .. } => Some(*op),
         _ => None,
     }
 }
@@ -385,6 +389,7 @@ pub fn node_of(event: &EventKind) -> Option<NodeId> {
         | Purged { node, .. }
         | EventKind::NodeFault { node, .. }
         | Redirected { from: node, .. }
+        | ReadRepeated { from: node, .. }
         | HintStored { holder: node, .. }
         | HintDelivered { holder: node, .. }
         | HintExpired { holder: node, .. }

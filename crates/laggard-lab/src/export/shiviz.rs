@@ -179,6 +179,13 @@ impl ShivizLog {
                 let text = format!("is redirected from {} to {}", name(from), name(to));
                 self.add_request(*op, client, *to, &text);
             }
+            EventKind::ReadRepeated { op, to, .. } => {
+                let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
+                    return;
+                };
+                let text = format!("found nothing, and now asks {}", name(to));
+                self.add_request(*op, client, *to, &text);
+            }
             EventKind::SessionMoved { client, to, .. } => {
                 self.add_event(
                     self.client_host(*client),

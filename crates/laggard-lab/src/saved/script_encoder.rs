@@ -13,8 +13,8 @@ use laggard_sim::{
     action::{
         AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
         ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
-        PromotionMethod, ReplicaWait, ReplicationFactor, RoutingPolicy, SettingChange,
-        WritePrecondition,
+        MissHandling, PromotionMethod, ReplicaWait, ReplicationFactor, RoutingPolicy,
+        SettingChange, WritePrecondition,
     },
     data::{CrdtUpdate, Value},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
@@ -145,6 +145,7 @@ impl<'a> ScriptEncoder<'a> {
             mechanism,
             when_unable,
             route,
+            on_miss,
         } = &client.policy;
         // Presets have one level for reads and writes.
         if client.read_level != client.write_level {
@@ -160,6 +161,7 @@ impl<'a> ScriptEncoder<'a> {
             by: has_guarantees.then_some(*mechanism),
             when_unable: has_guarantees.then_some(*when_unable),
             route: (*route != RoutingPolicy::Fixed).then_some(*route),
+            on_miss: on_miss.map(miss_config),
         })
     }
 
@@ -436,6 +438,18 @@ fn latency(of: LatencyDistribution) -> file::LatencyConfig {
         }
     }
     file::LatencyConfig::Drawn(Box::new(config))
+}
+
+fn miss_config(handling: MissHandling) -> file::MissConfig {
+    match handling {
+        MissHandling::AskPrimary => {
+            file::MissConfig::AskPrimary(file::AskPrimaryKeyword::AskPrimary)
+        }
+        MissHandling::Retry { after, times } => file::MissConfig::Retry(file::RetryConfig {
+            retry_after: after,
+            times: Some(times.into()),
+        }),
+    }
 }
 
 fn level(of: ConsistencyLevel) -> file::ConsistencyLevelConfig {

@@ -6,8 +6,8 @@ use laggard_sim::{
     EventKind::{
         self, Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
         Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
-        PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
-        SessionMoved, Stored,
+        PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
+        Replication, Sent, SessionMoved, Stored,
     },
     FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, WriteId,
     action::{MessageFault, NodeFault, OperationKind},
@@ -257,6 +257,22 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let node = name(node);
             let guarantee = guarantee_text(*guarantee);
             format!("{node} may not serve {client} yet ({guarantee}): the request waits")
+        }
+        ReadRepeated {
+            from, to, pause, ..
+        } => {
+            let from = name(from);
+            let to = name(to);
+            if pause.0 == 0 {
+                format!(
+                    "{client} found nothing at {from}: the read goes to the {}",
+                    ctx.leader
+                )
+            } else {
+                format!(
+                    "{client} found nothing at {from} and waited {pause}: the read goes to {to}"
+                )
+            }
         }
         SessionMoved { client, from, to } => {
             let client = names.client(*client);

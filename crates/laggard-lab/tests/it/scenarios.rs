@@ -14,6 +14,7 @@ mod elected_primary;
 mod joining;
 mod level_any;
 mod level_changes;
+mod misses;
 mod mongodb;
 mod one_log;
 mod primary;

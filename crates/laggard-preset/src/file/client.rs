@@ -33,6 +33,41 @@ pub struct ClientConfig {
     /// Which replica receives the operations that do not name one. Default: `fixed`, or `sticky`
     /// with `by: sticky`.
     pub route: Option<RoutingPolicy>,
+    /// What the client does if a read finds no value. Default: it accepts that answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_miss: Option<MissConfig>,
+}
+
+either! {
+    /// What a client does if a read finds no value: `ask_primary`, or how it retries.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum MissConfig {
+        /// The client repeats the read at the primary.
+        Number | Text => AskPrimary(AskPrimaryKeyword),
+        /// The client waits and then repeats the read.
+        List | Map => Retry(RetryConfig),
+    }
+}
+
+/// The word `ask_primary`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum AskPrimaryKeyword {
+    /// The client repeats the read at the primary.
+    AskPrimary,
+}
+
+/// How a client repeats a read that found no value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct RetryConfig {
+    /// The pause before each repetition: 1ms or more.
+    pub retry_after: SimDuration,
+    /// How often the client repeats the read at most: 1 to 100. Default: 3.
+    pub times: Option<u64>,
 }
 
 /// Operations that are generated automatically, at random times.

@@ -3,8 +3,8 @@
 use laggard_sim::{
     ClientId, NodeId, Probability, SimDuration, SimTime,
     action::{
-        ClientPolicy, ClientSpec, ConsistencyLevel, GuaranteeFallback, LevelUsage, RoutingPolicy,
-        SessionGuarantee, SessionMechanism,
+        ClientPolicy, ClientSpec, ConsistencyLevel, GuaranteeFallback, LevelUsage, MissHandling,
+        RoutingPolicy, SessionGuarantee, SessionMechanism,
     },
     scenario::{
         DEFAULT_CLIENT, WorkloadSpec,
@@ -16,12 +16,15 @@ use laggard_sim::{
 use super::PresetResolver;
 use crate::{
     document::PathRef,
-    file::{ClientConfig, WorkloadConfig, WorkloadEnd},
+    file::{ClientConfig, MissConfig, WorkloadConfig, WorkloadEnd},
     problem::quoted,
 };
 
 /// The default mean time between two operations of a workload, which gives ten a second.
 const DEFAULT_INTERVAL: SimDuration = SimDuration::millis(100);
+/// How often a client repeats a read that found no value, unless the preset says otherwise.
+const DEFAULT_RETRIES: u64 = 3;
+const MAX_RETRIES: u8 = 100;
 
 impl PresetResolver<'_> {
     pub(super) fn clients(&mut self, clients: &[ClientConfig], at: PathRef) -> Vec<ClientSpec> {
@@ -94,6 +97,9 @@ impl PresetResolver<'_> {
             mechanism: client.by.unwrap_or_default(),
             when_unable: client.when_unable.unwrap_or(usual_fallback),
             route: client.route.unwrap_or_default(),
+            on_miss: client
+                .on_miss
+                .map(|config| self.miss_handling(config, &at.key("on_miss"))),
         };
         self.check_guarantees(client, level, at);
 
@@ -104,6 +110,31 @@ impl PresetResolver<'_> {
             policy,
             ..ClientSpec::new(&client.name, node)
         }
+    }
+
+    fn miss_handling(&mut self, config: MissConfig, at: PathRef) -> MissHandling {
+        let MissConfig::Retry(retry) = config else {
+            if !self.settings.can_read_at_primary() {
+                let help = "write `on_miss: {retry_after: 100ms}` to read again later";
+                self.add_error(
+                    at,
+                    "this protocol has no primary that a read could ask",
+                    help,
+                );
+            }
+            return MissHandling::AskPrimary;
+        };
+        let after = self.period(retry.retry_after, "a pause", &at.key("retry_after"));
+        let times = u8::try_from(retry.times.unwrap_or(DEFAULT_RETRIES)).unwrap_or(u8::MAX);
+        if !(1..=MAX_RETRIES).contains(&times) {
+            let help = format!("write a number from 1 to {MAX_RETRIES}");
+            self.add_error(
+                &at.key("times"),
+                "a read cannot be repeated this often",
+                help,
+            );
+        }
+        MissHandling::Retry { after, times }
     }
 
     /// Reports guarantees that the client's mechanism cannot keep.

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use super::SessionGuarantee;
-use crate::base::NodeId;
+use crate::base::{NodeId, SimDuration};
 
 /// The session rules of a client. A scenario sets them, and a command can change them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +17,24 @@ pub struct ClientPolicy {
     pub when_unable: GuaranteeFallback,
     /// The rule that chooses a replica for each operation.
     pub route: RoutingPolicy,
+    /// What the client does if a read finds no value. With `None`, it accepts that answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_miss: Option<MissHandling>,
+}
+
+/// What a client does after a *miss*, which is a read that finds no value. A client cannot tell an
+/// old value from a new one, so an old value is no miss.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MissHandling {
+    /// The client repeats the read at the primary.
+    AskPrimary,
+    /// The client waits and then repeats the read.
+    Retry {
+        /// The pause before each repetition.
+        after: SimDuration,
+        /// The largest number of repetitions.
+        times: u8,
+    },
 }
 
 /// The mechanism that provides a client's guarantees.

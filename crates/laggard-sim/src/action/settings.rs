@@ -58,6 +58,15 @@ pub enum WritePropagation {
 }
 
 impl ClusterSettings {
+    /// Returns true if a client can have a single read answered by a primary, or by the leader of
+    /// its region.
+    pub fn can_read_at_primary(&self) -> bool {
+        match self.regions() {
+            Some(regions) => regions.one_log.is_none(),
+            None => self.primary().is_some() || self.sql().is_some(),
+        }
+    }
+
     /// Returns the simplest settings: no leader, `copies` replicas of every key, levels ONE, a
     /// timeout of two seconds, last-write-wins and no anti-entropy.
     pub fn plain(copies: u16) -> Self {

@@ -11,7 +11,9 @@ use crate::{
     action::{
         Command, ConsistencyLevel, MessageFault, NodeFault, SessionGuarantee, SharedOperation,
     },
-    base::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, SimTime, WriteId},
+    base::{
+        ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, SimDuration, SimTime, WriteId,
+    },
     data::{CausalOrder, Version},
 };
 
@@ -170,6 +172,17 @@ pub enum EventKind {
         node: NodeId,
         /// The guarantee that the replica could not meet.
         guarantee: SessionGuarantee,
+    },
+    /// A read found no value, so its client reads again. Both count as one operation.
+    ReadRepeated {
+        /// The client's operation.
+        op: OperationId,
+        /// The replica that was asked before.
+        from: NodeId,
+        /// The replica that is asked now.
+        to: NodeId,
+        /// The time for which the client has waited since the miss.
+        pause: SimDuration,
     },
     /// The replica of a sticky session was down, so the load balancer bound the session to another.
     SessionMoved {

@@ -9,6 +9,7 @@
 //! routing       chooses the replica for an operation
 //! driver        finds the primary, and sends an operation again after a failover
 //! guarantees    checks whether that replica can provide the session guarantees
+//! misses        repeats a read that found no value
 //! balancer      chooses the server for an operation on a SQL database
 //! health_check  decides whether the balancer offers a server
 //! ```
@@ -17,12 +18,14 @@ pub(super) mod balancer;
 mod driver;
 mod guarantees;
 pub(super) mod health_check;
+mod misses;
 mod routing;
 pub(super) mod state;
 pub(super) mod workload;
 
 use self::{
     balancer::Balancer,
+    misses::MissState,
     state::{ClientState, LastCommit, OpenOperation, OperationSource},
 };
 use super::{Simulation, simulation::ScheduledEvent};
@@ -133,6 +136,7 @@ impl Simulation {
             waits_for: None,
             waited_for: None,
             has_retry_timer: false,
+            miss: MissState::new(request),
             version: None,
             driver,
         };
@@ -263,6 +267,10 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
+        if open.miss.is_paused() {
+            // The network has duplicated the answer that began the pause.
+            return;
+        }
         let stamp = self.nodes[open.node.index()].replica.last_timestamp();
         let broken = match &answer {
             OperationOutcome::Found(held) => guarantees::broken_by_read(self, open, held),
@@ -282,6 +290,11 @@ impl Simulation {
         let Some(&OpenOperation { node, key, .. }) = self.open.get(op) else {
             return;
         };
+        if let OperationOutcome::Found(found) = &answer
+            && self.repeat_after_miss(op, found, source)
+        {
+            return;
+        }
         if source != node && matches!(answer, OperationOutcome::Found(_)) {
             self.record(EventKind::CoordinatorActed {
                 op,
@@ -409,6 +422,9 @@ impl Simulation {
             return;
         };
         open.has_retry_timer = false;
+        if open.miss.is_paused() {
+            return self.end_pause(op);
+        }
         if open.waits_for.is_none() {
             return;
         }
@@ -451,6 +467,9 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
+        if open.miss.outdates_timeout(self.now) {
+            return;
+        }
         if open.awaits_primary() {
             return self.stop_awaiting_primary(op);
         }
@@ -500,7 +519,7 @@ impl Simulation {
         // A driver's operation ends with its primary, not with a member that only forwards it.
         let is_here = |open: &OpenOperation| match open.driver {
             Some(_) => open.chosen_primary() == Some(node),
-            None => open.node == node,
+            None => open.node == node && !open.miss.is_paused(),
         };
         for op in self.open.ids(is_here) {
             let was_waiting = self

@@ -120,7 +120,7 @@ pub(super) enum ScheduledEvent {
     },
     /// A client stops waiting for its answer.
     Timeout(OperationId),
-    /// A read that waits at a replica without a copy tries again.
+    /// A read tries again. It has waited at a replica without a copy, or has paused after a miss.
     ReadRetry(OperationId),
     /// The workload submits its next operation. The event is ignored if the workload has been
     /// restarted since, which `era` shows.

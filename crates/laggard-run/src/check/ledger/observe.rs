@@ -198,7 +198,7 @@ impl Ledger {
                 self.keys[key.index()].set_storage(write, WriteStorage::Nowhere);
                 self.suspect_all();
             }
-            EventKind::Redirected { op, to, .. } => {
+            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
                 if let Some(open) = self.open.get_mut(op) {
                     open.request.node = to;
                     open.request.source = to;

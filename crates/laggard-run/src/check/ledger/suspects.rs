@@ -104,7 +104,9 @@ impl Ledger {
             return;
         }
         let key = match kind {
-            EventKind::Redirected { .. } | EventKind::Deferred { .. } => return,
+            EventKind::Redirected { .. }
+            | EventKind::Deferred { .. }
+            | EventKind::ReadRepeated { .. } => return,
             Delivered {
                 kind: MessageKind::WriteAck,
                 ..

@@ -124,6 +124,17 @@ impl Recorder {
                     operation.contacts.push(*to);
                 }
             }
+            EventKind::ReadRepeated { op, from, to, .. } => {
+                if let Some(operation) = self.find(*op) {
+                    if to != from {
+                        operation.contacts.push(*to);
+                    }
+                    // Only the last attempt decides what the read returns.
+                    operation.coordinator = None;
+                    operation.asked = Nodes::default();
+                    operation.answered = Nodes::default();
+                }
+            }
             // The coordinator holds its own write back until its dependencies arrive, so it has not
             // answered yet.
             EventKind::HeldBack { node, write, .. } => {

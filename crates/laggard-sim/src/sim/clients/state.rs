@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::driver::DriverState;
+use super::{driver::DriverState, misses::MissState};
 use crate::{
     action::{
         ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,
@@ -76,6 +76,7 @@ pub(in crate::sim) struct OpenOperation {
     pub(super) waited_for: Option<SessionGuarantee>,
     /// True while a timer is set that repeats this read.
     pub(super) has_retry_timer: bool,
+    pub(super) miss: MissState,
     /// The version that a write made.
     pub(in crate::sim) version: Option<Arc<Version>>,
     /// Set if a driver takes the operation to the primary.

@@ -1,0 +1,186 @@
+//! Repeats a read that found no value, if its client is set to do so
+//! (`docs/rules.md#reads-that-find-nothing`).
+
+use super::{driver::DriverState, state::OpenOperation};
+use crate::{
+    action::{ClientOperation, ConsistencyLevel, KeyOperation, MissHandling, ReadConsistency},
+    base::{NodeId, OperationId, SimDuration, SimTime},
+    data::KeyState,
+    protocol::{
+        EventKind, OperationOutcome,
+        sql::{ServerPool, SqlError},
+    },
+    sim::{Simulation, simulation::ScheduledEvent},
+};
+
+/// What a read needs to remember in order to be repeated.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct MissState {
+    /// The replica that the operation itself names. A repetition after a pause asks it again.
+    named_replica: Option<NodeId>,
+    /// The number of repetitions so far.
+    repetitions: u8,
+    /// The pause in which the client is, if any.
+    pause: Option<Pause>,
+    /// The timeout of the current repetition. Those of earlier attempts no longer count.
+    deadline: SimTime,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Pause {
+    length: SimDuration,
+    end: SimTime,
+}
+
+impl MissState {
+    pub(super) fn new(request: &ClientOperation) -> Self {
+        Self {
+            named_replica: request.node,
+            ..Self::default()
+        }
+    }
+
+    /// Returns true between a miss and the next repetition, when no replica works on the read.
+    pub(super) fn is_paused(&self) -> bool {
+        self.pause.is_some()
+    }
+
+    /// Returns true if a timeout that fires at `now` belongs to an attempt that has ended.
+    pub(super) fn outdates_timeout(&self, now: SimTime) -> bool {
+        self.is_paused() || now < self.deadline
+    }
+}
+
+impl Simulation {
+    /// Repeats a read if `found`, the answer of `source`, is a miss that its client does not
+    /// accept. Returns false if the client accepts the answer.
+    pub(super) fn repeat_after_miss(
+        &mut self,
+        op: OperationId,
+        found: &KeyState,
+        source: NodeId,
+    ) -> bool {
+        let Some(open) = self.open.get_mut(op) else {
+            return false;
+        };
+        let Some(handling) = self.clients[open.client.index()].policy.on_miss else {
+            return false;
+        };
+        let mut values = found.versions().iter().map(|version| &version.value);
+        if values.any(|value| !value.is_tombstone()) {
+            return false;
+        }
+        match handling {
+            MissHandling::AskPrimary => open.miss.repetitions == 0 && self.ask_primary(op, source),
+            MissHandling::Retry { after, times } if open.miss.repetitions < times => {
+                let end = self.now + after;
+                open.miss.pause = Some(Pause { length: after, end });
+                open.driver = None;
+                self.queue.push(end, ScheduledEvent::ReadRetry(op));
+                true
+            }
+            MissHandling::Retry { .. } => false,
+        }
+    }
+
+    /// Repeats a read at the primary. Returns false if there is no primary, or if the miss came
+    /// from the primary itself.
+    fn ask_primary(&mut self, op: OperationId, source: NodeId) -> bool {
+        let Some(&OpenOperation { node, level, .. }) = self.open.get(op) else {
+            return false;
+        };
+        if self.settings.regions().is_some() {
+            // A client cannot address the leader of a region, but a strong read goes there.
+            let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
+            if level == strong {
+                return false;
+            }
+            if let Some(open) = self.open.get_mut(op) {
+                open.level = strong;
+            }
+            self.repeat_read(op, node, SimDuration::ZERO, None);
+            return true;
+        }
+
+        let primary = if self.settings.sql().is_some() {
+            self.offered(ServerPool::Primary).first().copied()
+        } else if self.is_primary(source) {
+            None
+        } else {
+            self.newest_running_primary()
+        };
+        let Some(primary) = primary.filter(|primary| *primary != source) else {
+            return false;
+        };
+        self.repeat_read(op, primary, SimDuration::ZERO, None);
+        true
+    }
+
+    fn newest_running_primary(&self) -> Option<NodeId> {
+        self.primaries()
+            .find(|node| self.promoted_after(*node).is_none())
+    }
+
+    /// Repeats a paused read if its pause is over. The client's route chooses the replica again.
+    pub(super) fn end_pause(&mut self, op: OperationId) {
+        let now = self.now;
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        let Some(pause) = open.miss.pause.take_if(|pause| pause.end <= now) else {
+            return;
+        };
+        let request = ClientOperation {
+            client: open.client,
+            node: open.miss.named_replica,
+            key: open.key,
+            action: KeyOperation::Read,
+            level: Some(open.level),
+            wait: None,
+        };
+        let Some(home) = self.choose_coordinator(&request) else {
+            return self.finish(op, OperationOutcome::Sql(SqlError::NoServer));
+        };
+        let driver = self.driver_for(&request, home);
+        let mut to = home;
+        if let Some(driver) = &driver {
+            to = self.first_contact(driver, home);
+            self.schedule_driver_check();
+        }
+        self.repeat_read(op, to, pause.length, driver);
+    }
+
+    /// Sends a read to `to` as a new request, with a timeout of its own.
+    fn repeat_read(
+        &mut self,
+        op: OperationId,
+        to: NodeId,
+        pause: SimDuration,
+        driver: Option<Box<DriverState>>,
+    ) {
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        let timeout = self.clients[open.client.index()].timeout;
+        let deadline = self.now + timeout.unwrap_or(self.settings.timeout);
+        let from = open.node;
+        open.node = to;
+        open.driver = driver;
+        open.tried.clear();
+        open.attempts = 0;
+        open.waited_for = None;
+        open.miss.repetitions += 1;
+        open.miss.deadline = deadline;
+        // Each repetition gets its own random draws for its messages.
+        open.seed_key = open.seed_key.wrapping_add(1 << 32);
+
+        self.record(EventKind::ReadRepeated {
+            op,
+            from,
+            to,
+            pause,
+        });
+        self.queue.push(deadline, ScheduledEvent::Timeout(op));
+        self.send_to_coordinator(op);
+    }
+}
