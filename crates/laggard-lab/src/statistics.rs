@@ -7,6 +7,7 @@
 //!             latencies      16 batches        95 % interval
 //! ```
 
+mod client_cures;
 mod cures;
 mod figure;
 mod fits;
@@ -15,6 +16,7 @@ mod pooled_figures;
 mod run_figures;
 mod table;
 
+pub(crate) use client_cures::{miss_changes, token_settings, with_reads_routed};
 pub use cures::{
     CureEffect, CureRanking, RankedCure, cure_candidates, is_spread, own_settings, right_clocks,
 };

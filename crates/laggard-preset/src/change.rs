@@ -35,6 +35,7 @@ pub trait WithChanges: Sized {
     /// levels=quorum              sets every level of reads and writes
     /// levels={write: 3, read: 1} sets one level for writes and another for reads
     /// clocks=right               corrects every clock
+    /// reads=routed               lets the client's route choose the replica of every read
     /// set.n=3                    gives this value to every `set` step that changes `n`
     /// if_version.ann=last        makes every write of ann conditional
     /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
@@ -85,6 +86,9 @@ pub enum ChangeProblem {
     /// The short form `clocks` has a value other than `right`.
     #[error("`clocks` can only be set to `right`; cluster.clocks chooses the kind of timestamp")]
     UnknownClocksValue,
+    /// The short form `reads` has a value other than `routed`.
+    #[error("`reads` can only be set to `routed`; workload.reads is the share of reads")]
+    UnknownReadsValue,
     /// The short form `levels` is a map, but not one of `write` and `read`.
     #[error("give one level, or two as in levels={{write: all, read: one}}")]
     IncompleteLevels,
@@ -184,6 +188,15 @@ fn apply_change(preset: &mut Value, change: &str, replicas: usize) -> Result<(),
             return Err(ChangeProblem::UnknownClocksValue);
         }
         correct_clocks(preset);
+    } else if path == "reads" {
+        if value != "routed" {
+            return Err(ChangeProblem::UnknownReadsValue);
+        }
+        for step in items_mut(preset, "script") {
+            if let Some(read) = step.get_mut("read") {
+                remove_key(read, "at");
+            }
+        }
     } else if path == "system" {
         if let Some(profile) = value.as_str().and_then(find_profile)
             && let Some(protocol) = profile.protocol()

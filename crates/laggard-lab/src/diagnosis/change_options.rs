@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{
-    EventKind, Fact, NodeId,
+    EventKind, Fact, NodeId, OperationOutcome,
     action::{ClientChange, Command, NodeFault, SessionGuarantee},
     protocol::primary::{PromotionCause, ReplicationEvent},
     scenario::PresetChange,
@@ -15,7 +15,7 @@ use super::target::{PreventionTarget, TargetKind};
 use crate::{
     distinct::distinct,
     sentences::guarantee_text,
-    statistics::{is_spread, right_clocks},
+    statistics::{is_spread, miss_changes, right_clocks, token_settings, with_reads_routed},
 };
 
 /// Returns the changes to test, the most promising first.
@@ -61,12 +61,38 @@ pub(super) fn change_candidates(
         }
     }
     changes.extend(missing_guarantee(target));
+    changes.extend(repeated_read(target, timeline));
+    let all_commands: Vec<&Command> = commands().collect();
     distinct(
         changes
             .into_iter()
+            .map(|change| with_reads_routed(change, scenario, &all_commands))
             .map(|change| change.overriding(commands())),
     )
     .into()
+}
+
+/// Returns the changes with which the client reads again, if the target is a read that found no
+/// value.
+fn repeated_read(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
+    let is_miss = |op| {
+        let answer = timeline
+            .history()
+            .operation(op)
+            .and_then(|read| read.answer.as_ref());
+        let Some(OperationOutcome::Found(found)) = answer else {
+            return false;
+        };
+        let mut versions = found.versions().iter();
+        versions.all(|version| version.value.is_tombstone())
+    };
+    let client = target.client.and_then(|id| target.scenario.client(id));
+    match (client, target.operations.first()) {
+        (Some(client), Some(read)) if client.policy.on_miss.is_none() && is_miss(read.op) => {
+            miss_changes(&target.scenario, &[client])
+        }
+        _ => Vec::new(),
+    }
 }
 
 fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {
@@ -205,9 +231,6 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
     let promise = guarantee_text(guarantee);
     let description =
         format!("{promise} guaranteed for {name} (a session token makes operations wait)");
-    let set = vec![
-        format!("clients.{name}.guarantees=[{}]", guarantee.name()),
-        format!("clients.{name}.when_unable=wait"),
-    ];
+    let set = token_settings(client, &[guarantee]);
     (!is_undone).then_some(PresetChange { set, description })
 }

@@ -8,7 +8,11 @@ use laggard_sim::{
 };
 use strum::IntoStaticStr;
 
-use super::{figure::Figure, pooled_figures::FigureEstimates};
+use super::{
+    client_cures::{clients_that_can_miss, miss_changes, tokens_for_all, with_reads_routed},
+    figure::Figure,
+    pooled_figures::FigureEstimates,
+};
 
 /// The figures of a preset without a change and with each change.
 #[derive(Debug, Clone, PartialEq)]
@@ -147,7 +151,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
             .script
             .iter()
             .filter_map(|step| match &step.action {
-                StepAction::Do(command) => Some(command),
+                StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
                 _ => None,
             })
     };
@@ -157,7 +161,10 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     }
     let profile = scenario.system.map(profile_of);
     changes.retain(|change| profile.is_none_or(|profile| profile.has_settings_for(change)));
-    changes.extend(right_clocks(scenario, commands()));
+    let clocks = right_clocks(scenario, commands());
+    // With one key and correct clocks, the conflict rule already keeps a client's writes in order.
+    let can_reorder = scenario.keys.len() > 1 || clocks.is_some();
+    changes.extend(clocks);
     let sticky = "sticky sessions: one replica for each client";
     changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
     // A SQL database has its own setting for session guarantees: `wait_for_own_write`.
@@ -166,20 +173,24 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
             SessionGuarantee::ReadYourWrites,
             SessionGuarantee::MonotonicReads,
         ];
-        let lacks_one = |client: &ClientSpec| {
-            guarantees
-                .iter()
-                .any(|guarantee| !client.policy.promises(*guarantee))
-        };
-        let settings = [
-            "guarantees=[read_your_writes, monotonic_reads]",
-            "when_unable=wait",
-        ];
         let token = "reads wait for the client's session token";
-        changes.extend(for_clients(scenario, lacks_one, &settings, token));
+        changes.extend(tokens_for_all(scenario, guarantees, token));
     }
+    let settings = &scenario.settings;
+    if can_reorder && (settings.leaderless().is_some() || settings.regions().is_some()) {
+        let guarantees = [
+            SessionGuarantee::MonotonicWrites,
+            SessionGuarantee::WritesFollowReads,
+        ];
+        let token = "writes wait for the client's session token";
+        changes.extend(tokens_for_all(scenario, guarantees, token));
+    }
+    let all_commands: Vec<&Command> = commands().collect();
+    let readers = clients_that_can_miss(scenario, &all_commands);
+    changes.extend(miss_changes(scenario, &readers));
     changes
         .into_iter()
+        .map(|change| with_reads_routed(change, scenario, &all_commands))
         .map(|change| change.overriding(commands()))
         .collect()
 }

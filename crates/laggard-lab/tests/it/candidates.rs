@@ -1,4 +1,5 @@
 //! The fixes that `laggard cures` and the explanation of an anomaly try.
 
+mod clients;
 mod levels;
 mod support;

@@ -89,6 +89,9 @@ impl PresetChange {
         if self.value_of("levels").is_some() {
             operation.level = None;
         }
+        if operation.action == KeyOperation::Read && self.value_of("reads").is_some() {
+            operation.node = None;
+        }
         if let KeyOperation::Write {
             value,
             context: context @ CausalContext::Last,
