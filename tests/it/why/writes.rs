@@ -27,6 +27,7 @@ fn kinds(history: &WriteHistory) -> String {
         } if outcome.is_ok() => "ok".into(),
         WriteFinding::Answer { .. } => "unconfirmed".into(),
         WriteFinding::Stored(_) => "stored".into(),
+        WriteFinding::Restored(_) => "restored".into(),
         WriteFinding::Read { later_reads, .. } => format!("read:{}", later_reads + 1),
         WriteFinding::Ended(WriteEnding::ReplacedBy(other), _) => format!("replaced:{}", other.id),
         WriteFinding::Ended(WriteEnding::LostTo(other), _) => format!("beaten:{}", other.id),

@@ -5,9 +5,10 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimTime,
-    Simulation, WriteId,
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, RunPosition,
+    SharedSort, SimTime, Simulation, WriteId,
     data::{Version, VersionName},
+    protocol::CoordinatorAction,
 };
 
 use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
@@ -48,7 +49,7 @@ struct AcceptedWrite {
 struct ObservedRead {
     client: ClientId,
     node: NodeId,
-    at: SimTime,
+    at: RunPosition,
 }
 
 /// The removal of the observed write from one replica.
@@ -78,7 +79,7 @@ struct WriteObserver {
     answers: BTreeMap<OperationId, (OperationOutcome, SimTime)>,
     /// For each replica, whether it holds the write.
     holds: Vec<bool>,
-    arrivals: Vec<(NodeId, SimTime)>,
+    arrivals: Vec<(NodeId, RunPosition)>,
     first_read: Option<ObservedRead>,
     reads: u64,
     endings: Vec<Removal>,
@@ -196,7 +197,7 @@ impl WriteObserver {
             let was_held = std::mem::replace(&mut self.holds[node.index()], is_held);
             let is_rejected = matches!(ending, Some(WriteEnding::LostTo(_)));
             if is_held && !was_held {
-                self.arrivals.push((node, fact.at.at));
+                self.arrivals.push((node, fact.at));
             } else if !is_held && (was_held || is_rejected) {
                 let ending = ending.unwrap_or_else(|| self.ending_in_step(node, facts, simulation));
                 self.endings.push(Removal {
@@ -258,6 +259,15 @@ impl WriteObserver {
                     .entry(*op)
                     .and_modify(|request| request.node = *to);
             }
+            EventKind::CoordinatorActed {
+                op,
+                effort: CoordinatorAction::Relayed { from },
+                ..
+            } => {
+                self.open
+                    .entry(*op)
+                    .and_modify(|request| request.node = *from);
+            }
             EventKind::Accepted { op, node, version } => {
                 let Some(request) = self.open.get(op) else {
                     return;
@@ -286,7 +296,7 @@ impl WriteObserver {
                     self.first_read.get_or_insert(ObservedRead {
                         client: request.client,
                         node: request.node,
-                        at: fact.at.at,
+                        at: fact.at,
                     });
                     self.reads += 1;
                 }
@@ -368,18 +378,8 @@ impl WriteObserver {
         } else {
             findings.push(WriteFinding::Initial);
         }
-        if !self.arrivals.is_empty() {
-            findings.push(WriteFinding::Stored(self.arrivals.clone()));
-        }
-        if !is_merged && let Some(ObservedRead { client, node, at }) = self.first_read {
-            findings.push(WriteFinding::Read {
-                client,
-                node,
-                at,
-                later_reads: self.reads - 1,
-            });
-        }
-        findings.extend(self.grouped_endings());
+        let first_read = self.first_read.filter(|_| !is_merged);
+        findings.extend(self.dated_findings(first_read));
 
         let mut subject = self.stale_replica(timeline);
         if let Some(replacement) = own.and_then(|own| self.blind_overwrite(own)) {
@@ -394,19 +394,60 @@ impl WriteObserver {
         }
     }
 
-    /// One finding for each cause, with each replica once.
-    fn grouped_endings(&self) -> impl Iterator<Item = WriteFinding> {
-        let mut groups: Vec<(WriteEnding, Vec<(NodeId, SimTime)>)> = Vec::new();
+    /// Returns where the write arrived, who read it first and what removed it, in the order of
+    /// time. Arrivals and removals are grouped, and a group has the place of its first event.
+    fn dated_findings(&self, first_read: Option<ObservedRead>) -> Vec<WriteFinding> {
+        let mut dated = Vec::new();
+        let mut arrivals = Vec::new();
+        let mut returns = Vec::new();
+        for &(node, at) in &self.arrivals {
+            let was_removed = |removal: &Removal| {
+                removal.node == node
+                    && removal.at < at
+                    && !matches!(removal.ending, WriteEnding::LostTo(_))
+            };
+            if self.endings.iter().any(was_removed) {
+                returns.push((node, at));
+            } else {
+                arrivals.push((node, at));
+            }
+        }
+        let times = |places: &[(NodeId, RunPosition)]| {
+            places.iter().map(|(node, at)| (*node, at.at)).collect()
+        };
+        if let Some((_, first)) = arrivals.first() {
+            dated.push((*first, WriteFinding::Stored(times(&arrivals))));
+        }
+        if let Some((_, first)) = returns.first() {
+            dated.push((*first, WriteFinding::Restored(times(&returns))));
+        }
+        if let Some(ObservedRead { client, node, at }) = first_read {
+            let read = WriteFinding::Read {
+                client,
+                node,
+                at: at.at,
+                later_reads: self.reads - 1,
+            };
+            dated.push((at, read));
+        }
+        for (ending, places) in self.grouped_endings() {
+            dated.push((places[0].1, WriteFinding::Ended(ending, times(&places))));
+        }
+        dated.shared_sort_by_key(|(at, _)| *at);
+        dated.into_iter().map(|(_, finding)| finding).collect()
+    }
+
+    /// One group for each cause, with each replica once.
+    fn grouped_endings(&self) -> Vec<(WriteEnding, Vec<(NodeId, RunPosition)>)> {
+        let mut groups: Vec<(WriteEnding, Vec<(NodeId, RunPosition)>)> = Vec::new();
         for Removal { ending, node, at } in &self.endings {
             match groups.iter_mut().find(|(other, _)| other == ending) {
                 Some((_, places)) if places.iter().any(|(other, _)| other == node) => {}
-                Some((_, places)) => places.push((*node, at.at)),
-                None => groups.push((ending.clone(), vec![(*node, at.at)])),
+                Some((_, places)) => places.push((*node, *at)),
+                None => groups.push((ending.clone(), vec![(*node, *at)])),
             }
         }
         groups
-            .into_iter()
-            .map(|(ending, places)| WriteFinding::Ended(ending, places))
     }
 
     /// Returns the first write that replaced the observed write, if it came from another client

@@ -41,11 +41,13 @@ pub enum WriteFinding {
     },
     /// It reached these replicas at these times.
     Stored(Vec<(NodeId, SimTime)>),
+    /// These replicas had stopped holding it, and held it again at these times.
+    Restored(Vec<(NodeId, SimTime)>),
     /// The first read that returned it.
     Read {
         /// The reader.
         client: ClientId,
-        /// The replica that it asked.
+        /// The replica that answered.
         node: NodeId,
         /// The time of the read.
         at: SimTime,
@@ -138,6 +140,7 @@ impl WriteFinding {
                 }
             }
             Self::Stored(places) => format!("It reached {}.", places_text(places, names)),
+            Self::Restored(places) => format!("It came back to {}.", places_text(places, names)),
             Self::Read {
                 client,
                 node,

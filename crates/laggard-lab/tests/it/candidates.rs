@@ -2,4 +2,4 @@
 
 mod clients;
 mod levels;
-mod support;
+pub(crate) mod support;

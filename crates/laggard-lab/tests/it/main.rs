@@ -3,6 +3,7 @@
 
 mod actor;
 mod candidates;
+mod causes;
 mod cost;
 mod headless;
 mod laws;

@@ -1,0 +1,3 @@
+//! The causes that explanations give.
+
+mod write_order;
