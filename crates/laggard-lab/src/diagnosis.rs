@@ -44,7 +44,10 @@ use target::PreventionTarget;
 pub use write_history::WriteHistory;
 
 pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan};
-use crate::{sentences::LongerWaits, snapshot::freshness::find_conflicts, statistics::CureRanking};
+use crate::{
+    explain::lagging_replica::lagging_replica, sentences::LongerWaits,
+    snapshot::freshness::find_conflicts, statistics::CureRanking,
+};
 
 /// For each message in flight, a description of what it would do if it arrived now.
 pub type DeliveryPreviews = BTreeMap<MessageId, String>;
@@ -109,7 +112,9 @@ impl Diagnosis {
                     None => missing(node, key),
                 }
             }
-            DiagnosisSubject::Anomaly(ref anomaly) => missing(anomaly.node, anomaly.key),
+            DiagnosisSubject::Anomaly(ref anomaly) => {
+                missing(lagging_replica(timeline, anomaly), anomaly.key)
+            }
             DiagnosisSubject::Overwrite(_) => None,
         };
         let target = PreventionTarget::for_subject(timeline, subject);

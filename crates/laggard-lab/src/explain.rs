@@ -2,6 +2,7 @@
 
 pub(crate) mod cause;
 pub(crate) mod explanation;
+pub(crate) mod lagging_replica;
 pub(crate) mod narrate;
 pub(crate) mod news;
 pub(crate) mod question_outcome;

@@ -27,6 +27,7 @@
 //! | `text`, `write_words` | words that several sentences share |
 //! | `writes` | what became of one write |
 
+mod absence;
 mod advice;
 mod causes;
 mod challenges;
@@ -64,8 +65,8 @@ pub use config::{config_text, ratio, setting_text};
 pub use events::{EventContext, OverwriteReason, event_text};
 pub use explanations::{
     ChangeCost, ChangeResult, DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding,
-    commands_text, delivery_text, endless_wait_text, missing_write_text, prevention_lines,
-    read_text, repair_text,
+    commands_text, delivery_text, endless_wait_text, late_copy_text, missing_write_text,
+    prevention_lines, read_text, repair_text,
 };
 pub use news::{
     Contents, Headline, Laggard, MissedWrite, News, Totals, fog_headline, split_first_sentence,

@@ -5,6 +5,7 @@
 //! the clients, and [`ConsistencyChecker`] checks them against consistency models.
 //! [`StalenessForecast`] and [`WarsSampler`] predict stale reads without a run.
 
+mod absence;
 mod anomalies;
 mod anomaly_kind;
 mod anomaly_note;
@@ -24,6 +25,7 @@ mod verdict;
 mod wars;
 mod write_outcomes;
 
+pub use absence::{AbsenceCause, DataGap, GapKind};
 pub use anomalies::{Anomalies, Anomaly, AnomalyCount};
 pub use anomaly_kind::AnomalyKind;
 pub(crate) use conditions::ConditionJudge;
@@ -36,7 +38,9 @@ pub use prediction::{
 };
 pub use read_probe::{ProbeOutcome, ReadProbe};
 pub use sides::SideAvailability;
-pub use staleness_cause::{DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain};
+pub use staleness_cause::{
+    DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain, trace_write,
+};
 pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
 pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict, pluralize};
 pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};

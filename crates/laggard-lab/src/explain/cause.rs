@@ -7,18 +7,21 @@ use laggard_run::check::{
     run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{
-    KeyId, NodeId, OperationOutcome, SharedSort, SimDuration, SimTime,
+    KeyId, NodeId, OperationOutcome, SharedSort, SimDuration, SimTime, WriteId,
     action::NodeFault,
-    data::{CausalOrder, ClockKind, KeyState, Timestamp},
+    data::{CausalOrder, ClockKind, KeyState, Timestamp, Version},
 };
 
-use super::write_facts::{short_value, written_version};
+use super::{
+    lagging_replica::late_copy,
+    write_facts::{short_value, written_version},
+};
 use crate::{
     Explanation, ReplicaFreshness, Snapshot,
     diagnosis::DiagnosisSubject,
     sentences::{
         Cause, CauseStep, Confirmation, ConflictRule, CopyState, LossCause, Question, ReadSource,
-        StepKind, StepPart, WriteWords,
+        StepKind, StepPart, WriteKind, WriteWords,
     },
     snapshot::cache::SnapshotCache,
 };
@@ -26,6 +29,14 @@ use crate::{
 const MAX_STEPS: usize = 3;
 /// A step shows at most this many siblings.
 const MAX_CHIPS: usize = 2;
+
+/// A write that a replica or a read misses.
+struct MissedVersion<'a> {
+    version: &'a Version,
+    words: WriteWords,
+    /// The step that says where the write came from.
+    origin: CauseStep,
+}
 
 impl Snapshot {
     /// Returns the cause of the problem that is being explained, or `None` if there is no such
@@ -69,8 +80,15 @@ impl Snapshot {
 
     fn stale_read_cause(&self, anomaly: &Anomaly) -> Option<Cause> {
         let stale = self.stale_read(anomaly)?;
-        let (write, _) = stale.missed?;
-        let words = self.write_words(write)?;
+        let write = match stale.missed {
+            Some((operation, _)) => operation.write()?,
+            None => anomaly.write?,
+        };
+        let MissedVersion {
+            version,
+            words,
+            origin,
+        } = self.missed_version(anomaly.key, write)?;
         let client = self.short_client_name(stale.read);
         let source = match self.quorum_of(stale.read) {
             [] if stale.read.contacts.last() != Some(&anomaly.node) => ReadSource::Relayed {
@@ -85,19 +103,24 @@ impl Snapshot {
         };
         let found = self.chips(stale.read.key, stale.found);
         let mut steps = vec![
-            self.write_step(write, &words)?,
+            origin,
             CauseStep::stale_read(anomaly.at.at, &client, &source, found),
         ];
-        let copy = self.copy_state(written_version(write)?, stale.replica);
+        let mut copy = self.copy_state(version, stale.replica);
+        if let CopyState::CaughtUp(_) = copy {
+            copy = late_copy(&self.run, anomaly, write, stale.replica).unwrap_or(copy);
+        }
         // A replica that caught up before the answer explains nothing.
         if !matches!(copy, CopyState::CaughtUp(Some(at)) if at < anomaly.at.at) {
             let replica = self.short_replica_name(stale.replica);
-            steps.push(CauseStep::copy(
-                self.run.position().at,
-                &words,
-                &replica,
-                copy,
-            ));
+            let step = CauseStep::copy(self.run.position().at, &words, &replica, copy);
+            // The sort is stable, so a cause in the instant of the read must come before the read.
+            let place = if let CopyState::Absent(_) = copy {
+                1
+            } else {
+                2
+            };
+            steps.insert(place, step);
         }
         let value = self.held_text(stale.read.key, stale.found);
         Some(Cause {
@@ -107,6 +130,35 @@ impl Snapshot {
             }
             .text(),
             steps,
+        })
+    }
+
+    /// Returns a write of `key` or its initial value, or `None` if the run has forgotten the write.
+    fn missed_version(&self, key: KeyId, write: WriteId) -> Option<MissedVersion<'_>> {
+        let initial = self.run.ledger().initial_version(key);
+        if let Some(version) = initial.filter(|initial| initial.id == write) {
+            let value = version.value.to_string();
+            let words = WriteWords {
+                client: String::new(),
+                replica: String::new(),
+                kind: WriteKind::Value,
+                text: short_value(&value),
+                value,
+                number: Some(version.number),
+            };
+            let origin = CauseStep::initial_value(&words);
+            return Some(MissedVersion {
+                version,
+                words,
+                origin,
+            });
+        }
+        let operation = self.writing_operation(write)?;
+        let words = self.write_words(operation)?;
+        Some(MissedVersion {
+            version: written_version(operation)?,
+            origin: self.write_step(operation, &words)?,
+            words,
         })
     }
 
@@ -262,14 +314,17 @@ impl Snapshot {
 
     fn stale_replica_cause(&self, node: NodeId) -> Option<Cause> {
         let staleness = self.convergence.staleness.get(node.index())?.as_ref()?;
-        let write = self.writing_operation(*staleness.missing.first()?)?;
-        let words = self.write_words(write)?;
+        let MissedVersion {
+            version,
+            words,
+            origin,
+        } = self.missed_version(self.focus, *staleness.missing.first()?)?;
         let replica = self.short_replica_name(node);
         let now = self.run.position().at;
         let held = self.chips(self.focus, self.run.simulation().held(node, self.focus));
-        let copy = self.copy_state(written_version(write)?, node);
+        let copy = self.copy_state(version, node);
         let steps = vec![
-            self.write_step(write, &words)?,
+            origin,
             CauseStep::stale_replica(now, &replica, held),
             CauseStep::copy(now, &words, &replica, copy),
         ];

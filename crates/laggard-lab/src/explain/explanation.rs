@@ -5,14 +5,17 @@ use std::sync::Arc;
 
 use laggard_run::{
     Timeline,
-    check::{StalenessExplanation, explain},
+    check::{Anomaly, StalenessExplanation, explain},
 };
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, OperationId, SharedSort, action::Command,
     scenario::PresetChange,
 };
 
-use super::narrate::{EventCategory, Narrator};
+use super::{
+    lagging_replica::{lagging_replica, late_copy},
+    narrate::{EventCategory, Narrator},
+};
 use crate::{
     diagnosis::{
         ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan,
@@ -22,7 +25,8 @@ use crate::{
     saved::as_step,
     sentences::{
         FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
+        late_copy_text, missing_write_text, prevention_lines, read_text, repair_text,
+        standby_lines, stranded_text,
     },
     snapshot::freshness::{VersionConflict, find_conflicts},
     statistics::CureRanking,
@@ -107,7 +111,9 @@ impl Narrator<'_> {
             }
             DiagnosisSubject::Anomaly(anomaly) => {
                 lines.push(format!("{}.", anomaly.told()));
-                let report = report(anomaly.node, anomaly.key);
+                let replica = lagging_replica(self.timeline, anomaly);
+                let report = report(replica, anomaly.key);
+                lines.extend(self.late_copy_line(anomaly, &report));
                 if report.staleness.is_some() {
                     lines.extend(self.staleness_lines(&report));
                 }
@@ -158,6 +164,23 @@ impl Narrator<'_> {
             tried: findings.tried.clone(),
             trying: findings.trying.clone(),
         }
+    }
+
+    /// Says why a read missed a write that the replica of `report` does not lack.
+    fn late_copy_line(self, anomaly: &Anomaly, report: &StalenessExplanation) -> Option<String> {
+        let write = anomaly.write?;
+        let staleness = report.staleness.as_ref();
+        if staleness.is_some_and(|staleness| staleness.missing.contains(&write)) {
+            return None;
+        }
+        let state = late_copy(self.timeline, anomaly, write, report.node)?;
+        let record = self.timeline.ledger().record(anomaly.key, write)?;
+        let names = self.timeline.simulation().names();
+        late_copy_text(
+            state,
+            &names.write(&record.version),
+            names.node(report.node),
+        )
     }
 
     /// Describes the answer to a read. Returns `None` if the subject is the read's own anomaly, or

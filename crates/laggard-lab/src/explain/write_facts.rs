@@ -2,7 +2,7 @@
 
 use laggard_run::check::{
     Anomaly, AnomalyKind, DeliveryObstacle, LossReason, MissingWriteTrace, explain,
-    run_history::RunOperation,
+    run_history::RunOperation, trace_write,
 };
 use laggard_sim::{
     DropReason, EventKind, KeyId, NodeId, OperationOutcome, RunPosition, SimDuration, WriteId,
@@ -14,6 +14,7 @@ use laggard_sim::{
     },
 };
 
+use super::lagging_replica::lagging_replica;
 use crate::{
     ReplicaFreshness, Snapshot,
     sentences::{
@@ -33,7 +34,7 @@ const MAX_COMPARED_STATES: usize = 8;
 pub(crate) struct StaleRead<'a> {
     pub(crate) read: &'a RunOperation,
     pub(crate) found: &'a KeyState,
-    /// The replica that answered, or the coordinator if several did.
+    /// The replica that answered. If several did, the one that was behind for the longest time.
     pub(crate) replica: NodeId,
     /// `None` for the initial value, and once the run has forgotten the write.
     pub(crate) missed: Option<(&'a RunOperation, MissedWrite)>,
@@ -155,8 +156,8 @@ impl Snapshot {
                 CopyState::NotApplied
             }
             NodeStatus::Up => {
-                let trace = report.traces.iter().find(|trace| trace.write == version.id);
-                trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(trace))
+                let trace = trace_write(version.id, node, version.key, simulation, ledger);
+                trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(&trace))
             }
         }
     }
@@ -164,6 +165,9 @@ impl Snapshot {
     fn traced_copy_state(&self, trace: &MissingWriteTrace) -> CopyState {
         if trace.waits_for.is_some() {
             return CopyState::HeldBack;
+        }
+        if let Some(cause) = trace.absence {
+            return CopyState::Absent(cause);
         }
         let unhindered = trace
             .in_flight
@@ -213,10 +217,7 @@ impl Snapshot {
         } else {
             return None;
         };
-        let replica = match &*read.answered {
-            [only] if self.view.settings.leaderless().is_some() => *only,
-            _ => anomaly.node,
-        };
+        let replica = lagging_replica(&self.run, anomaly);
         Some(StaleRead {
             read,
             found,

@@ -6,6 +6,7 @@ use laggard_sim::{SimDuration, SimTime, action::NodeFault, scenario::PresetChang
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    absence::absence_time,
     explanations::ChangeCost,
     text::{capitalize, guarantee_text, list_text, short_duration},
     write_words::{
@@ -167,6 +168,12 @@ impl CauseStep {
         )
     }
 
+    /// Returns the step of an initial value that a replica or a read misses.
+    pub fn initial_value(value: &WriteWords) -> Self {
+        let parts = vec![StepPart::of(value), text("is the initial value.")];
+        Self::new(Some(SimTime::ZERO), StepKind::Past, parts)
+    }
+
     /// Returns the step that describes one of two conflicting writes. `unseen` is the earlier
     /// write, if this write was made without knowledge of it.
     pub fn rival_write(
@@ -235,9 +242,14 @@ impl CauseStep {
             CopyState::CaughtUp(at) => {
                 Self::plain(at, StepKind::Past, format!("{replica} caught up."))
             }
-            CopyState::Dropped(_, at) => {
+            CopyState::Dropped(_, at) | CopyState::TooLate(at) => {
                 Self::plain(Some(at), StepKind::Past, state.text(write, replica))
             }
+            CopyState::Absent(cause) if absence_time(cause).is_some() => Self::plain(
+                absence_time(cause),
+                StepKind::Past,
+                state.text(write, replica),
+            ),
             _ => Self::plain(None, StepKind::Future, state.text(write, replica)),
         }
     }

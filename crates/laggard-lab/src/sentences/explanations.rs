@@ -9,7 +9,12 @@ use laggard_sim::{
     data::Version,
 };
 
-use super::{partitions::partition_name, sql::order_text};
+use super::{
+    absence::{absence_clause, absence_time},
+    partitions::partition_name,
+    sql::order_text,
+    write_words::CopyState,
+};
 
 /// The state of one key at one replica.
 #[derive(Debug)]
@@ -105,7 +110,27 @@ pub fn missing_write_text(
     names: &DisplayNames,
 ) -> String {
     let node = names.node(node);
-    let copy = match (trace.in_flight.first(), trace.dropped.last()) {
+    let copy = match trace.absence {
+        Some(cause) => match absence_time(cause) {
+            Some(at) => format!("at {at} {}", absence_clause(cause, node)),
+            None => absence_clause(cause, node),
+        },
+        None => copy_text(node, trace, now),
+    };
+    let acknowledged = |from| format!("acknowledged at {}", names.node(from));
+    let origin = trace
+        .coordinator
+        .map_or_else(|| "the initial value".to_owned(), acknowledged);
+    format!(
+        "It lacks {} ({}), {origin}: {copy}.",
+        trace.value,
+        names.version(trace.name)
+    )
+}
+
+/// Says where the message is that carries a write to `node`, or what became of it.
+fn copy_text(node: &str, trace: &MissingWriteTrace, now: SimTime) -> String {
+    match (trace.in_flight.first(), trace.dropped.last()) {
         (Some((_, arrives, obstacle)), _) => {
             let span = arrives.since(now);
             match obstacle {
@@ -151,16 +176,21 @@ pub fn missing_write_text(
             }
             None => format!("no message to {node} carries it now"),
         },
-    };
-    let acknowledged = |from| format!("acknowledged at {}", names.node(from));
-    let origin = trace
-        .coordinator
-        .map_or_else(|| "the initial value".to_owned(), acknowledged);
-    format!(
-        "It lacks {} ({}), {origin}: {copy}.",
-        trace.value,
-        names.version(trace.name)
-    )
+    }
+}
+
+/// Says why `replica` did not show a write to a read, although it has the write now. Returns `None`
+/// for any other state of the copy.
+pub fn late_copy_text(state: CopyState, write: &str, replica: &str) -> Option<String> {
+    match state {
+        CopyState::TooLate(at) => Some(format!(
+            "{write} reached {replica} at {at:#}, which was too late for the read."
+        )),
+        CopyState::NotCommitted => Some(format!(
+            "{replica} had {write}, but did not know that a majority has it, so the read could not return it."
+        )),
+        _ => None,
+    }
 }
 
 /// Returns the sentence for a read that was not an anomaly. `event` is its line in the event list.

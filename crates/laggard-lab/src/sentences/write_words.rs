@@ -1,9 +1,13 @@
 //! Phrases that captions and explanations share. They say what a write wrote, where its copy is,
 //! and why the write is lost.
 
+use laggard_run::check::AbsenceCause;
 use laggard_sim::{DropReason, SimDuration, SimTime};
 
-use super::text::{capitalize, short_duration};
+use super::{
+    absence::absence_clause,
+    text::{capitalize, short_duration},
+};
 
 /// What a write does to its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -94,6 +98,12 @@ pub enum CopyState {
     Overridden,
     /// The replica has the write. The time is that of its arrival, if the run remembers it.
     CaughtUp(Option<SimTime>),
+    /// The replica got the write at this time, when its answer to the read was already decided.
+    TooLate(SimTime),
+    /// The replica had the write before the read, but did not know that a majority has it.
+    NotCommitted,
+    /// No copy is in flight, and the replica lacks the write for this reason.
+    Absent(AbsenceCause),
     /// The replica lacks the write, and nothing more is known.
     Missing,
 }
@@ -134,6 +144,16 @@ impl CopyState {
                 format!("The conflict rule prefers the value at {replica} to {version}.")
             }
             Self::CaughtUp(_) => format!("{replica} has caught up since."),
+            Self::TooLate(_) => {
+                format!(
+                    "{} reached {replica} too late for the read.",
+                    capitalize(&version)
+                )
+            }
+            Self::NotCommitted => {
+                format!("{replica} had {version}, but did not know that a majority has it.")
+            }
+            Self::Absent(cause) => format!("{}.", absence_clause(cause, replica)),
             Self::Missing => format!("{replica} lacks {version}."),
         }
     }

@@ -5,7 +5,7 @@ use laggard_sim::{
     WriteId, data::VersionName,
 };
 
-use super::{Ledger, Staleness};
+use super::{AbsenceCause, Ledger, Staleness, absence::absence_cause};
 
 /// Why one replica is stale on one key.
 #[derive(Debug, Clone)]
@@ -44,6 +44,8 @@ pub struct MissingWriteTrace {
     pub waits_for: Option<String>,
     /// True if the replica's present value wins over this write.
     pub is_overridden: bool,
+    /// Why the replica lacks the write, if the fields above do not explain it.
+    pub absence: Option<AbsenceCause>,
 }
 
 /// Why a copy in flight will not arrive.
@@ -90,7 +92,9 @@ pub fn explain(
     }
 }
 
-fn trace_write(
+/// Returns what became of the copies of `write` for `node`, which must lack it. Returns `None` if
+/// the ledger has forgotten the write.
+pub fn trace_write(
     write: WriteId,
     node: NodeId,
     key: KeyId,
@@ -99,9 +103,10 @@ fn trace_write(
 ) -> Option<MissingWriteTrace> {
     use DeliveryObstacle::{Dropped, Held, Retried};
     let record = ledger.record(key, write);
-    let version = record
-        .map(|record| &*record.version)
-        .or_else(|| ledger.initial_version(key))?;
+    let initial = ledger
+        .initial_version(key)
+        .filter(|initial| initial.id == write);
+    let version = record.map(|record| &*record.version).or(initial)?;
     // A SQL standby may have the write in its log, and its messages are labelled with their newest write only.
     let is_received = simulation.hiding(version).any(|other| other == node);
     let in_batch = |id: MessageId| {
@@ -154,6 +159,14 @@ fn trace_write(
         dropped.extend(to_node.map(|copy| (copy.reason, copy.at)));
     }
 
+    let is_overridden = record.is_some_and(|record| record.reflected(node).is_some());
+    let absence = if in_flight.is_empty() && waits_for.is_none() && !is_overridden {
+        let last_drop = dropped.last().map(|(_, at)| *at);
+        absence_cause(version, node, last_drop, simulation, ledger)
+    } else {
+        None
+    };
+
     Some(MissingWriteTrace {
         write,
         name: version.name(),
@@ -162,6 +175,7 @@ fn trace_write(
         in_flight,
         dropped,
         waits_for,
-        is_overridden: record.is_some_and(|record| record.reflected(node).is_some()),
+        is_overridden,
+        absence,
     })
 }

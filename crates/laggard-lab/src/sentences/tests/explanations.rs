@@ -49,6 +49,7 @@ pub(super) fn missing_writes() -> Vec<String> {
         dropped: Vec::new(),
         waits_for: None,
         is_overridden: false,
+        absence: None,
     };
     let arrives = SimTime(1_000_000_000);
     let partition = PartitionId(0);

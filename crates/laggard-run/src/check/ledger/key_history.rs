@@ -16,7 +16,7 @@ use super::{
         LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage,
     },
 };
-use crate::check::LossReason;
+use crate::check::{DataGap, GapKind, LossReason};
 
 #[derive(Debug, Clone)]
 pub(super) struct KeyHistory {
@@ -49,6 +49,10 @@ pub(super) struct KeyHistory {
     /// Replicas that have lost data or received the key late, so they may lack writes that all
     /// others have.
     pub(super) wiped: Vec<NodeId>,
+    /// The latest gap of each replica that has had one.
+    pub(super) gaps: Vec<DataGap>,
+    /// When the key last got other replicas.
+    pub(super) owners_changed: Option<RunPosition>,
     /// The digest of a state that misses no write. A new write resets it.
     pub(super) fresh_digest: Option<u64>,
     pub(super) atomicity: Atomicity,
@@ -97,6 +101,8 @@ impl KeyHistory {
             owners,
             purged_tombstone: None,
             wiped: Vec::new(),
+            gaps: Vec::new(),
+            owners_changed: None,
             fresh_digest: None,
             atomicity: Atomicity::default(),
             sessions: Vec::new(),
@@ -395,6 +401,11 @@ impl KeyHistory {
         self.first_active = 0;
     }
 
+    pub(super) fn record_gap(&mut self, node: NodeId, at: RunPosition, kind: GapKind) {
+        self.gaps.retain(|gap| gap.node != node);
+        self.gaps.push(DataGap { node, at, kind });
+    }
+
     /// Records where the write is stored after a hint with it was created or has expired.
     pub(super) fn set_storage(&mut self, write: WriteId, storage: WriteStorage) {
         if let Some(record) = self
@@ -425,13 +436,20 @@ impl KeyHistory {
     /// Updates the key's replicas after N has changed, because other replicas may hold the key now.
     pub(super) fn change_owners(
         &mut self,
-        at: SimTime,
+        position: RunPosition,
         simulation: &Simulation,
         times: &mut ConsistencyTimes,
     ) {
         let owners: Arc<[NodeId]> = simulation.owners(self.key).collect();
         if owners == self.owners {
             return;
+        }
+        let at = position.at;
+        self.owners_changed = Some(position);
+        for node in owners.iter() {
+            if !self.owner_set.contains(*node) {
+                self.record_gap(*node, position, GapKind::BecameReplica);
+            }
         }
         // A new replica lacks old writes, just like a replica that has lost its disk.
         let is_new =

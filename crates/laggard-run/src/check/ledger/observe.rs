@@ -16,7 +16,7 @@ use super::{
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
-use crate::check::LossReason;
+use crate::check::{GapKind, LossReason, absence::Outage};
 
 /// The limit for remembered dropped copies of one write.
 const MAX_DROPPED_COPIES: usize = 64;
@@ -222,6 +222,12 @@ impl Ledger {
                 ..
             } => {
                 let history = &mut self.keys[key.index()];
+                let gap = if why == DiscardReason::Crashed {
+                    GapKind::MemoryLost
+                } else {
+                    GapKind::RolledBack
+                };
+                history.record_gap(node, at, gap);
                 if why != DiscardReason::Crashed
                     && let Some(record) = history.record_mut(write)
                 {
@@ -255,20 +261,21 @@ impl Ledger {
                     self.add_keys_and_clients(simulation);
                     self.anomalies.set_names(simulation.names());
                 }
-                Command::Set(SettingChange::Copies(_)) => self.on_owners_changed(at.at, simulation),
+                Command::Set(SettingChange::Copies(_)) => self.on_owners_changed(at, simulation),
                 _ => {}
             },
             _ => {}
         }
     }
 
-    fn on_owners_changed(&mut self, at: SimTime, simulation: &Simulation) {
+    fn on_owners_changed(&mut self, position: RunPosition, simulation: &Simulation) {
+        let at = position.at;
         // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
         self.pasts_are_incomplete = true;
         for key in &mut self.keys {
-            key.change_owners(at, simulation, &mut self.times_to_consistency);
+            key.change_owners(position, simulation, &mut self.times_to_consistency);
         }
         self.set_diverged(
             self.keys.iter().filter(|key| key.replicas_differ()).count(),
@@ -287,10 +294,12 @@ impl Ledger {
         if fault.info().status_after == NodeStatus::Up {
             self.disturbed = at.at;
         }
+        self.track_outage(node, fault.info().status_after, at);
         if fault.destroys_disk() {
             self.disks_lost.insert(node);
             for key in simulation.key_ids() {
                 self.keys[key.index()].wipe(node);
+                self.keys[key.index()].record_gap(node, at, GapKind::DiskLost);
                 if simulation.is_owner(node, key) {
                     self.on_data_loss(ReplicaState::new(node, key, 0, simulation), at, simulation);
                 }
@@ -298,6 +307,21 @@ impl Ledger {
         }
         if fault.destroys_disk() || fault == NodeFault::Crash && count > 0 {
             self.suspect_all();
+        }
+    }
+
+    fn track_outage(&mut self, node: NodeId, status: NodeStatus, at: RunPosition) {
+        let current = self.outages.get_mut(&node);
+        match current.filter(|outage| outage.ended.is_none()) {
+            Some(outage) if status != NodeStatus::Crashed => outage.ended = Some(at),
+            None if status == NodeStatus::Crashed => {
+                let outage = Outage {
+                    began: at,
+                    ended: None,
+                };
+                self.outages.insert(node, outage);
+            }
+            Some(_) | None => {}
         }
     }
 

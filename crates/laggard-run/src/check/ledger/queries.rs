@@ -1,7 +1,8 @@
 //! The questions that the ledger answers.
 
 use laggard_sim::{
-    ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, SimDuration, Simulation, WriteId,
+    ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, RunPosition, SimDuration, Simulation,
+    WriteId,
     action::SessionGuarantee,
     data::{KeyState, Version, VersionName},
 };
@@ -14,8 +15,8 @@ use super::{
     write_record::WriteRecord,
 };
 use crate::check::{
-    Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome, WriteOutcomeCounts,
-    sentence::sentence,
+    Anomalies, DataGap, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome,
+    WriteOutcomeCounts, absence::Outage, sentence::sentence,
 };
 
 impl Ledger {
@@ -90,6 +91,20 @@ impl Ledger {
             .get(key.index())
             .map(|history| history.atomicity)
             .unwrap_or_default()
+    }
+
+    /// Returns the latest event that may have left `node` without earlier writes of `key`.
+    pub fn last_gap(&self, node: NodeId, key: KeyId) -> Option<DataGap> {
+        let gaps = &self.keys[key.index()].gaps;
+        gaps.iter().copied().find(|gap| gap.node == node)
+    }
+
+    pub(in crate::check) fn last_change_of_owners(&self, key: KeyId) -> Option<RunPosition> {
+        self.keys[key.index()].owners_changed
+    }
+
+    pub(in crate::check) fn last_outage(&self, node: NodeId) -> Option<Outage> {
+        self.outages.get(&node).copied()
     }
 
     /// How far `held` is behind the acknowledged writes of `key`; `None` if it is up to date.

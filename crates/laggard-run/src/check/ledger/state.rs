@@ -1,6 +1,9 @@
 //! The state of the ledger.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use laggard_sim::{
     ChunkedList, ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration,
@@ -13,7 +16,9 @@ use super::{
     client_history::{ClientHistory, KnownVersions},
     key_history::{Acknowledgements, ConsistencyTimes, KeyHistory},
 };
-use crate::check::{Anomalies, SideAvailability, Staleness, anomaly_note::RivalWrite};
+use crate::check::{
+    Anomalies, SideAvailability, Staleness, absence::Outage, anomaly_note::RivalWrite,
+};
 
 /// Follows the facts of a run and judges it: stale reads, lost writes, session guarantees and
 /// convergence.
@@ -43,6 +48,8 @@ pub struct Ledger {
     /// first such write.
     pub(super) rival_writes: Vec<RivalWrite>,
     pub(super) disks_lost: BTreeSet<NodeId>,
+    /// The latest outage of each replica that has been down.
+    pub(super) outages: BTreeMap<NodeId, Outage>,
     pub(super) times_to_consistency: ConsistencyTimes,
     pub(super) sides: Vec<SideAvailability>,
     /// The most versions by which a read was behind.
@@ -199,6 +206,7 @@ impl Ledger {
             pasts_are_incomplete: false,
             rival_writes: Vec::new(),
             disks_lost: BTreeSet::new(),
+            outages: BTreeMap::new(),
             times_to_consistency: ChunkedList::of_newest(MAX_TIMES),
             sides: Vec::new(),
             most_versions_behind: 0,
