@@ -11,7 +11,7 @@ use laggard_lab::{
     Explanation, Narrator, Snapshot, ToldRead,
     diagnosis::{ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, WriteHistory},
     export::{find_key, json_line},
-    sentences::{Cause, list_text, repair_text, short_duration, split_version_name},
+    sentences::{Cause, WriteFinding, list_text, repair_text, short_duration, split_version_name},
 };
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::{
@@ -317,10 +317,7 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
         subject,
     } = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
     let names = timeline.simulation().names();
-    let sentences = findings
-        .iter()
-        .map(|finding| finding.text(&version, &names))
-        .collect();
+    let sentences = WriteFinding::texts(&findings, &version, &names);
     Ok(WhyQuestion {
         sentences,
         subject,

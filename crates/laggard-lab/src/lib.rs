@@ -120,6 +120,7 @@ pub use laboratory::{
     request::LaboratoryRequest,
     speed::Speed,
 };
+pub use laggard_run::check::TimePrecision;
 pub use saved::{EncodeSessionError, encode_session};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
@@ -130,7 +131,6 @@ pub use snapshot::{
     paused::{SnapshotSeries, paused_comparison, paused_snapshot},
     step_focus::StepFocus,
     suggested_values::{format_typed, next_value, offers},
-    time_precision::TimePrecision,
 };
 
 pub use sentences::CallError;

@@ -14,7 +14,6 @@ pub(crate) mod related_keys;
 pub(crate) mod replicas;
 pub(crate) mod step_focus;
 pub(crate) mod suggested_values;
-pub(crate) mod time_precision;
 
 use std::{
     cmp::Reverse,

@@ -21,6 +21,7 @@ mod sentence;
 mod sides;
 mod staleness_cause;
 mod summary;
+mod time_precision;
 mod verdict;
 mod wars;
 mod write_outcomes;
@@ -42,6 +43,7 @@ pub use staleness_cause::{
     DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain, trace_write,
 };
 pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
+pub use time_precision::TimePrecision;
 pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict, pluralize};
 pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};
 pub use write_outcomes::{WriteOutcome, WriteOutcomeCounts};

@@ -235,7 +235,16 @@ impl Narrator<'_> {
 
         let versions = staleness.versions;
         let time = now.since(staleness.since);
-        let mut lines = vec![text(ReplicaFinding::Stale { versions, time })];
+        let gap = self.timeline.ledger().last_gap(node, report.key);
+        let finding = if gap.is_some_and(|gap| gap.at.at > staleness.since) {
+            ReplicaFinding::StaleSinceGap {
+                versions,
+                age: time,
+            }
+        } else {
+            ReplicaFinding::Stale { versions, time }
+        };
+        let mut lines = vec![text(finding)];
         lines.extend(lost_disk);
         let stranded = self.timeline.ledger().stranded_writes(simulation);
         let newest = simulation.newest_primary();

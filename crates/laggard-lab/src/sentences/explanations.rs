@@ -2,7 +2,7 @@
 //!
 //! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
-use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, pluralize};
+use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, pluralize};
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
     action::{Command, MessageFault, NodeStatus},
@@ -42,6 +42,13 @@ pub enum ReplicaFinding<'a> {
         /// The time for which it has been stale.
         time: SimDuration,
     },
+    /// The replica lacks acknowledged writes, but may have had them until it lost data.
+    StaleSinceGap {
+        /// The number of writes that it lacks.
+        versions: u64,
+        /// The age of the oldest of them.
+        age: SimDuration,
+    },
     /// The replica has every acknowledged write that is not lost.
     Fresh,
     /// The replica acts as the leader.
@@ -79,6 +86,21 @@ impl ReplicaFinding<'_> {
                     status.name()
                 )
             }
+            Self::Stale {
+                versions,
+                time: SimDuration::ZERO,
+            }
+            | Self::StaleSinceGap {
+                versions,
+                age: SimDuration::ZERO,
+            } => format!(
+                "{node} is STALE: it has just fallen behind, and lacks {}.",
+                pluralize(*versions, "version")
+            ),
+            Self::StaleSinceGap { versions, age } => format!(
+                "{node} is STALE: it lacks {}, and the oldest write that it lacks is {age} old.",
+                pluralize(*versions, "version")
+            ),
             Self::Stale { versions, time } => {
                 format!(
                     "{node} is STALE: it has been behind for {time}, and lacks {}.",
@@ -156,19 +178,22 @@ fn copy_text(node: &str, trace: &MissingWriteTrace, now: SimTime) -> String {
                 Some(DeliveryObstacle::Dropped(_)) => format!("{node} will not take the copy"),
             }
         }
-        (None, Some((reason, at))) => match reason {
-            DropReason::Partition(id) => {
-                format!("{} stopped the copy at {at}", partition_name(*id))
+        (None, Some((reason, at))) => {
+            let at = TimePrecision::of([*at, now]).format(*at);
+            match reason {
+                DropReason::Partition(id) => {
+                    format!("{} stopped the copy at {at}", partition_name(*id))
+                }
+                DropReason::Lost => format!("the link lost the copy at {at}"),
+                DropReason::Down => format!("{node} was down when the copy arrived at {at}"),
+                DropReason::InboxFull => {
+                    format!("the queue of {node} was full when the copy arrived at {at}")
+                }
+                DropReason::Expired => {
+                    format!("{node} dropped the copy at {at}: it had waited too long")
+                }
             }
-            DropReason::Lost => format!("the link lost the copy at {at}"),
-            DropReason::Down => format!("{node} was down when the copy arrived at {at}"),
-            DropReason::InboxFull => {
-                format!("the queue of {node} was full when the copy arrived at {at}")
-            }
-            DropReason::Expired => {
-                format!("{node} dropped the copy at {at}: it had waited too long")
-            }
-        },
+        }
         (None, None) => match &trace.waits_for {
             Some(earlier) => format!("the copy is here, and waits for {earlier}"),
             None if trace.is_overridden => {
@@ -195,7 +220,7 @@ pub fn late_copy_text(state: CopyState, write: &str, replica: &str) -> Option<St
 
 /// Returns the sentence for a read that was not an anomaly. `event` is its line in the event list.
 pub fn read_text(event: &str, at: SimTime) -> String {
-    format!("At {at} {event}.")
+    format!("At {} {event}.", TimePrecision::of([at]).format(at))
 }
 
 /// The sentence that follows [`read_text`] if the read was fresh. Its replica may still be stale.

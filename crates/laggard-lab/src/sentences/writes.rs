@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_run::check::pluralize;
+use laggard_run::check::{TimePrecision, pluralize};
 use laggard_sim::{
     ClientId, DisplayNames, NodeId, OperationOutcome, SimTime, action::OperationKind,
     data::Version, protocol::primary::DiscardReason,
@@ -102,8 +102,39 @@ pub enum WriteEnding {
 }
 
 impl WriteFinding {
+    /// Returns the findings about `write` as sentences, with as many decimals as their times need.
+    pub fn texts(findings: &[Self], write: &Version, names: &DisplayNames) -> Vec<String> {
+        let precision = TimePrecision::of_unordered(findings.iter().flat_map(Self::times));
+        findings
+            .iter()
+            .map(|finding| finding.text_with(precision, write, names))
+            .collect()
+    }
+
     /// Returns the finding about `write` as a sentence.
     pub fn text(&self, write: &Version, names: &DisplayNames) -> String {
+        self.text_with(TimePrecision::of_unordered(self.times()), write, names)
+    }
+
+    fn times(&self) -> Vec<SimTime> {
+        match self {
+            Self::Written { at, .. }
+            | Self::Read { at, .. }
+            | Self::Unseen { sent: at, .. }
+            | Self::Answer {
+                answer: Some((_, at)),
+                ..
+            } => vec![*at],
+            Self::Stored(places) | Self::Restored(places) | Self::Ended(_, places) => {
+                places.iter().map(|(_, at)| *at).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    #[expect(clippy::too_many_lines, reason = "one arm for each finding")]
+    fn text_with(&self, precision: TimePrecision, write: &Version, names: &DisplayNames) -> String {
+        let time = |at: &SimTime| precision.format(*at);
         let key = names.key(write.key);
         let nodes = |nodes: &[NodeId]| list_text(names.nodes(nodes).into_iter(), MAX_LISTED);
         match self {
@@ -119,7 +150,7 @@ impl WriteFinding {
                 } else {
                     format!("wrote {} to {key}", version_of_named_key(write))
                 };
-                format!("{client} {did}; {node} accepted it at {at}.")
+                format!("{client} {did}; {node} accepted it at {}.", time(at))
             }
             Self::Answer {
                 client,
@@ -130,23 +161,32 @@ impl WriteFinding {
                 match answer {
                     None => format!("No answer has reached {client} yet."),
                     Some((outcome, at)) if outcome.is_ok() => {
-                        format!("{client} got the OK at {at}.")
+                        format!("{client} got the OK at {}.", time(at))
                     }
                     Some((outcome, at)) => {
                         let error =
                             outcome_text(outcome, names.node(*node), OperationKind::Write, names);
-                        format!("{client} got an error at {at}: {}.", error.with_code())
+                        format!(
+                            "{client} got an error at {}: {}.",
+                            time(at),
+                            error.with_code()
+                        )
                     }
                 }
             }
-            Self::Stored(places) => format!("It reached {}.", places_text(places, names)),
-            Self::Restored(places) => format!("It came back to {}.", places_text(places, names)),
+            Self::Stored(places) => {
+                format!("It reached {}.", places_text(places, precision, names))
+            }
+            Self::Restored(places) => {
+                format!("It came back to {}.", places_text(places, precision, names))
+            }
             Self::Read {
                 client,
                 node,
                 at,
                 later_reads,
             } => {
+                let at = time(at);
                 let later = match later_reads {
                     0 => String::new(),
                     count => format!("; {} returned it, too", pluralize(*count, "later read")),
@@ -157,7 +197,9 @@ impl WriteFinding {
                     names.node(*node)
                 )
             }
-            Self::Ended(ending, places) => ending.text(&places_text(places, names), names),
+            Self::Ended(ending, places) => {
+                ending.text(&places_text(places, precision, names), names)
+            }
             Self::Unseen {
                 client,
                 version,
@@ -166,6 +208,7 @@ impl WriteFinding {
             } => {
                 let client = names.client(*client);
                 let other = version_text(version, names);
+                let sent = time(sent);
                 if *was_overtaken {
                     format!(
                         "{client} had sent {other} earlier, at {sent}, but it arrived later and won."
@@ -231,11 +274,15 @@ fn version_of_named_key(version: &Version) -> String {
 }
 
 /// Lists replicas with times, as in `ams (0.10s), lon (0.20s)`.
-fn places_text(places: &[(NodeId, SimTime)], names: &DisplayNames) -> String {
+fn places_text(
+    places: &[(NodeId, SimTime)],
+    precision: TimePrecision,
+    names: &DisplayNames,
+) -> String {
     list_text(
         places
             .iter()
-            .map(|(node, at)| format!("{} ({at})", names.node(*node))),
+            .map(|(node, at)| format!("{} ({})", names.node(*node), precision.format(*at))),
         MAX_LISTED,
     )
 }

@@ -2,4 +2,5 @@
 
 mod stale_reads;
 mod support;
+mod times;
 mod write_order;

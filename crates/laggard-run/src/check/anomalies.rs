@@ -16,7 +16,7 @@ use laggard_sim::{
     ClientId, DisplayNames, KeyId, LazyValue, NodeId, OperationId, RunPosition, WriteId,
 };
 
-use super::{AnomalyKind, Evidence, anomaly_note::AnomalyNote};
+use super::{AnomalyKind, Evidence, TimePrecision, anomaly_note::AnomalyNote};
 
 /// One thing that went wrong in a run, with the evidence for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,7 +81,9 @@ impl Anomaly {
     /// Returns one line with the kind, the time and what happened.
     pub fn told(&self) -> String {
         let text = self.evidence.last().map_or("", |evidence| &*evidence.text);
-        format!("{} at {}: {text}", self.kind.name(), self.at.at)
+        let times = self.evidence.iter().map(|evidence| evidence.at.at);
+        let at = TimePrecision::of_unordered(times).format(self.at.at);
+        format!("{} at {at}: {text}", self.kind.name())
     }
 }
 

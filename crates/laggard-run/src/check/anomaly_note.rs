@@ -11,7 +11,7 @@ use laggard_sim::{
     protocol::{primary::MongoError, sql::SqlError},
 };
 
-use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
+use super::{AnomalyKind, Evidence, Staleness, TimePrecision, verdict::pluralize};
 use crate::check::sentence::sentence;
 
 /// An anomaly whose evidence has not been formatted yet. Its fields correspond to the fields of
@@ -126,7 +126,7 @@ impl AnomalyNote {
                 let before = missed
                     .as_ref()
                     .map(|(origin, acked)| origin.evidence(&acknowledged_text(*acked), names));
-                let read = self.read_text(*asked, *contact, found, names);
+                let read = self.read_text(*asked, *contact, found, before.as_ref(), names);
                 let versions = pluralize(staleness.versions, "version");
                 self.after(before, sentence!("{read}: {versions} behind"))
             }
@@ -159,7 +159,7 @@ impl AnomalyNote {
                 } else {
                     &missed
                 };
-                let read = self.read_text(*asked, *contact, found, names);
+                let read = self.read_text(*asked, *contact, found, before.as_ref(), names);
                 self.after(before, sentence!("{read}, which misses {lacked}"))
             }
             AnomalyDetail::BrokenOrder {
@@ -227,6 +227,7 @@ impl AnomalyNote {
         asked: SimTime,
         contact: NodeId,
         found: &KeyState,
+        before: Option<&Evidence>,
         names: &DisplayNames,
     ) -> String {
         let client = names.client(self.client.unwrap_or_default());
@@ -246,13 +247,20 @@ impl AnomalyNote {
                 writes.join(" and ")
             }
         };
+        let times = [asked, self.at.at]
+            .into_iter()
+            .chain(before.map(|before| before.at.at));
+        let asked = TimePrecision::of_unordered(times).format(asked);
         sentence!("{client} asked {node} at {asked} and read {found}{source}")
     }
 }
 
 fn acknowledged_text(acknowledged: Option<SimTime>) -> String {
     match acknowledged {
-        Some(at) => sentence!(" and acknowledged at {at}"),
+        Some(at) => sentence!(
+            " and acknowledged at {}",
+            TimePrecision::of([at]).format(at)
+        ),
         None => String::new(),
     }
 }

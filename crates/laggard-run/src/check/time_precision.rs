@@ -1,6 +1,8 @@
 //! Chooses the number of decimals for times. Two are usual, but events less than 10 ms apart need
 //! three, or they would seem simultaneous.
 
+use std::collections::BTreeSet;
+
 use laggard_sim::{SimDuration, SimTime};
 
 const HUNDREDTH: SimDuration = SimDuration::millis(10);
@@ -32,6 +34,11 @@ impl TimePrecision {
         } else {
             Self::Hundredths
         }
+    }
+
+    /// Works like [`Self::of`], for times in any order.
+    pub fn of_unordered(times: impl IntoIterator<Item = SimTime>) -> Self {
+        Self::of(times.into_iter().collect::<BTreeSet<_>>())
     }
 
     /// Formats a time with this precision.
