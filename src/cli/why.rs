@@ -311,13 +311,31 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
             ..WhyQuestion::default()
         });
     }
+    let mut history = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
+    let mut broken_order = timeline
+        .ledger()
+        .anomalies()
+        .iter()
+        .find(|anomaly| anomaly.dependency.is_some() && anomaly.write == Some(write))
+        .cloned();
+    if history.subject.is_none()
+        && let Some(anomaly) = broken_order.take()
+    {
+        timeline.seek(anomaly.at);
+        history = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
+        history.subject = Some(DiagnosisSubject::Anomaly(anomaly));
+    }
+
     let WriteHistory {
         version,
         findings,
         subject,
-    } = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
+    } = history;
     let names = timeline.simulation().names();
-    let sentences = WriteFinding::texts(&findings, &version, &names);
+    let mut sentences = WriteFinding::texts(&findings, &version, &names);
+    if let Some(anomaly) = broken_order {
+        sentences.push(format!("{}.", anomaly.told()));
+    }
     Ok(WhyQuestion {
         sentences,
         subject,

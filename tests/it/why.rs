@@ -135,6 +135,23 @@ script:
 }
 
 #[test]
+fn a_write_that_overtook_an_earlier_one_names_the_broken_guarantee() {
+    let preset = "
+title: A reply before its question
+network: {latency: 5ms, links: [{from: a, to: c, latency: 600ms}]}
+script:
+  - write: {key: question, value: why, at: a}
+  - pause: 50ms
+  - write: {key: reply, value: because, at: b}
+  - pause: 1s
+";
+    let (printed, sets) = why(preset, "reply:v1");
+    assert!(printed.contains("monotonic writes broken"), "{printed}");
+    let token = "clients.you.guarantees=[monotonic_writes]".to_owned();
+    assert!(sets.contains(&token), "{sets:?}");
+}
+
+#[test]
 fn a_wrong_subject_or_setting_is_refused_with_a_hint() {
     let preset = "title: Plain\ncluster: {replicas: [tokyo, lima]}\ndata: {cart: 1}\n";
     for (arguments, words) in [

@@ -113,7 +113,7 @@ impl Diagnosis {
                 }
             }
             DiagnosisSubject::Anomaly(ref anomaly) => {
-                missing(lagging_replica(timeline, anomaly), anomaly.key)
+                missing(lagging_replica(timeline, anomaly), anomaly.lagging_key())
             }
             DiagnosisSubject::Overwrite(_) => None,
         };

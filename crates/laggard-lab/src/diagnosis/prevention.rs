@@ -140,6 +140,12 @@ impl ChangedReplay {
                     && !write.is_some_and(is_in_flight)
                     && run.simulation().settled()
             }
+            // Any replica may still show the write too early.
+            TargetKind::Anomaly(AnomalyKind::Broken(guarantee))
+                if !guarantee.is_read_guarantee() =>
+            {
+                run.position().at >= moment && run.simulation().settled()
+            }
             TargetKind::Conflict => run.next_at().is_none_or(|next| next > moment),
             TargetKind::Anomaly(_) | TargetKind::Overwrite => true,
         }
@@ -206,6 +212,9 @@ impl ChangedReplay {
                         other.write == operation.and_then(RunOperation::write)
                     }
                     AnomalyKind::SplitBrain => true,
+                    _ if other.dependency.is_some() => {
+                        other.write == operation.and_then(RunOperation::write)
+                    }
                     _ => other.op == operation.map(|operation| operation.op),
                 }
         };

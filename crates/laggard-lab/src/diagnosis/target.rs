@@ -91,6 +91,7 @@ impl PreventionTarget {
                 let op = match kind {
                     AnomalyKind::SplitBrain => None,
                     AnomalyKind::LostWrite => Some(writing_operation(timeline, write?)?),
+                    _ if anomaly.dependency.is_some() => Some(writing_operation(timeline, write?)?),
                     _ => Some(anomaly.op?),
                 };
                 let must_succeed = kind != AnomalyKind::Unavailable;

@@ -72,6 +72,8 @@ impl Snapshot {
     fn anomaly_cause(&self, anomaly: &Anomaly) -> Cause {
         let cause = if anomaly.kind == AnomalyKind::LostWrite {
             self.lost_write_cause(anomaly)
+        } else if anomaly.dependency.is_some() {
+            self.broken_order_cause(anomaly)
         } else {
             self.stale_read_cause(anomaly)
         };
@@ -131,6 +133,24 @@ impl Snapshot {
             .text(),
             steps,
         })
+    }
+
+    /// Returns the cause of a broken guarantee on writes, which ends with the copy of the write that
+    /// was overtaken.
+    fn broken_order_cause(&self, anomaly: &Anomaly) -> Option<Cause> {
+        let (key, write) = anomaly.dependency?;
+        let missed = self.missed_version(key, write)?;
+        let replica = self.short_replica_name(anomaly.node);
+        let copy = self.copy_state(missed.version, anomaly.node);
+        let now = self.run.position().at;
+        let mut cause = evidence_cause(anomaly);
+        cause.steps.push(CauseStep::overtaken_copy(
+            now,
+            &missed.words,
+            &replica,
+            copy,
+        ));
+        Some(cause)
     }
 
     /// Returns a write of `key` or its initial value, or `None` if the run has forgotten the write.

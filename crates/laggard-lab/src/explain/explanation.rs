@@ -112,7 +112,7 @@ impl Narrator<'_> {
             DiagnosisSubject::Anomaly(anomaly) => {
                 lines.push(format!("{}.", anomaly.told()));
                 let replica = lagging_replica(self.timeline, anomaly);
-                let report = report(replica, anomaly.key);
+                let report = report(replica, anomaly.lagging_key());
                 lines.extend(self.late_copy_line(anomaly, &report));
                 if report.staleness.is_some() {
                     lines.extend(self.staleness_lines(&report));

@@ -254,6 +254,21 @@ impl CauseStep {
         }
     }
 
+    /// Works like [`Self::copy`], for the earlier of two writes that the other steps name.
+    pub fn overtaken_copy(
+        now: SimTime,
+        write: &WriteWords,
+        replica: &str,
+        state: CopyState,
+    ) -> Self {
+        let mut step = Self::copy(now, write, replica, state);
+        if let CopyState::InFlight(_) = state {
+            let sentence = format!("The earlier write is in flight, and will reach {replica}.");
+            step.parts = vec![text(sentence)];
+        }
+        step
+    }
+
     /// Returns the step that says how a conflict will be decided.
     pub fn conflict_rule(rule: ConflictRule) -> Self {
         Self::plain(

@@ -1,5 +1,5 @@
 //! The fixes that `laggard cures` and the explanation of an anomaly try.
 
-mod clients;
+pub(crate) mod clients;
 mod levels;
 pub(crate) mod support;

@@ -3,4 +3,5 @@
 mod stale_reads;
 mod support;
 mod times;
+mod write_guarantees;
 mod write_order;

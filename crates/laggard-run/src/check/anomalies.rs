@@ -37,6 +37,9 @@ pub struct Anomaly {
     pub op: Option<OperationId>,
     /// The write that was missed, shown too early, lost, or accepted by a second primary.
     pub write: Option<WriteId>,
+    /// For a broken guarantee on writes, the key and the id of the earlier write that the replica
+    /// lacked when it showed `write`.
+    pub dependency: Option<(KeyId, WriteId)>,
     /// Sentences that describe what led to the anomaly and what happened, each with its position in
     /// the run.
     pub evidence: LazyValue<Vec<Evidence>>,
@@ -78,6 +81,11 @@ const CHUNK: usize = 32;
 const MAX_CHUNKS: usize = 64;
 
 impl Anomaly {
+    /// Returns the key on which the replica was behind.
+    pub fn lagging_key(&self) -> KeyId {
+        self.dependency.map_or(self.key, |(key, _)| key)
+    }
+
     /// Returns one line with the kind, the time and what happened.
     pub fn told(&self) -> String {
         let text = self.evidence.last().map_or("", |evidence| &*evidence.text);
@@ -118,6 +126,7 @@ impl AnomalyChunk {
         let number = self.first_number + index as u64;
         let kind = note.kind();
         let write = note.write();
+        let dependency = note.dependency();
         let evidence = LazyValue::new(move || note.evidence(&names));
         Arc::new(Anomaly {
             number,
@@ -128,6 +137,7 @@ impl AnomalyChunk {
             client,
             op,
             write,
+            dependency,
             evidence,
         })
     }

@@ -111,6 +111,15 @@ impl AnomalyNote {
         }
     }
 
+    pub(super) fn dependency(&self) -> Option<(KeyId, WriteId)> {
+        match &self.detail {
+            AnomalyDetail::BrokenOrder { lacked, .. } => {
+                Some((lacked.version.key, lacked.version.id))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the evidence, which describes first what led to the anomaly and then the anomaly
     /// itself.
     pub(super) fn evidence(&self, names: &DisplayNames) -> Vec<Evidence> {

@@ -63,7 +63,7 @@ script:
 }
 
 /// The album reaches c before the photo that it shows.
-pub(super) const PHOTO_AND_ALBUM: &str = "title: An album without its photo
+pub(crate) const PHOTO_AND_ALBUM: &str = "title: An album without its photo
 network: {latency: 5ms, links: [{from: a, to: c, latency: 700ms}]}
 clients: [{name: ann, guarantees: [read_your_writes]}, {name: ben, at: b}]
 script:
