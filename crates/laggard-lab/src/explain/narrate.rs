@@ -196,12 +196,13 @@ impl Narrator<'_> {
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
             EventKind::NodeFault { fault, .. } => EventCategory::Stands(fault.info().status_after),
-            // The line of the read itself names the replica that answered.
-            CoordinatorActed {
-                effort: CoordinatorAction::Relayed { .. },
-                ..
-            } => return None,
-            CoordinatorActed { .. } => EventCategory::Effort,
+            CoordinatorActed { effort, .. } => {
+                // The line of the read itself names the replica that answered.
+                if let CoordinatorAction::Relayed { .. } = effort {
+                    return None;
+                }
+                EventCategory::Effort
+            }
             HintStored { .. } | HintDelivered { .. } => EventCategory::Hinted,
             LivenessChanged {
                 belief: Liveness::Up,

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    DropReason, EventKind, Fact, IdleMessage, IdleTraffic, KeyId, NodeId, RunPosition, SimTime,
-    Simulation, WriteId,
+    DropReason, EventKind, Fact, IdleMessage, IdleTraffic, KeyId, NodeId, OperationId, RunPosition,
+    SimTime, Simulation, WriteId,
     action::{Command, NodeFault, NodeStatus, SettingChange},
     data::{CausalOrder, KeyState},
     protocol::{CoordinatorAction, primary::DiscardReason},
@@ -199,10 +199,7 @@ impl Ledger {
                 self.suspect_all();
             }
             EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
-                if let Some(open) = self.open.get_mut(op) {
-                    open.request.node = to;
-                    open.request.source = to;
-                }
+                self.on_new_contact(op, to);
             }
             EventKind::CoordinatorActed {
                 op,
@@ -222,12 +219,7 @@ impl Ledger {
                 ..
             } => {
                 let history = &mut self.keys[key.index()];
-                let gap = if why == DiscardReason::Crashed {
-                    GapKind::MemoryLost
-                } else {
-                    GapKind::RolledBack
-                };
-                history.record_gap(node, at, gap);
+                history.record_gap(node, at, gap_after(why));
                 if why != DiscardReason::Crashed
                     && let Some(record) = history.record_mut(write)
                 {
@@ -265,6 +257,13 @@ impl Ledger {
                 _ => {}
             },
             _ => {}
+        }
+    }
+
+    fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
+        if let Some(open) = self.open.get_mut(op) {
+            open.request.node = contact;
+            open.request.source = contact;
         }
     }
 
@@ -401,5 +400,13 @@ impl Ledger {
         } else {
             self.converged_since = None;
         }
+    }
+}
+
+fn gap_after(discard: DiscardReason) -> GapKind {
+    if discard == DiscardReason::Crashed {
+        GapKind::MemoryLost
+    } else {
+        GapKind::RolledBack
     }
 }
