@@ -237,11 +237,15 @@ fn a_setting_is_tried_for_the_whole_run_although_the_script_changes_it() {
             "title: T\ncluster: {{replication: {{{protocol}}}}}\nnetwork: {{latency: 50ms}}\ndata: {{x: 0}}\n\
              script: [{{set: {{{set}}}}}, {steps}, {{read: {{key: x, at: c}}}}]"
         );
+        let cost = ChangeCost {
+            reads_at_primary: u64::from(setting == "reads_from=primary"),
+            ..ChangeCost::default()
+        };
         for mut timeline in runs(&preset) {
             let findings = about_first(AnomalyKind::StaleRead, &mut timeline);
             assert_eq!(
                 result_of(&findings, setting),
-                Some(FREE),
+                Some(ChangeResult::Prevented(cost)),
                 "{set}: {findings:#?}"
             );
             for change in preventions(&findings) {

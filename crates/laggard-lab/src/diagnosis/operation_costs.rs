@@ -1,15 +1,15 @@
-//! The cost of a change: how long operations take, and how many reads a SQL primary answers.
+//! The cost of a change: how long operations take, and how many reads a primary answers.
 
-use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_run::Timeline;
 use laggard_sim::{
-    EventKind, Fact, NodeId, OperationOutcome, SimDuration,
+    EventKind, Fact, OperationOutcome, SimDuration,
     protocol::{primary::ReplicationEvent, sql::SqlEvent},
 };
 
 use crate::sentences::ChangeCost;
 
 /// The costs of a run's successful operations, up to its playhead.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub(super) struct OperationCosts {
     slowest: SlowestOperations,
     /// The number of reads that the primary answered, or `None` if the run had a promotion.
@@ -18,26 +18,31 @@ pub(super) struct OperationCosts {
 }
 
 impl OperationCosts {
-    /// Returns `None` unless the cluster is a SQL database.
+    /// Returns `None` unless the cluster has a primary, or a leader in each region.
     pub(super) fn of(run: &Timeline) -> Option<Self> {
-        let primary: NodeId = run.simulation().settings().sql()?.servers.initial_primary;
+        let settings = run.simulation().settings();
+        let is_sql = settings.sql().is_some();
+        if !is_sql && settings.primary().is_none() {
+            return None;
+        }
         let is_promotion = |fact: &Fact| {
             let EventKind::Replication { news, .. } = fact.kind else {
                 return false;
             };
-            matches!(news, ReplicationEvent::Sql(SqlEvent::Promoted { .. }))
+            matches!(
+                news,
+                ReplicationEvent::Sql(SqlEvent::Promoted { .. })
+                    | ReplicationEvent::BecamePrimary { .. }
+            )
         };
-        let is_ok = |operation: &&RunOperation| {
-            operation
-                .answer
-                .as_ref()
-                .is_some_and(OperationOutcome::is_ok)
-        };
-        let all = || run.history().operations.iter().filter(is_ok);
-        let reads = || all().filter(|operation| operation.act.is_read());
-        let at_primary = reads()
-            .filter(|read| read.contacts.last() == Some(&primary))
-            .count() as u64;
+        let at_primary = run.ledger().tally.primary_reads;
+        if !is_sql {
+            let has_promotion = run.journal().facts().any(is_promotion);
+            return Some(Self {
+                reads_at_primary: (!has_promotion).then_some(at_primary),
+                ..Self::default()
+            });
+        }
         Some(Self {
             slowest: SlowestOperations::of(run),
             lost_writes: run.ledger().lost_writes(run.simulation()),

@@ -269,8 +269,7 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
     commands.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-/// The cost of a change of the preset. The fields other than `failed` are measured only for SQL
-/// databases.
+/// The cost of a change of the preset. The times are measured only for SQL databases.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ChangeCost {
     /// Additional operations that would have failed.

@@ -1,9 +1,10 @@
 //! The fixes that an application makes in its clients.
 
+use laggard_lab::diagnosis::ChangeResult;
 use laggard_run::check::AnomalyKind;
 use laggard_sim::action::SessionGuarantee;
 
-use super::support::{candidate, preventions, runs_with};
+use super::support::{candidate, diagnose, preventions, runs_with};
 
 const MAIL_FOR_A_NEW_ORDER: &str = "title: The mailer does not find the order
 system: postgres
@@ -82,5 +83,28 @@ fn a_token_for_writes_keeps_both_guarantees_on_writes() {
         assert_eq!(run.ledger().anomalies().iter().count(), 0);
         let ann = &run.simulation().clients()[0];
         assert!(ann.policy.promises(SessionGuarantee::ReadYourWrites));
+    }
+}
+
+#[test]
+fn the_price_of_a_fix_includes_the_reads_that_reach_a_leader() {
+    let preset = "title: A read at a secondary
+cluster: {replication: {primary: {}}}
+script:
+  - write: {key: login, value: 1, at: a}
+  - read: {key: login, at: b}";
+    let tried = diagnose(AnomalyKind::StaleRead, preset).tried;
+    for description in [
+        "reads from the primary only",
+        "ask the primary after a miss",
+    ] {
+        let fix = tried
+            .iter()
+            .find(|tried| tried.change.description == description)
+            .expect("a fix");
+        assert!(
+            matches!(fix.result, ChangeResult::Prevented(cost) if cost.reads_at_primary == 1),
+            "{fix:?}"
+        );
     }
 }
