@@ -35,7 +35,7 @@ use std::sync::Arc;
 pub(crate) use external_calls::PendingCall;
 pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
 use laggard_run::{
-    CommandSource, Timeline,
+    CommandSource, QuietTime, Timeline,
     script::{CHECK_INTERVAL, RunTarget, StepResult},
 };
 use laggard_sim::{Seed, SimTime, action::Command, scenario::Scenario};
@@ -117,20 +117,37 @@ impl Laboratory {
                 continue;
             }
 
-            let until = match &self.run_until {
+            let is_for_time = matches!(
+                &self.run_until,
                 Some(RunUntil {
                     target: RunTarget::Time(_),
                     ..
-                })
-                | None => limit,
-                Some(_) => limit.min(began.at + CHECK_INTERVAL),
+                }) | None
+            );
+            let until = if is_for_time {
+                limit
+            } else {
+                limit.min(began.at + CHECK_INTERVAL)
             };
+            if is_for_time && self.pass_quiet_time(until) {
+                on_slice(self);
+                continue;
+            }
             self.run_due_steps(until, steps);
             left = left.saturating_sub((self.timeline.position().step - began.step).max(1));
             on_slice(self);
             self.finish_reached_run();
         }
         self.result_since(before)
+    }
+
+    /// Passes over quiet time before `until`, unless something else must follow each step.
+    fn pass_quiet_time(&mut self, until: SimTime) -> bool {
+        if self.replay.is_some() || self.comparison.is_some() || self.goal_attempt.is_some() {
+            return false;
+        }
+        self.timeline.set_quiet_time(QuietTime::PassUnseen);
+        self.timeline.pass_quiet_time(until)
     }
 
     /// Returns the latest time at which the awaited event can happen, or `None` if nothing is

@@ -184,3 +184,11 @@ fn a_wait_gives_up_when_messages_pile_up() {
     let text = transcript(scenario, "set latency 30d\nwait 10d");
     assert!(text.contains("faster than the links"), "{text}");
 }
+
+#[test]
+fn a_wait_passes_over_quiet_time() {
+    let text = "title: Idle\nsystem: redis";
+    let scenario = laggard_preset::parse("idle", text.as_bytes()).expect("a preset");
+    let text = transcript(scenario, "wait 100h");
+    assert!(text.contains("It is 100:00:00.00"), "{text}");
+}
