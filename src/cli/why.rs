@@ -11,7 +11,7 @@ use laggard_lab::{
     Explanation, Narrator, Snapshot, ToldRead,
     diagnosis::{ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, WriteHistory},
     export::{find_key, json_line},
-    sentences::{Cause, list_text, repair_text, short_duration, split_version_name},
+    sentences::{Cause, WriteFinding, list_text, repair_text, short_duration, split_version_name},
 };
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::{
@@ -311,16 +311,31 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
             ..WhyQuestion::default()
         });
     }
+    let mut history = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
+    let mut broken_order = timeline
+        .ledger()
+        .anomalies()
+        .iter()
+        .find(|anomaly| anomaly.dependency.is_some() && anomaly.write == Some(write))
+        .cloned();
+    if history.subject.is_none()
+        && let Some(anomaly) = broken_order.take()
+    {
+        timeline.seek(anomaly.at);
+        history = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
+        history.subject = Some(DiagnosisSubject::Anomaly(anomaly));
+    }
+
     let WriteHistory {
         version,
         findings,
         subject,
-    } = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
+    } = history;
     let names = timeline.simulation().names();
-    let sentences = findings
-        .iter()
-        .map(|finding| finding.text(&version, &names))
-        .collect();
+    let mut sentences = WriteFinding::texts(&findings, &version, &names);
+    if let Some(anomaly) = broken_order {
+        sentences.push(format!("{}.", anomaly.told()));
+    }
     Ok(WhyQuestion {
         sentences,
         subject,

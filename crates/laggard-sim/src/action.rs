@@ -24,7 +24,7 @@ pub use crate::protocol::{
         SpeculationDelay, TombstoneRules,
     },
     primary::policy::{
-        DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess,
+        DisconnectedReads, FailoverMode, MongoRules, MonitorRules, NonPrimaryWrites, PrimaryAccess,
         PrimaryPolicy, ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, ReplicaSet,
         ReplicaWait, SingleWriteRegion, StalenessBound, majority,
     },
@@ -32,7 +32,9 @@ pub use crate::protocol::{
         AdminOrder, AdminTask, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
     },
 };
-pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};
+pub use client::{
+    ClientChange, ClientPolicy, GuaranteeFallback, MissHandling, RoutingPolicy, SessionMechanism,
+};
 pub use client_spec::ClientSpec;
 pub use command::{
     CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault,
@@ -49,7 +51,7 @@ pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
 pub use protocol::{
-    policy::{Durability, ErrorText, ProtocolPolicy, SettingGroup},
+    policy::{Durability, ErrorText, IdleRhythm, ProtocolPolicy, SettingGroup},
     protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
 };
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};

@@ -142,7 +142,7 @@ enum FactJson<'a> {
         /// The first missing dependency.
         waits_for: String,
     },
-    /// An operation went to another replica because of a session guarantee.
+    /// An operation went to another replica because of a session guarantee, or to a new primary.
     Redirected {
         /// The redirected operation.
         op: u32,
@@ -150,8 +150,10 @@ enum FactJson<'a> {
         from: &'a str,
         /// The replica that is tried next.
         to: &'a str,
-        /// The guarantee that an answer would have broken.
-        guarantee: SessionGuarantee,
+        /// The guarantee that an answer would have broken. It is absent if the client's driver sent
+        /// the operation to a new primary.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        guarantee: Option<SessionGuarantee>,
     },
     /// An operation waits until its replica has caught up.
     Waits {
@@ -161,6 +163,15 @@ enum FactJson<'a> {
         at: &'a str,
         /// The guarantee that an answer would have broken.
         guarantee: SessionGuarantee,
+    },
+    /// A read found no value, so its client reads again.
+    ReadRepeated {
+        /// The read.
+        op: u32,
+        /// The replica that was asked before.
+        from: &'a str,
+        /// The replica that is asked now.
+        to: &'a str,
     },
     /// The load balancer bound a sticky session to another replica.
     Rebound {
@@ -437,6 +448,11 @@ impl<'a> FactJson<'a> {
                 at: names.node(node),
                 guarantee,
             },
+            EventKind::ReadRepeated { op, from, to, .. } => Self::ReadRepeated {
+                op: op.0,
+                from: names.node(from),
+                to: names.node(to),
+            },
             EventKind::SessionMoved { client, from, to } => Self::Rebound {
                 client: names.client(client),
                 from: names.node(from),
@@ -633,6 +649,11 @@ enum CoordinatorFact<'a> {
         /// The replica that handles the request instead.
         to: &'a str,
     },
+    /// The coordinator answered a read with the data of one other replica.
+    Relayed {
+        /// The replica whose data the client received.
+        from: &'a str,
+    },
     /// The digests of a read differed, so the coordinator asked for the contents.
     DigestsDiffered,
     /// An answer was late, so the coordinator asked one more replica.
@@ -661,6 +682,9 @@ impl<'a> CoordinatorFact<'a> {
     fn new(action: CoordinatorAction, names: &'a DisplayNames) -> Self {
         match action {
             CoordinatorAction::Forwarded { to } => Self::Forwarded { to: names.node(to) },
+            CoordinatorAction::Relayed { from } => Self::Relayed {
+                from: names.node(from),
+            },
             CoordinatorAction::DigestsDiffered => Self::DigestsDiffered,
             CoordinatorAction::Speculated { to } => Self::Speculated { to: names.node(to) },
             CoordinatorAction::Repaired { to, write } => Self::Repaired {

@@ -8,13 +8,13 @@ use laggard_sim::{
     EventKind::{
         self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered,
         Discarded, Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
-        PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
-        SessionMoved, Stored,
+        PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
+        Replication, Sent, SessionMoved, Stored,
     },
     Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{Command, NodeStatus},
     data::{CausalOrder, Value},
-    protocol::{Liveness, primary::ReplicationEvent},
+    protocol::{CoordinatorAction, Liveness, primary::ReplicationEvent},
 };
 use serde::Serialize;
 
@@ -176,7 +176,9 @@ impl Narrator<'_> {
                 }
                 EventCategory::Stored
             }
-            HeldBack { .. } | Redirected { .. } | Deferred { .. } => EventCategory::HeldBack,
+            HeldBack { .. } | Redirected { .. } | Deferred { .. } | ReadRepeated { .. } => {
+                EventCategory::HeldBack
+            }
             Dropped {
                 kind, to, carries, ..
             } => {
@@ -194,7 +196,13 @@ impl Narrator<'_> {
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
             EventKind::NodeFault { fault, .. } => EventCategory::Stands(fault.info().status_after),
-            CoordinatorActed { .. } => EventCategory::Effort,
+            CoordinatorActed { effort, .. } => {
+                // The line of the read itself names the replica that answered.
+                if let CoordinatorAction::Relayed { .. } = effort {
+                    return None;
+                }
+                EventCategory::Effort
+            }
             HintStored { .. } | HintDelivered { .. } => EventCategory::Hinted,
             LivenessChanged {
                 belief: Liveness::Up,
@@ -210,6 +218,7 @@ impl Narrator<'_> {
                 | ReplicationEvent::Saved { .. } => EventCategory::Stored,
                 ReplicationEvent::Suspected { .. }
                 | ReplicationEvent::AgreedDown { .. }
+                | ReplicationEvent::TooStale { .. }
                 | ReplicationEvent::NoCandidate { .. } => EventCategory::Failed,
                 ReplicationEvent::Trusted { .. } => EventCategory::Stands(NodeStatus::Up),
                 _ => EventCategory::Knob,
@@ -225,7 +234,7 @@ impl Narrator<'_> {
     /// Returns the replica at which an event happened, or the replica that gave an answer.
     fn place(self, event: &EventKind) -> Option<NodeId> {
         match event {
-            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.node),
+            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.source),
             _ => node_of(event),
         }
     }
@@ -358,9 +367,11 @@ fn number_read(event: &EventKind) -> Option<u32> {
 
 fn operation_of(event: &EventKind) -> Option<OperationId> {
     match event {
-        Answered { op, .. } | Accepted { op, .. } | Redirected { op, .. } | Deferred { op, .. } => {
-            Some(*op)
-        }
+        Answered { op, .. }
+        | Accepted { op, .. }
+        | Redirected { op, .. }
+        | Deferred { op, .. }
+        | ReadRepeated { op, .. } => Some(*op),
         _ => None,
     }
 }
@@ -379,6 +390,7 @@ pub fn node_of(event: &EventKind) -> Option<NodeId> {
         | Purged { node, .. }
         | EventKind::NodeFault { node, .. }
         | Redirected { from: node, .. }
+        | ReadRepeated { from: node, .. }
         | HintStored { holder: node, .. }
         | HintDelivered { holder: node, .. }
         | HintExpired { holder: node, .. }

@@ -6,6 +6,7 @@ use laggard_sim::{SimDuration, SimTime, action::NodeFault, scenario::PresetChang
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    absence::absence_time,
     explanations::ChangeCost,
     text::{capitalize, guarantee_text, list_text, short_duration},
     write_words::{
@@ -82,6 +83,13 @@ pub enum ReadSource {
     Answers(Vec<String>),
     /// The replica that the client contacted.
     At(String),
+    /// The replica that the client contacted passed on the answer of another.
+    Relayed {
+        /// The replica that the client contacted.
+        contact: String,
+        /// The replica that answered.
+        source: String,
+    },
 }
 
 fn text(text: impl Into<String>) -> StepPart {
@@ -160,6 +168,12 @@ impl CauseStep {
         )
     }
 
+    /// Returns the step of an initial value that a replica or a read misses.
+    pub fn initial_value(value: &WriteWords) -> Self {
+        let parts = vec![StepPart::of(value), text("is the initial value.")];
+        Self::new(Some(SimTime::ZERO), StepKind::Past, parts)
+    }
+
     /// Returns the step that describes one of two conflicting writes. `unseen` is the earlier
     /// write, if this write was made without knowledge of it.
     pub fn rival_write(
@@ -195,6 +209,9 @@ impl CauseStep {
                     name_list(replicas)
                 )
             }
+            ReadSource::Relayed { contact, source } => {
+                format!("{client} asked {contact}, but {source} answered, with")
+            }
             ReadSource::At(replica) => {
                 format!("{} read at {replica} still returned", possessive(client))
             }
@@ -225,11 +242,31 @@ impl CauseStep {
             CopyState::CaughtUp(at) => {
                 Self::plain(at, StepKind::Past, format!("{replica} caught up."))
             }
-            CopyState::Dropped(_, at) => {
+            CopyState::Dropped(_, at) | CopyState::TooLate(at) => {
                 Self::plain(Some(at), StepKind::Past, state.text(write, replica))
             }
+            CopyState::Absent(cause) if absence_time(cause).is_some() => Self::plain(
+                absence_time(cause),
+                StepKind::Past,
+                state.text(write, replica),
+            ),
             _ => Self::plain(None, StepKind::Future, state.text(write, replica)),
         }
+    }
+
+    /// Works like [`Self::copy`], for the earlier of two writes that the other steps name.
+    pub fn overtaken_copy(
+        now: SimTime,
+        write: &WriteWords,
+        replica: &str,
+        state: CopyState,
+    ) -> Self {
+        let mut step = Self::copy(now, write, replica, state);
+        if let CopyState::InFlight(_) = state {
+            let sentence = format!("The earlier write is in flight, and will reach {replica}.");
+            step.parts = vec![text(sentence)];
+        }
+        step
     }
 
     /// Returns the step that says how a conflict will be decided.

@@ -6,17 +6,17 @@ use laggard_sim::{
     EventKind::{
         self, Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
         Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
-        PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
-        SessionMoved, Stored,
+        PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
+        Replication, Sent, SessionMoved, Stored,
     },
     FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, WriteId,
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
-        CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
+        CoordinatorAction::{DigestsDiffered, Forwarded, Relayed, Repaired, Speculated, StoodIn},
         Liveness, MessageKind,
         primary::{
-            DiscardReason, PromotionCause,
+            DiscardReason, MongoError, PromotionCause,
             ReplicationEvent::{
                 self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate,
                 RegionResynced, Resynced, Saved, StartedElection, StartedFullResync, Suspected,
@@ -161,6 +161,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 Forwarded { to } => {
                     format!("{node} passed the request for {key} on to {}", name(to))
                 }
+                Relayed { from } => format!("{node} got {key} from {}", name(from)),
                 DigestsDiffered => {
                     format!("{node} got different digests of {key}, and asked for the data")
                 }
@@ -232,9 +233,17 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             )
         }
         Redirected {
+            to,
+            guarantee: None,
+            ..
+        } => format!(
+            "the driver of {client} sends the request to the primary {}",
+            name(to)
+        ),
+        Redirected {
             from,
             to,
-            guarantee,
+            guarantee: Some(guarantee),
             ..
         } => {
             let from = name(from);
@@ -248,6 +257,22 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let node = name(node);
             let guarantee = guarantee_text(*guarantee);
             format!("{node} may not serve {client} yet ({guarantee}): the request waits")
+        }
+        ReadRepeated {
+            from, to, pause, ..
+        } => {
+            let from = name(from);
+            let to = name(to);
+            if pause.0 == 0 {
+                format!(
+                    "{client} found nothing at {from}: the read goes to the {}",
+                    ctx.leader
+                )
+            } else {
+                format!(
+                    "{client} found nothing at {from} and waited {pause}: the read goes to {to}"
+                )
+            }
         }
         SessionMoved { client, from, to } => {
             let client = names.client(*client);
@@ -429,6 +454,12 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                     pluralize(staleness.versions, "version")
                 )
             });
+            let place = match ctx.operation {
+                Some(read) if read.source != read.node => {
+                    format!("{} through {place}", names.node(read.source))
+                }
+                _ => place.to_owned(),
+            };
             format!("{client} read {key}{} at {place}{stale}", values_text(held))
         }
         OperationOutcome::Waited {
@@ -456,7 +487,11 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
             let key = key.map_or_else(String::new, |key| format!(" of {key}"));
             let reason = outcome_text(outcome, place, kind, names).with_code();
             let effect = effect_text(outcome, kind);
-            let has_server = *outcome != OperationOutcome::Sql(SqlError::NoServer);
+            let has_server = !matches!(
+                outcome,
+                OperationOutcome::Sql(SqlError::NoServer)
+                    | OperationOutcome::Mongo(MongoError::NoPrimaryFound)
+            );
             let place = if has_server {
                 format!(" at {place}")
             } else {
@@ -567,6 +602,24 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 "{node} begins to copy all its data for {}; that takes {duration}",
                 name(replica)
             )
+        }
+        ReplicationEvent::CatchingUp { from } => {
+            format!(
+                "{node} has won the election, and first copies what {} has",
+                name(from)
+            )
+        }
+        ReplicationEvent::TooStale { source } => {
+            format!(
+                "{node} is too stale: the oplog of {} no longer has what it lacks",
+                name(source)
+            )
+        }
+        ReplicationEvent::AwaitsSuccessor => {
+            format!("{node} refuses writes, and shuts down once a secondary has caught up")
+        }
+        ReplicationEvent::AskedForPreVotes => {
+            format!("{node} asks whether the others would elect it")
         }
         StartedElection { term } => format!("{node} stands for election in term {term}"),
         ReplicationEvent::Sql(event) => {

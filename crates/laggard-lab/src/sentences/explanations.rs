@@ -2,14 +2,19 @@
 //!
 //! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
-use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, pluralize};
+use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, pluralize};
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
     action::{Command, MessageFault, NodeStatus},
     data::Version,
 };
 
-use super::{partitions::partition_name, sql::order_text};
+use super::{
+    absence::{absence_clause, absence_time},
+    partitions::partition_name,
+    sql::order_text,
+    write_words::CopyState,
+};
 
 /// The state of one key at one replica.
 #[derive(Debug)]
@@ -36,6 +41,13 @@ pub enum ReplicaFinding<'a> {
         versions: u64,
         /// The time for which it has been stale.
         time: SimDuration,
+    },
+    /// The replica lacks acknowledged writes, but may have had them until it lost data.
+    StaleSinceGap {
+        /// The number of writes that it lacks.
+        versions: u64,
+        /// The age of the oldest of them.
+        age: SimDuration,
     },
     /// The replica has every acknowledged write that is not lost.
     Fresh,
@@ -74,6 +86,21 @@ impl ReplicaFinding<'_> {
                     status.name()
                 )
             }
+            Self::Stale {
+                versions,
+                time: SimDuration::ZERO,
+            }
+            | Self::StaleSinceGap {
+                versions,
+                age: SimDuration::ZERO,
+            } => format!(
+                "{node} is STALE: it has just fallen behind, and lacks {}.",
+                pluralize(*versions, "version")
+            ),
+            Self::StaleSinceGap { versions, age } => format!(
+                "{node} is STALE: it lacks {}, and the oldest write that it lacks is {age} old.",
+                pluralize(*versions, "version")
+            ),
             Self::Stale { versions, time } => {
                 format!(
                     "{node} is STALE: it has been behind for {time}, and lacks {}.",
@@ -105,7 +132,27 @@ pub fn missing_write_text(
     names: &DisplayNames,
 ) -> String {
     let node = names.node(node);
-    let copy = match (trace.in_flight.first(), trace.dropped.last()) {
+    let copy = match trace.absence {
+        Some(cause) => match absence_time(cause) {
+            Some(at) => format!("at {at} {}", absence_clause(cause, node)),
+            None => absence_clause(cause, node),
+        },
+        None => copy_text(node, trace, now),
+    };
+    let acknowledged = |from| format!("acknowledged at {}", names.node(from));
+    let origin = trace
+        .coordinator
+        .map_or_else(|| "the initial value".to_owned(), acknowledged);
+    format!(
+        "It lacks {} ({}), {origin}: {copy}.",
+        trace.value,
+        names.version(trace.name)
+    )
+}
+
+/// Says where the message is that carries a write to `node`, or what became of it.
+fn copy_text(node: &str, trace: &MissingWriteTrace, now: SimTime) -> String {
+    match (trace.in_flight.first(), trace.dropped.last()) {
         (Some((_, arrives, obstacle)), _) => {
             let span = arrives.since(now);
             match obstacle {
@@ -131,19 +178,22 @@ pub fn missing_write_text(
                 Some(DeliveryObstacle::Dropped(_)) => format!("{node} will not take the copy"),
             }
         }
-        (None, Some((reason, at))) => match reason {
-            DropReason::Partition(id) => {
-                format!("{} stopped the copy at {at}", partition_name(*id))
+        (None, Some((reason, at))) => {
+            let at = TimePrecision::of([*at, now]).format(*at);
+            match reason {
+                DropReason::Partition(id) => {
+                    format!("{} stopped the copy at {at}", partition_name(*id))
+                }
+                DropReason::Lost => format!("the link lost the copy at {at}"),
+                DropReason::Down => format!("{node} was down when the copy arrived at {at}"),
+                DropReason::InboxFull => {
+                    format!("the queue of {node} was full when the copy arrived at {at}")
+                }
+                DropReason::Expired => {
+                    format!("{node} dropped the copy at {at}: it had waited too long")
+                }
             }
-            DropReason::Lost => format!("the link lost the copy at {at}"),
-            DropReason::Down => format!("{node} was down when the copy arrived at {at}"),
-            DropReason::InboxFull => {
-                format!("the queue of {node} was full when the copy arrived at {at}")
-            }
-            DropReason::Expired => {
-                format!("{node} dropped the copy at {at}: it had waited too long")
-            }
-        },
+        }
         (None, None) => match &trace.waits_for {
             Some(earlier) => format!("the copy is here, and waits for {earlier}"),
             None if trace.is_overridden => {
@@ -151,21 +201,26 @@ pub fn missing_write_text(
             }
             None => format!("no message to {node} carries it now"),
         },
-    };
-    let acknowledged = |from| format!("acknowledged at {}", names.node(from));
-    let origin = trace
-        .coordinator
-        .map_or_else(|| "the initial value".to_owned(), acknowledged);
-    format!(
-        "It lacks {} ({}), {origin}: {copy}.",
-        trace.value,
-        names.version(trace.name)
-    )
+    }
+}
+
+/// Says why `replica` did not show a write to a read, although it has the write now. Returns `None`
+/// for any other state of the copy.
+pub fn late_copy_text(state: CopyState, write: &str, replica: &str) -> Option<String> {
+    match state {
+        CopyState::TooLate(at) => Some(format!(
+            "{write} reached {replica} at {at:#}, which was too late for the read."
+        )),
+        CopyState::NotCommitted => Some(format!(
+            "{replica} had {write}, but did not know that a majority has it, so the read could not return it."
+        )),
+        _ => None,
+    }
 }
 
 /// Returns the sentence for a read that was not an anomaly. `event` is its line in the event list.
 pub fn read_text(event: &str, at: SimTime) -> String {
-    format!("At {at} {event}.")
+    format!("At {} {event}.", TimePrecision::of([at]).format(at))
 }
 
 /// The sentence that follows [`read_text`] if the read was fresh. Its replica may still be stale.
@@ -214,8 +269,7 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
     commands.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
-/// The cost of a change of the preset. The fields other than `failed` are measured only for SQL
-/// databases.
+/// The cost of a change of the preset. The times are measured only for SQL databases.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ChangeCost {
     /// Additional operations that would have failed.

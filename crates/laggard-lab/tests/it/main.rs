@@ -2,6 +2,8 @@
 //! that it builds on.
 
 mod actor;
+mod candidates;
+mod causes;
 mod cost;
 mod headless;
 mod laws;

@@ -8,10 +8,10 @@ use laggard_sim::{
     WriteId,
     action::{KeyOperation, SessionGuarantee, SharedOperation},
     data::{KeyState, Version},
-    protocol::sql::SqlError,
+    protocol::{primary::MongoError, sql::SqlError},
 };
 
-use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
+use super::{AnomalyKind, Evidence, Staleness, TimePrecision, verdict::pluralize};
 use crate::check::sentence::sentence;
 
 /// An anomaly whose evidence has not been formatted yet. Its fields correspond to the fields of
@@ -32,6 +32,8 @@ pub(super) enum AnomalyDetail {
     /// acknowledgement.
     StaleRead {
         asked: SimTime,
+        /// The replica that the client asked.
+        contact: NodeId,
         found: KeyState,
         staleness: Arc<Staleness>,
         missed: Option<(WriteOrigin, Option<SimTime>)>,
@@ -41,6 +43,8 @@ pub(super) enum AnomalyDetail {
     BrokenRead {
         guarantee: SessionGuarantee,
         asked: SimTime,
+        /// The replica that the client asked.
+        contact: NodeId,
         found: KeyState,
         missed: Arc<Version>,
         since: Option<RunPosition>,
@@ -107,6 +111,15 @@ impl AnomalyNote {
         }
     }
 
+    pub(super) fn dependency(&self) -> Option<(KeyId, WriteId)> {
+        match &self.detail {
+            AnomalyDetail::BrokenOrder { lacked, .. } => {
+                Some((lacked.version.key, lacked.version.id))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the evidence, which describes first what led to the anomaly and then the anomaly
     /// itself.
     pub(super) fn evidence(&self, names: &DisplayNames) -> Vec<Evidence> {
@@ -114,6 +127,7 @@ impl AnomalyNote {
         match &self.detail {
             AnomalyDetail::StaleRead {
                 asked,
+                contact,
                 found,
                 staleness,
                 missed,
@@ -121,13 +135,14 @@ impl AnomalyNote {
                 let before = missed
                     .as_ref()
                     .map(|(origin, acked)| origin.evidence(&acknowledged_text(*acked), names));
-                let read = self.read_text(*asked, found, names);
+                let read = self.read_text(*asked, *contact, found, before.as_ref(), names);
                 let versions = pluralize(staleness.versions, "version");
                 self.after(before, sentence!("{read}: {versions} behind"))
             }
             AnomalyDetail::BrokenRead {
                 guarantee,
                 asked,
+                contact,
                 found,
                 missed,
                 since,
@@ -153,7 +168,7 @@ impl AnomalyNote {
                 } else {
                     &missed
                 };
-                let read = self.read_text(*asked, found, names);
+                let read = self.read_text(*asked, *contact, found, before.as_ref(), names);
                 self.after(before, sentence!("{read}, which misses {lacked}"))
             }
             AnomalyDetail::BrokenOrder {
@@ -216,9 +231,21 @@ impl AnomalyNote {
     }
 
     /// Describes the read that showed the anomaly.
-    fn read_text(&self, asked: SimTime, found: &KeyState, names: &DisplayNames) -> String {
+    fn read_text(
+        &self,
+        asked: SimTime,
+        contact: NodeId,
+        found: &KeyState,
+        before: Option<&Evidence>,
+        names: &DisplayNames,
+    ) -> String {
         let client = names.client(self.client.unwrap_or_default());
-        let node = names.node(self.node);
+        let source = if contact == self.node {
+            String::new()
+        } else {
+            sentence!(" from {}", names.node(self.node))
+        };
+        let node = names.node(contact);
         let found = match found.versions() {
             [] => sentence!("nothing of {}", names.key(self.key)),
             versions => {
@@ -229,13 +256,20 @@ impl AnomalyNote {
                 writes.join(" and ")
             }
         };
-        sentence!("{client} asked {node} at {asked} and read {found}")
+        let times = [asked, self.at.at]
+            .into_iter()
+            .chain(before.map(|before| before.at.at));
+        let asked = TimePrecision::of_unordered(times).format(asked);
+        sentence!("{client} asked {node} at {asked} and read {found}{source}")
     }
 }
 
 fn acknowledged_text(acknowledged: Option<SimTime>) -> String {
     match acknowledged {
-        Some(at) => sentence!(" and acknowledged at {at}"),
+        Some(at) => sentence!(
+            " and acknowledged at {}",
+            TimePrecision::of([at]).format(at)
+        ),
         None => String::new(),
     }
 }
@@ -389,6 +423,9 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::Disconnected => "it no longer accepts writes".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),
         Outcome::PrimaryUnreachable => "it has lost its primary".into(),
+        Outcome::Mongo(MongoError::NoUsableData(_)) => "it is neither primary nor secondary".into(),
+        Outcome::Mongo(MongoError::SteppedDown) => "the primary stepped down".into(),
+        Outcome::Mongo(MongoError::NoPrimaryFound) => "the driver found no primary".into(),
         Outcome::Sql(SqlError::StartingUp) => "it is starting up".into(),
         Outcome::Sql(SqlError::ShuttingDown) => "it is shutting down".into(),
         Outcome::Sql(SqlError::SessionTerminated) => "it ended the session".into(),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_run::{RunOptions, run_with, workload_operations};
-use laggard_sim::{Seed, scenario::Scenario};
+use laggard_sim::{Seed, action::Condition, scenario::Scenario};
 
 fn limited_to(max_steps: u64) -> RunOptions {
     RunOptions {
@@ -15,6 +15,7 @@ fn limited_to(max_steps: u64) -> RunOptions {
 #[test]
 fn a_run_that_is_too_long_says_what_was_cut_off() {
     let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
+                    network: {loss: 1%}\n\
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
     let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
     let report = run_with(&scenario, Seed(1), limited_to(10_000), |_, _| ());
@@ -71,4 +72,42 @@ fn the_workload_asks_for_operations_until_its_first_end() {
     ] {
         assert_eq!(workload_operations(&preset(rest)), operations, "{rest}");
     }
+}
+
+fn with_latency(system: &str, latency: &str, script: &str) -> Arc<Scenario> {
+    preset(&format!(
+        "system: {system}\nnetwork: {{latency: {latency}}}\nscript: [{script}]"
+    ))
+}
+
+#[test]
+fn a_run_in_which_messages_pile_up_is_unknown_and_says_why() {
+    for system in ["redis", "mongodb", "postgres", "cassandra"] {
+        let scenario = with_latency(system, "30d", "pause: 29d");
+        let report = run_with(&scenario, Seed(1), limited_to(400_000), |_, _| ());
+        let verdict = format!("{:?}", report.findings[0].verdict);
+        assert!(
+            verdict.contains("faster than the links"),
+            "{system}: {verdict}"
+        );
+        assert_eq!(report.exit_code(), 3);
+        assert!(laggard_run::is_cut_off(&report.timeline));
+        assert!(report.timeline.simulation().messages().count() < 51_000);
+    }
+}
+
+#[test]
+fn a_large_redis_has_few_monitors_and_still_fails_over() {
+    let names: Vec<String> = (1..=60).map(|number| format!("r{number}")).collect();
+    let text = format!(
+        "title: large\nsystem: redis\ncluster: {{replicas: [{}]}}\n\
+         script: [write: {{key: x, value: 1}}, pause: 1s, crash: r1, pause: 50s]",
+        names.join(", ")
+    );
+    let scenario = Arc::new(laggard_preset::parse("large", text.as_bytes()).expect("a preset"));
+    let report = run_with(&scenario, Seed(1), limited_to(60_000), |_, _| ());
+    assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
+    let timeline = &report.timeline;
+    let mut nodes = timeline.simulation().node_ids();
+    assert!(nodes.any(|node| timeline.meets(&Condition::Primary(node))));
 }

@@ -1,6 +1,6 @@
 //! The answer that a client gets, and the extra work that the coordinator did for it.
 
-use super::sql::SqlError;
+use super::{primary::MongoError, sql::SqlError};
 use crate::{
     action::SessionGuarantee,
     base::{NodeId, WriteId},
@@ -14,6 +14,12 @@ pub enum CoordinatorAction {
     Forwarded {
         /// The replica that coordinates instead.
         to: NodeId,
+    },
+    /// The coordinator answered a read with the data of one other replica. Leaderless coordinators
+    /// merge several answers, and do not report this.
+    Relayed {
+        /// The replica whose data the client received.
+        from: NodeId,
     },
     /// Digests differed, and the coordinator asked for the contents.
     DigestsDiffered,
@@ -40,7 +46,7 @@ pub enum CoordinatorAction {
 }
 
 /// How an operation ended for its client.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum OperationOutcome {
     /// The write succeeded and is acknowledged.
     Written(WriteId),
@@ -122,6 +128,8 @@ pub enum OperationOutcome {
     },
     /// A SQL database or its load balancer returned an error.
     Sql(SqlError),
+    /// A member of a MongoDB replica set, or the client's driver, returned an error.
+    Mongo(MongoError),
     /// The client left before the answer. A write may have happened.
     ClientLeft,
 }
@@ -147,6 +155,7 @@ impl OperationOutcome {
             Self::TimedOut { .. }
                 | Self::CoordinatorCrashed
                 | Self::Disconnected
+                | Self::Mongo(MongoError::SteppedDown)
                 | Self::Sql(SqlError::SessionTerminated)
         )
     }

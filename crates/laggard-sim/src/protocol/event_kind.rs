@@ -11,7 +11,9 @@ use crate::{
     action::{
         Command, ConsistencyLevel, MessageFault, NodeFault, SessionGuarantee, SharedOperation,
     },
-    base::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, SimTime, WriteId},
+    base::{
+        ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, SimDuration, SimTime, WriteId,
+    },
     data::{CausalOrder, Version},
 };
 
@@ -150,7 +152,7 @@ pub enum EventKind {
         relation: CausalOrder,
     },
     /// An operation went to another replica, because the first could not meet the client's session
-    /// guarantee.
+    /// guarantee, or because the client's driver has found a primary.
     Redirected {
         /// The client's operation.
         op: OperationId,
@@ -158,8 +160,9 @@ pub enum EventKind {
         from: NodeId,
         /// The replica that is asked next.
         to: NodeId,
-        /// The guarantee that the replica could not meet.
-        guarantee: SessionGuarantee,
+        /// The guarantee that the replica could not meet, or `None` if the driver sent the
+        /// operation to a new primary.
+        guarantee: Option<SessionGuarantee>,
     },
     /// An operation waits until its replica can meet the client's session guarantee.
     Deferred {
@@ -169,6 +172,17 @@ pub enum EventKind {
         node: NodeId,
         /// The guarantee that the replica could not meet.
         guarantee: SessionGuarantee,
+    },
+    /// A read found no value, so its client reads again. Both count as one operation.
+    ReadRepeated {
+        /// The client's operation.
+        op: OperationId,
+        /// The replica that was asked before.
+        from: NodeId,
+        /// The replica that is asked now.
+        to: NodeId,
+        /// The time for which the client has waited since the miss.
+        pause: SimDuration,
     },
     /// The replica of a sticky session was down, so the load balancer bound the session to another.
     SessionMoved {

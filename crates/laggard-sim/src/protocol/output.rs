@@ -27,6 +27,9 @@ pub enum ReplicaOutput {
         op: OperationId,
         /// The outcome of the operation.
         answer: OperationOutcome,
+        /// The replica that produced the outcome. It is another replica if this one only passes
+        /// the outcome on.
+        source: NodeId,
     },
     /// Wake the replica once.
     SetTimer {
@@ -98,6 +101,8 @@ pub enum Timer {
     Compact,
     /// Write the data that is only in memory to the disk.
     SyncDisk,
+    /// End the process, which has delayed its clean shutdown until now.
+    Exit,
 }
 
 impl Timer {
@@ -109,13 +114,29 @@ impl Timer {
             | Self::WriteTimeout { .. }
             | Self::Speculate { .. }
             | Self::GiveUp { .. }
-            | Self::ReplayHints => true,
+            | Self::ReplayHints
+            | Self::Exit => true,
             Self::Primary(timer) => {
-                matches!(timer, MemberTimer::FullResync | MemberTimer::FullResyncDone)
+                matches!(
+                    timer,
+                    MemberTimer::FullResync | MemberTimer::FullResyncDone | MemberTimer::Takeover
+                )
             }
             Self::Sql(timer) => timer.continues_work(),
             Self::Periodic | Self::Heartbeat | Self::Compact | Self::SyncDisk => false,
         }
+    }
+
+    /// Returns true if the timer recurs at an interval of its own, and often finds nothing to do.
+    /// Work that it would find at some time, it must also find at any later time.
+    pub(crate) fn is_chore(self) -> bool {
+        matches!(
+            self,
+            Self::Compact
+                | Self::SyncDisk
+                | Self::ReplayHints
+                | Self::Primary(MemberTimer::Snapshot | MemberTimer::Election)
+        )
     }
 
     /// Returns the seed key of the messages that the replica sends when the timer fires.

@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
-    base::{KeyId, NodeId, OperationId, RandomPurpose, RandomStream, SimDuration, SimTime},
+    base::{
+        KeyId, NodeId, OperationId, ProgressVisitor, RandomPurpose, RandomStream, SimDuration,
+        SimTime,
+    },
     data::{ConflictResolution, Timestamp, TimestampGenerator, Value, Version},
 };
 
@@ -35,7 +38,12 @@ impl ReplicaContext<'_, '_> {
 
     /// Answers a client that asked this replica.
     pub(super) fn reply(&mut self, op: OperationId, answer: OperationOutcome) {
-        self.out.push(ReplicaOutput::Reply { op, answer });
+        self.relay(op, answer, self.me);
+    }
+
+    /// Passes the answer of `source` on to a client that asked this replica.
+    pub(super) fn relay(&mut self, op: OperationId, answer: OperationOutcome, source: NodeId) {
+        self.out.push(ReplicaOutput::Reply { op, answer, source });
     }
 
     /// Reports the version that this replica has made for a client's write.
@@ -175,4 +183,7 @@ pub(super) trait ReplicaProtocol {
 
     /// Returns the cost of a clone, as the number of entries that cloning copies.
     fn weight(&self) -> usize;
+
+    /// Visits the counters and times that periodic work increases while nothing else happens.
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor);
 }

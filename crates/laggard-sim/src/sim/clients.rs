@@ -7,20 +7,25 @@
 //! state         a client, and an operation that it waits for
 //! workload      the random operations of a scenario
 //! routing       chooses the replica for an operation
+//! driver        finds the primary, and sends an operation again after a failover
 //! guarantees    checks whether that replica can provide the session guarantees
+//! misses        repeats a read that found no value
 //! balancer      chooses the server for an operation on a SQL database
 //! health_check  decides whether the balancer offers a server
 //! ```
 
 pub(super) mod balancer;
+mod driver;
 mod guarantees;
 pub(super) mod health_check;
+mod misses;
 mod routing;
 pub(super) mod state;
 pub(super) mod workload;
 
 use self::{
     balancer::Balancer,
+    misses::MissState,
     state::{ClientState, LastCommit, OpenOperation, OperationSource},
 };
 use super::{Simulation, simulation::ScheduledEvent};
@@ -32,7 +37,7 @@ use crate::{
     base::{ClientId, NodeId, OperationId, SimDuration},
     data::VersionVector,
     protocol::{
-        ClientRequest, EventKind, OperationOutcome, Placement, ReplicaEvent,
+        ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaEvent,
         sql::{ServerPool, SqlError},
     },
 };
@@ -81,7 +86,11 @@ impl Simulation {
         let ClientOperation {
             client, key, wait, ..
         } = *request;
-        let node = server.unwrap_or(self.clients[client.index()].node);
+        let home = server.unwrap_or(self.clients[client.index()].node);
+        let driver = self.driver_for(request, home);
+        let node = driver
+            .as_ref()
+            .map_or(home, |driver| self.first_contact(driver, home));
         let level = request.level.unwrap_or_else(|| {
             self.clients[client.index()].level(request.action.kind(), &self.settings)
         });
@@ -127,16 +136,22 @@ impl Simulation {
             waits_for: None,
             waited_for: None,
             has_retry_timer: false,
+            miss: MissState::new(request),
             version: None,
+            driver,
         };
         let timeout = state.timeout.unwrap_or(self.settings.timeout);
         let timeout = connect_timeout.map_or(timeout, |limit| limit.min(timeout));
         let deadline = self.now + timeout + wait.map_or(SimDuration::ZERO, |wait| wait.timeout);
         let has_deadline = open.has_deadline();
+        let has_driver = open.driver.is_some();
 
         self.open.insert(op, open);
         if connect_timeout.is_none() {
             self.send_to_coordinator(op);
+        }
+        if has_driver && self.open.contains(op) {
+            self.schedule_driver_check();
         }
         if has_deadline && self.open.contains(op) {
             self.queue.push(deadline, ScheduledEvent::Timeout(op));
@@ -166,6 +181,9 @@ impl Simulation {
             return;
         };
         open.waits_for = None;
+        if open.awaits_primary() {
+            return;
+        }
         let node = open.node;
         let status = self.nodes[node.index()].status;
         if status == NodeStatus::Crashed {
@@ -195,6 +213,7 @@ impl Simulation {
         } = *open;
         let action = open.action.clone();
         let dependencies = open.dependencies.clone();
+        let earlier_attempt = open.version.clone();
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
@@ -229,6 +248,7 @@ impl Simulation {
             token_stamp: session.latest_stamp(key, policy),
             min_position: Balancer::of(self)
                 .map_or(0, |balancer| balancer.min_position(client, node)),
+            earlier_attempt,
         };
         let stamp = session.observed_clock();
 
@@ -243,10 +263,14 @@ impl Simulation {
     }
 
     /// Passes a coordinator's answer to the client, unless it would break a session guarantee.
-    pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome) {
+    pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome, source: NodeId) {
         let Some(open) = self.open.get(op) else {
             return;
         };
+        if open.miss.is_paused() {
+            // The network has duplicated the answer that began the pause.
+            return;
+        }
         let stamp = self.nodes[open.node.index()].replica.last_timestamp();
         let broken = match &answer {
             OperationOutcome::Found(held) => guarantees::broken_by_read(self, open, held),
@@ -257,8 +281,29 @@ impl Simulation {
             .observe_clock(stamp);
         match broken {
             Some(guarantee) => self.on_ineligible_replica(op, guarantee),
-            None => self.finish(op, answer),
+            None => self.accept_answer(op, answer, source),
         }
+    }
+
+    /// Ends an operation with the answer that `source` has produced.
+    fn accept_answer(&mut self, op: OperationId, answer: OperationOutcome, source: NodeId) {
+        let Some(&OpenOperation { node, key, .. }) = self.open.get(op) else {
+            return;
+        };
+        if let OperationOutcome::Found(found) = &answer
+            && self.repeat_after_miss(op, found, source)
+        {
+            return;
+        }
+        if source != node && matches!(answer, OperationOutcome::Found(_)) {
+            self.record(EventKind::CoordinatorActed {
+                op,
+                node,
+                key,
+                effort: CoordinatorAction::Relayed { from: source },
+            });
+        }
+        self.finish_attempt(op, answer);
     }
 
     /// Fails, redirects or defers an operation whose replica cannot provide `guarantee`.
@@ -299,7 +344,7 @@ impl Simulation {
             op,
             from,
             to,
-            guarantee,
+            guarantee: Some(guarantee),
         });
         self.send_to_coordinator(op);
     }
@@ -377,6 +422,9 @@ impl Simulation {
             return;
         };
         open.has_retry_timer = false;
+        if open.miss.is_paused() {
+            return self.end_pause(op);
+        }
         if open.waits_for.is_none() {
             return;
         }
@@ -419,6 +467,12 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
+        if open.miss.outdates_timeout(self.now) {
+            return;
+        }
+        if open.awaits_primary() {
+            return self.stop_awaiting_primary(op);
+        }
         if let Some(guarantee) = open.waits_for {
             // The operation is still waiting for its replica to catch up, so it certainly had no
             // effect.
@@ -442,7 +496,8 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
-        let OpenOperation { node, required, .. } = *open;
+        let required = open.required;
+        let node = open.chosen_primary().unwrap_or(open.node);
         let placement = Placement::new(&self.topology, &self.settings);
         let received = self.nodes[node.index()].replica.abandon(op, placement);
         self.finish(op, outcome(received, required));
@@ -461,7 +516,12 @@ impl Simulation {
     /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but
     /// never learn whether their writes took effect.
     pub(super) fn fail_pending_operations(&mut self, node: NodeId) {
-        for op in self.open.ids(|open| open.node == node) {
+        // A driver's operation ends with its primary, not with a member that only forwards it.
+        let is_here = |open: &OpenOperation| match open.driver {
+            Some(_) => open.chosen_primary() == Some(node),
+            None => open.node == node && !open.miss.is_paused(),
+        };
+        for op in self.open.ids(is_here) {
             let was_waiting = self
                 .open
                 .get(op)
@@ -471,7 +531,7 @@ impl Simulation {
             } else {
                 OperationOutcome::CoordinatorCrashed
             };
-            self.finish(op, outcome);
+            self.finish_attempt(op, outcome);
         }
     }
 

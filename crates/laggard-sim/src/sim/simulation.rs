@@ -50,6 +50,8 @@ pub struct Simulation {
     // Time and events.
     pub(super) now: SimTime,
     pub(super) step: u64,
+    /// The steps that were counted in quiet time, but not performed.
+    pub(super) passed_steps: u64,
     pub(super) queue: EventQueue<ScheduledEvent>,
     pub(super) forecasts: ForecastCache,
 
@@ -80,6 +82,8 @@ pub struct Simulation {
     pub(super) next_op: OperationId,
     /// An upper bound on the number of operations that wait for their replicas to catch up.
     pub(super) waiting_operations: usize,
+    /// True while a [`ScheduledEvent::DriverCheck`] is in the queue.
+    pub(super) has_driver_check: bool,
     pub(super) workload: WorkloadGenerator,
 
     // Services that only some protocols use.
@@ -116,13 +120,15 @@ pub(super) enum ScheduledEvent {
     },
     /// A client stops waiting for its answer.
     Timeout(OperationId),
-    /// A read that waits at a replica without a copy tries again.
+    /// A read tries again. It has waited at a replica without a copy, or has paused after a miss.
     ReadRetry(OperationId),
     /// The workload submits its next operation. The event is ignored if the workload has been
     /// restarted since, which `era` shows.
     WorkloadOperation { era: u32 },
     /// The balancer asks every Patroni for its role.
     HealthCheck,
+    /// The clients' drivers look for the primary. This recurs only while they have open operations.
+    DriverCheck,
 }
 
 impl Simulation {
@@ -142,7 +148,11 @@ impl Simulation {
             shared_liveness: PeerLiveness::all_up(count),
             topology: scenario.topology(),
             network: scenario.network.clone(),
-            partitions: ActivePartitions::new(count),
+            partitions: if scenario.settings.protocol.needs_both_directions() {
+                ActivePartitions::cutting_both_directions(count)
+            } else {
+                ActivePartitions::new(count)
+            },
             settings: scenario.settings.clone(),
             clients: scenario.clients.iter().map(ClientState::new).collect(),
             client_specs: Arc::new(scenario.clients.clone()),
@@ -154,6 +164,7 @@ impl Simulation {
             seed,
             now: SimTime::ZERO,
             step: 0,
+            passed_steps: 0,
             queue: EventQueue::default(),
             message_index: LazyMessageIndex::default(),
             forecasts: ForecastCache::default(),
@@ -168,6 +179,7 @@ impl Simulation {
             master: ChainMaster::new(count),
             tracks_knowledge: false,
             waiting_operations: 0,
+            has_driver_check: false,
             facts: Vec::new(),
             outputs: Vec::new(),
             #[cfg(feature = "testing")]
@@ -278,10 +290,21 @@ impl Simulation {
         let Some((at, event)) = self.queue.pop() else {
             return false;
         };
+        self.perform_step(at, &event, facts);
+        true
+    }
+
+    /// Performs an event that has left the queue.
+    #[inline]
+    pub(super) fn perform_step(
+        &mut self,
+        at: SimTime,
+        event: &ScheduledEvent,
+        facts: &mut Vec<Fact>,
+    ) {
         self.now = at;
         self.step += 1;
-        self.recording(facts, |simulation| simulation.perform_event(&event));
-        true
+        self.recording(facts, |simulation| simulation.perform_event(event));
     }
 
     /// Appends the facts that `act` records to `facts`.
@@ -300,6 +323,7 @@ impl Simulation {
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
             ScheduledEvent::HealthCheck => balancer::check_health(self),
+            ScheduledEvent::DriverCheck => self.check_drivers(),
         }
     }
 

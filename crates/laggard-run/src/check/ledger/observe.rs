@@ -4,10 +4,11 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    DropReason, EventKind, Fact, KeyId, NodeId, RunPosition, SimTime, Simulation, WriteId,
+    DropReason, EventKind, Fact, IdleMessage, IdleTraffic, KeyId, NodeId, OperationId, RunPosition,
+    SimTime, Simulation, WriteId,
     action::{Command, NodeFault, NodeStatus, SettingChange},
     data::{CausalOrder, KeyState},
-    protocol::primary::DiscardReason,
+    protocol::{CoordinatorAction, primary::DiscardReason},
 };
 
 use super::{
@@ -15,7 +16,7 @@ use super::{
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
-use crate::check::LossReason;
+use crate::check::{GapKind, LossReason, absence::Outage};
 
 /// The limit for remembered dropped copies of one write.
 const MAX_DROPPED_COPIES: usize = 64;
@@ -48,6 +49,23 @@ impl Ledger {
             self.observe(fact, simulation);
         }
         self.end_step(facts.len(), simulation);
+    }
+
+    /// Counts the messages of quiet time, which have no facts.
+    pub(crate) fn observe_idle(&mut self, traffic: &IdleTraffic) {
+        for (idle, count) in traffic {
+            match idle {
+                IdleMessage::Sent(_) => self.tally.sent += count,
+                IdleMessage::Delivered => self.tally.delivered += count,
+                IdleMessage::Partitioned => self.tally.partition += count,
+                IdleMessage::Down => self.tally.down += count,
+            }
+        }
+    }
+
+    /// Returns true if some write may yet turn out to be lost.
+    pub(crate) fn has_suspects(&self) -> bool {
+        !self.suspects.all.is_empty()
     }
 
     /// Looks for the writes that were lost in the step that has just ended. `facts` is the number
@@ -180,9 +198,16 @@ impl Ledger {
                 self.keys[key.index()].set_storage(write, WriteStorage::Nowhere);
                 self.suspect_all();
             }
-            EventKind::Redirected { op, to, .. } => {
+            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
+                self.on_new_contact(op, to);
+            }
+            EventKind::CoordinatorActed {
+                op,
+                effort: CoordinatorAction::Relayed { from },
+                ..
+            } => {
                 if let Some(open) = self.open.get_mut(op) {
-                    open.request.node = to;
+                    open.request.source = from;
                 }
             }
             EventKind::Discarded {
@@ -194,6 +219,7 @@ impl Ledger {
                 ..
             } => {
                 let history = &mut self.keys[key.index()];
+                history.record_gap(node, at, gap_after(why));
                 if why != DiscardReason::Crashed
                     && let Some(record) = history.record_mut(write)
                 {
@@ -227,20 +253,28 @@ impl Ledger {
                     self.add_keys_and_clients(simulation);
                     self.anomalies.set_names(simulation.names());
                 }
-                Command::Set(SettingChange::Copies(_)) => self.on_owners_changed(at.at, simulation),
+                Command::Set(SettingChange::Copies(_)) => self.on_owners_changed(at, simulation),
                 _ => {}
             },
             _ => {}
         }
     }
 
-    fn on_owners_changed(&mut self, at: SimTime, simulation: &Simulation) {
+    fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
+        if let Some(open) = self.open.get_mut(op) {
+            open.request.node = contact;
+            open.request.source = contact;
+        }
+    }
+
+    fn on_owners_changed(&mut self, position: RunPosition, simulation: &Simulation) {
+        let at = position.at;
         // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
         self.pasts_are_incomplete = true;
         for key in &mut self.keys {
-            key.change_owners(at, simulation, &mut self.times_to_consistency);
+            key.change_owners(position, simulation, &mut self.times_to_consistency);
         }
         self.set_diverged(
             self.keys.iter().filter(|key| key.replicas_differ()).count(),
@@ -259,10 +293,12 @@ impl Ledger {
         if fault.info().status_after == NodeStatus::Up {
             self.disturbed = at.at;
         }
+        self.track_outage(node, fault.info().status_after, at);
         if fault.destroys_disk() {
             self.disks_lost.insert(node);
             for key in simulation.key_ids() {
                 self.keys[key.index()].wipe(node);
+                self.keys[key.index()].record_gap(node, at, GapKind::DiskLost);
                 if simulation.is_owner(node, key) {
                     self.on_data_loss(ReplicaState::new(node, key, 0, simulation), at, simulation);
                 }
@@ -270,6 +306,21 @@ impl Ledger {
         }
         if fault.destroys_disk() || fault == NodeFault::Crash && count > 0 {
             self.suspect_all();
+        }
+    }
+
+    fn track_outage(&mut self, node: NodeId, status: NodeStatus, at: RunPosition) {
+        let current = self.outages.get_mut(&node);
+        match current.filter(|outage| outage.ended.is_none()) {
+            Some(outage) if status != NodeStatus::Crashed => outage.ended = Some(at),
+            None if status == NodeStatus::Crashed => {
+                let outage = Outage {
+                    began: at,
+                    ended: None,
+                };
+                self.outages.insert(node, outage);
+            }
+            Some(_) | None => {}
         }
     }
 
@@ -349,5 +400,13 @@ impl Ledger {
         } else {
             self.converged_since = None;
         }
+    }
+}
+
+fn gap_after(discard: DiscardReason) -> GapKind {
+    if discard == DiscardReason::Crashed {
+        GapKind::MemoryLost
+    } else {
+        GapKind::RolledBack
     }
 }

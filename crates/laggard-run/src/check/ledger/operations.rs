@@ -51,6 +51,7 @@ impl Ledger {
             op: asked.op,
             client: asked.client,
             node: asked.node,
+            source: asked.node,
             key: asked.key,
             at: asked.at,
             side: side_index(asked.node, &mut self.sides, simulation),
@@ -77,6 +78,12 @@ impl Ledger {
         version: &Arc<Version>,
         simulation: &Simulation,
     ) {
+        // A driver sends a write again only after its first attempt has failed.
+        if let Some(earlier) = self.open.get(op).and_then(|open| open.version.as_ref())
+            && let Some(record) = self.keys[earlier.key.index()].record_mut(earlier.id)
+        {
+            record.reply = WriteReply::Failed;
+        }
         // There is no request if the client has given up.
         let request = self.open.get_mut(op).map(|open| {
             open.version = Some(Arc::clone(version));
@@ -234,6 +241,7 @@ impl Ledger {
             op: request.op,
             client: request.client,
             node: request.node,
+            source: request.source,
             key: request.key,
             failed_action,
             at: request.at.at,
@@ -297,7 +305,7 @@ impl Ledger {
         let OperationRequest {
             op,
             client,
-            node,
+            source: node,
             key,
             acks,
             at: asked,
@@ -374,6 +382,7 @@ impl Ledger {
             };
             let detail = AnomalyDetail::StaleRead {
                 asked,
+                contact: request.node,
                 found: found.clone(),
                 staleness,
                 missed,

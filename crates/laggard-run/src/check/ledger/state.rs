@@ -1,6 +1,9 @@
 //! The state of the ledger.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use laggard_sim::{
     ChunkedList, ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration,
@@ -13,7 +16,9 @@ use super::{
     client_history::{ClientHistory, KnownVersions},
     key_history::{Acknowledgements, ConsistencyTimes, KeyHistory},
 };
-use crate::check::{Anomalies, SideAvailability, Staleness, anomaly_note::RivalWrite};
+use crate::check::{
+    Anomalies, SideAvailability, Staleness, absence::Outage, anomaly_note::RivalWrite,
+};
 
 /// Follows the facts of a run and judges it: stale reads, lost writes, session guarantees and
 /// convergence.
@@ -43,6 +48,8 @@ pub struct Ledger {
     /// first such write.
     pub(super) rival_writes: Vec<RivalWrite>,
     pub(super) disks_lost: BTreeSet<NodeId>,
+    /// The latest outage of each replica that has been down.
+    pub(super) outages: BTreeMap<NodeId, Outage>,
     pub(super) times_to_consistency: ConsistencyTimes,
     pub(super) sides: Vec<SideAvailability>,
     /// The most versions by which a read was behind.
@@ -76,7 +83,7 @@ pub struct Tally {
     pub reads: u64,
     /// Reads that missed an acknowledged write.
     pub stale_reads: u64,
-    /// Reads that a client sent straight to a primary.
+    /// Reads that a primary answered, also if another replica passed them on.
     pub primary_reads: u64,
     /// Acknowledged writes.
     pub writes: u64,
@@ -91,7 +98,7 @@ pub struct Tally {
 pub struct ReadRecord {
     /// The id of the operation.
     pub op: OperationId,
-    /// The replica that the client asked.
+    /// The replica that answered. See [`FinishedOperation::source`].
     pub node: NodeId,
     /// The key that was read.
     pub key: KeyId,
@@ -114,6 +121,9 @@ pub struct FinishedOperation {
     pub client: ClientId,
     /// The replica that the client asked last.
     pub node: NodeId,
+    /// The replica whose data a read returned. It is `node`, unless that replica passed on the
+    /// answer of one other replica.
+    pub source: NodeId,
     /// The key that it read or wrote.
     pub key: KeyId,
     /// What the client had asked for, if the operation failed.
@@ -132,6 +142,8 @@ pub(super) struct OperationRequest {
     pub(super) op: OperationId,
     pub(super) client: ClientId,
     pub(super) node: NodeId,
+    /// The replica that answers. It is `node` until that replica relays the answer of another.
+    pub(super) source: NodeId,
     pub(super) key: KeyId,
     pub(super) at: RunPosition,
     /// The index of its side of a partition.
@@ -194,6 +206,7 @@ impl Ledger {
             pasts_are_incomplete: false,
             rival_writes: Vec::new(),
             disks_lost: BTreeSet::new(),
+            outages: BTreeMap::new(),
             times_to_consistency: ChunkedList::of_newest(MAX_TIMES),
             sides: Vec::new(),
             most_versions_behind: 0,

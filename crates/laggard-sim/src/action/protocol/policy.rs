@@ -112,6 +112,23 @@ pub trait ProtocolPolicy {
         false
     }
 
+    /// Returns true if a replica that thaws executes the waiting requests before it reads the
+    /// messages of other replicas.
+    fn serves_requests_first_after_thaw(&self) -> bool {
+        false
+    }
+
+    /// Returns true if a partition that cuts a link in one direction stops the traffic in both.
+    fn needs_both_directions(&self) -> bool {
+        false
+    }
+
+    /// Returns true if clients use a driver that finds the primary, and sends an operation again
+    /// after a failover.
+    fn has_driver(&self) -> bool {
+        false
+    }
+
     /// Returns true if the protocol supports conditional writes.
     fn has_conditional_writes(&self) -> bool {
         self.has_primary()
@@ -130,6 +147,20 @@ pub trait ProtocolPolicy {
     /// Returns the longest time in which periodic work notices a change and acts on it, without the
     /// delays of messages. It bounds the look-ahead that tells whether a run has settled.
     fn reaction_time(&self) -> SimDuration;
+
+    /// Describes the periodic work of a replica that has `others` peers. Returns `None` if that
+    /// work is irregular even while nothing else happens.
+    fn idle_rhythm(&self, others: u64) -> Option<IdleRhythm>;
+}
+
+/// The periodic work of a protocol, which goes on while nothing else happens.
+#[derive(Debug, Clone, Default)]
+pub struct IdleRhythm {
+    /// The times after which each kind of work repeats itself.
+    pub periods: Vec<SimDuration>,
+    /// If the delays of any two messages differ by less than this, they have no influence on what
+    /// the replicas do. Zero is always correct.
+    pub jitter: SimDuration,
 }
 
 /// A group of cluster settings that only some protocols have.

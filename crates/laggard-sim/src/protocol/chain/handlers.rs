@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     action::ClusterSettings,
-    base::{NodeId, OperationId, RandomPurpose, SimDuration},
+    base::{NodeId, OperationId, ProgressVisitor, RandomPurpose, SimDuration},
     protocol::{
         ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
@@ -40,7 +40,7 @@ impl ReplicaProtocol for ChainReplica {
             // A forwarded request and its answer are valid in any configuration, because the
             // receiver routes the request by the current chain.
             Body::Forward(request) => self.serve(request, ctx),
-            Body::ForwardReply { op, answer } => ctx.reply(*op, answer.clone()),
+            Body::ForwardReply { op, answer } => ctx.relay(*op, answer.clone(), from),
             _ if message.configuration != self.configuration => {}
             Body::Writes { first, writes } => self.on_writes(from, *first, writes, ctx),
             Body::Acknowledge { writes } if self.join.joining_replicas.contains(&from) => {
@@ -104,6 +104,10 @@ impl ReplicaProtocol for ChainReplica {
             .position(me)
             .map_or(RoleKind::OutOfChain, RoleKind::InChain);
         Some(ReplicaRole::running(kind))
+    }
+
+    fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.counter(&mut self.cause_count);
     }
 
     fn weight(&self) -> usize {

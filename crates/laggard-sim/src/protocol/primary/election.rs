@@ -20,30 +20,66 @@
 //! 2014, §9.6).
 //!
 //! The model is simplified: the primary's pings are the only heartbeats, and all priorities above 0
-//! are equal.
+//! are equal. The module `mongodb` lifts these limits for MongoDB itself.
 
 use std::cmp::Reverse;
 
 use crate::{
-    action::{FailoverMode, majority},
+    action::{FailoverMode, PrimaryPolicy, majority},
     base::{NodeId, RandomPurpose, SimDuration},
 };
 
 use super::{
-    ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember,
-    ReplicaSetMessage as Message, ReplicationEvent, link::ConnectionState,
-    member_context::MemberContext, replica::Ballot,
+    ElectionKind, MemberRole, MemberState, MemberTimer, PromotionCause, ReplicaSetMember,
+    ReplicaSetMessage as Message, ReplicationEvent, member_context::MemberContext, replica::Ballot,
 };
+
+/// How often a member looks at its election timer within one timeout. The checks come at a fixed
+/// interval until the timeout is near, so that their times do not depend on the delays of pings.
+pub(super) const CHECKS_PER_TIMEOUT: u64 = 3;
 
 impl ReplicaSetMember {
     pub(super) fn note_primary_alive(&mut self, ctx: &MemberContext) {
         self.election.last_heard = ctx.now();
-        self.election.pre_votes = None;
+        if !self.election.is_challenging {
+            self.election.pre_votes = None;
+        }
+    }
+
+    /// Returns why the member `me` may not stand for election. Returns `None` if it may, or if the
+    /// members do not elect their primary.
+    pub(crate) fn candidacy_error(
+        &self,
+        me: NodeId,
+        policy: &PrimaryPolicy,
+    ) -> Option<&'static str> {
+        let members_elect = matches!(policy.failover, FailoverMode::Members { .. });
+        match self.state {
+            MemberState::Ready if members_elect && policy.priority(me) == 0 => {
+                Some("a member with priority 0 never stands for election")
+            }
+            MemberState::Ready => None,
+            MemberState::Arbiter => Some("an arbiter never stands for election"),
+            MemberState::InitialSync | MemberState::TooStale => {
+                Some("a member that is empty or too stale does not stand for election")
+            }
+        }
+    }
+
+    /// Stands for election now, even if there is a primary (MongoDB: `replSetStepUp`).
+    pub(super) fn challenge_primary(&mut self, ctx: &mut MemberContext) {
+        if ctx.policy.pre_vote {
+            ctx.emit(ReplicationEvent::AskedForPreVotes);
+            self.start_pre_vote(ctx);
+            self.election.is_challenging = true;
+        } else {
+            self.start_election(ctx);
+        }
     }
 
     /// Returns the election timeout with its random part, or `None` if members do not elect their
     /// primary.
-    fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
+    pub(super) fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
         let FailoverMode::Members { timeout } = ctx.policy.failover else {
             return None;
         };
@@ -56,6 +92,7 @@ impl ReplicaSetMember {
 
     pub(super) fn start_election_timer(&mut self, ctx: &mut MemberContext) {
         self.election.votes = None;
+        self.election.is_challenging = false;
         self.election.last_heard = ctx.now();
         if let Some(timeout) = self.election_timeout(ctx) {
             ctx.set_timer(MemberTimer::Election, timeout);
@@ -72,10 +109,11 @@ impl ReplicaSetMember {
         let after = if self.is_primary() {
             timeout
         } else if silent < timeout {
-            SimDuration(timeout.0 - silent.0)
+            SimDuration((timeout.0 - silent.0).min(timeout.0.div_ceil(CHECKS_PER_TIMEOUT)))
         } else {
             match ctx.policy.priority(ctx.me) {
                 0 => {}
+                _ if !self.has_usable_data() => {}
                 _ if ctx.policy.pre_vote => self.start_pre_vote(ctx),
                 _ => self.start_election(ctx),
             }
@@ -87,6 +125,7 @@ impl ReplicaSetMember {
     /// Asks the others whether they would elect this member. No new term begins.
     fn start_pre_vote(&mut self, ctx: &mut MemberContext) {
         self.election.last_heard = ctx.now();
+        self.election.is_challenging = false;
         self.election.pre_vote_round += 1;
         self.election.pre_votes = Some(Ballot {
             term: self.term,
@@ -98,7 +137,7 @@ impl ReplicaSetMember {
     /// Asks the other members for their votes. In a set of one, the member's own vote is enough.
     fn request_votes(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let term = self.term;
-        let last = self.lineage.last_entry(self.log.end());
+        let last = self.last_entry();
         for to in self.others(ctx.me) {
             let message = Message::RequestVote {
                 term,
@@ -121,7 +160,7 @@ impl ReplicaSetMember {
             voters: vec![ctx.me],
         });
         self.role = MemberRole::Replica { of: None };
-        self.upstream = ConnectionState::Down;
+        self.drop_source();
         ctx.emit(ReplicationEvent::StartedElection { term });
         self.request_votes(ElectionKind::Member, ctx);
     }
@@ -157,8 +196,11 @@ impl ReplicaSetMember {
                 from: kind,
             } => {
                 self.enter_term(term, ctx);
-                let is_eligible =
-                    term == self.term && last >= self.lineage.last_entry(self.log.end());
+                if ctx.is_mongodb() && !self.is_primary() {
+                    // The candidate learns whether it will have to catch up with this member.
+                    self.send_heartbeat(from, ctx);
+                }
+                let is_eligible = term == self.term && last >= self.last_entry();
                 let is_granted =
                     is_eligible && (kind != ElectionKind::Member || self.cast_vote(ctx));
                 let message = Message::Vote {
@@ -178,7 +220,9 @@ impl ReplicaSetMember {
                     self.count_vote(from, term, kind, ctx);
                 }
             }
-            Message::StepUp { term } if term == self.term && !self.is_primary() => {
+            Message::StepUp { term }
+                if term == self.term && !self.is_primary() && self.has_usable_data() =>
+            {
                 self.start_election(ctx);
             }
             _ => {}
@@ -232,12 +276,19 @@ impl ReplicaSetMember {
             return self.start_election(ctx);
         }
         self.election.votes = None;
+        if !self.begin_catch_up(ctx) {
+            self.take_office(ctx);
+        }
+    }
+
+    /// Makes the winner of an election the primary.
+    pub(super) fn take_office(&mut self, ctx: &mut MemberContext) {
         self.become_primary(self.term, PromotionCause::Elected, ctx);
         self.ping(ctx);
     }
 
     /// Enters `term` if it is later than the member's own. A primary then steps down.
-    fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
+    pub(super) fn enter_term(&mut self, term: u64, ctx: &mut MemberContext) {
         if term <= self.term {
             return;
         }
@@ -251,7 +302,7 @@ impl ReplicaSetMember {
             // The term of the earlier primary is over: this member must not accept its writes any
             // more.
             self.role = MemberRole::Replica { of: None };
-            self.upstream = ConnectionState::Down;
+            self.drop_source();
         }
     }
 }

@@ -4,9 +4,15 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::{
+    election::CHECKS_PER_TIMEOUT,
+    mongodb::CONTACT_PERIODS,
+    monitor::{ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD},
+    regions::MAX_SILENT_PERIODS,
+};
 use crate::{
     action::{
-        ConsistencyLevel, Durability, ErrorText, LevelError, LevelUsage, OperationKind,
+        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LevelError, LevelUsage, OperationKind,
         PromotionMethod, ProtocolPolicy, SettingGroup,
     },
     base::{NodeId, SimDuration},
@@ -51,7 +57,7 @@ pub struct PrimaryPolicy {
     pub access: PrimaryAccess,
     /// The priority of each node. The node with the lowest number is promoted first, and a node
     /// with 0 is never promoted (Redis: `replica-priority`, 100). When members elect their primary,
-    /// all numbers above 0 are equal.
+    /// all numbers above 0 are equal. Under MongoDB's rules the highest number is preferred.
     pub priorities: Vec<u16>,
     /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
@@ -62,6 +68,23 @@ pub struct PrimaryPolicy {
     pub durability: Durability,
     /// How the sets form one table, each in its own region. With `None` they are independent.
     pub regions: Option<RegionPolicy>,
+    /// MongoDB's additions to elections and replication, or `None` without them. They need
+    /// [`FailoverMode::Members`] and a single replica set.
+    pub mongodb: Option<MongoRules>,
+}
+
+/// The settings that only a MongoDB replica set has.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct MongoRules {
+    /// The members that vote but hold no data. [`ClusterSettings::copies`] does not count them.
+    ///
+    /// [`ClusterSettings::copies`]: crate::action::ClusterSettings::copies
+    pub arbiters: Vec<NodeId>,
+}
+
+impl MongoRules {
+    /// The default priority of a member (`members[n].priority`).
+    pub const DEFAULT_PRIORITY: u16 = 1;
 }
 
 /// A replica set.
@@ -208,6 +231,7 @@ impl PrimaryPolicy {
             pre_vote: true,
             durability: Durability::Journal,
             regions: None,
+            mongodb: None,
         }
     }
 
@@ -243,6 +267,18 @@ impl PrimaryPolicy {
             .get(node.index())
             .copied()
             .unwrap_or(Self::DEFAULT_PRIORITY)
+    }
+
+    /// Returns the members that vote but hold no data.
+    pub fn arbiters(&self) -> &[NodeId] {
+        self.mongodb.as_ref().map_or(&[], |rules| &rules.arbiters)
+    }
+
+    /// Returns the number of members that must have a write before it is committed. That is a
+    /// majority of all `members`, or all that hold data if those are fewer (MongoDB:
+    /// `writeMajorityCount`).
+    pub(crate) fn write_majority(&self, members: usize) -> usize {
+        majority(members).min(members - self.arbiters().len())
     }
 
     /// Returns the settings of the monitors, or `None` if there are none.
@@ -346,8 +382,58 @@ impl ProtocolPolicy for PrimaryPolicy {
         (!elects).then_some(Self::CONNECTION_TIMEOUT)
     }
 
+    fn needs_both_directions(&self) -> bool {
+        self.mongodb.is_some()
+    }
+
+    fn keeps_requests_while_frozen(&self) -> bool {
+        self.mongodb.is_some()
+    }
+
+    fn serves_requests_first_after_thaw(&self) -> bool {
+        self.mongodb.is_some()
+    }
+
+    fn has_driver(&self) -> bool {
+        self.mongodb.is_some() && self.writes_elsewhere == NonPrimaryWrites::Redirect
+    }
+
     fn durability(&self) -> Durability {
         self.durability
+    }
+
+    fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
+        let mut periods = vec![self.ack_every];
+        // The shortest silence to which a member reacts, though it is due to hear every `ack_every`.
+        let mut silence = self
+            .connection_timeout()
+            .map_or(u64::MAX, |timeout| timeout.0);
+        if self.regions.is_some() {
+            silence = silence.min(self.ack_every.0.saturating_mul(MAX_SILENT_PERIODS));
+        }
+        if self.mongodb.is_some() {
+            silence = silence.min(self.ack_every.0.saturating_mul(CONTACT_PERIODS));
+        }
+        let mut jitter = u64::MAX;
+        match &self.failover {
+            FailoverMode::Manual => {}
+            FailoverMode::Members { timeout } => {
+                silence = silence.min(timeout.0 - timeout.0.div_ceil(CHECKS_PER_TIMEOUT));
+                if silence <= self.ack_every.0 {
+                    return None;
+                }
+            }
+            FailoverMode::Monitors(monitors) => {
+                periods.extend([monitors.period(), ROLE_CHECK_PERIOD]);
+                // A probe and its answer may both be late.
+                let silence = monitors.down_after.min(ROLE_CHECK_GRACE);
+                jitter = silence.0.saturating_sub(monitors.period().0) / 2;
+            }
+        }
+        Some(IdleRhythm {
+            periods,
+            jitter: SimDuration(jitter.min(silence.saturating_sub(self.ack_every.0))),
+        })
     }
 
     fn reaction_time(&self) -> SimDuration {

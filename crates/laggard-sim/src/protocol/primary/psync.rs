@@ -82,6 +82,13 @@ pub struct LastEntry {
     offset: u64,
 }
 
+impl LastEntry {
+    /// Returns the term of the primary that wrote the entry.
+    pub(super) fn term(self) -> u64 {
+        self.term
+    }
+}
+
 /// The part of the log that one primary wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct LeaderEpoch {
@@ -141,6 +148,14 @@ impl EpochHistory {
             }
         }
         0
+    }
+
+    /// Returns true if both logs descend from one data set. The log on a new disk has no epoch in
+    /// common with any other.
+    pub(super) fn shares_an_epoch(&self, other: &Self) -> bool {
+        self.0
+            .iter()
+            .any(|epoch| other.0.iter().any(|theirs| theirs.actor == epoch.actor))
     }
 
     fn end_of(&self, index: usize, end: u64) -> u64 {

@@ -403,7 +403,12 @@ impl<'a> CommandChecker<'a> {
         ensure(
             member.role != MemberRole::Primary,
             CommandError::AlreadyPrimary,
-        )
+        )?;
+        let policy = self.simulation.settings.primary();
+        match policy.and_then(|policy| member.candidacy_error(node, policy)) {
+            Some(why) => Err(CommandError::PromotionForbidden(why)),
+            None => Ok(()),
+        }
     }
 
     fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
@@ -441,6 +446,10 @@ impl<'a> CommandChecker<'a> {
 
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
+        if fault == NodeFault::Restart && self.simulation.replica_at(node).is_stopping() {
+            // The restart cuts the shutdown short.
+            return Ok(());
+        }
         let info = fault.info();
         let status = self.simulation.status(node);
         if !info.applies_to.contains(&status) {

@@ -28,7 +28,7 @@ use super::{LogPosition, RegionMessage, WriteBatch};
 
 /// If the leader of another region has been silent for this many periods, this region's leader
 /// tries another member of that region.
-const MAX_SILENT_PERIODS: u64 = 3;
+pub(in super::super) const MAX_SILENT_PERIODS: u64 = 3;
 
 /// Whether to send a message without any writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -247,7 +247,7 @@ impl ReplicaSetMember {
         if !self.is_primary() || ctx.policy.regions.is_none() {
             return;
         }
-        let reached = self.majority_offset(|_| true).unwrap_or(0);
+        let reached = self.majority_offset(|_| true, ctx).unwrap_or(0);
         self.regional.committed = self.regional.committed.max(reached.min(self.log.end()));
         for region in 0..self.regional.upstreams.len() {
             self.send_writes(region, EmptyBatch::Skip, ctx);
