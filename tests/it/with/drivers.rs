@@ -79,7 +79,7 @@ fn the_tutorial_finds_and_fixes_the_race_of_the_example_with_pytest_and_psycopg(
     assert_eq!(fixed.status, Some(0), "{printed}{}", fixed.text);
 }
 
-const NODE_SCRIPT: &str = r#"
+const NODE_SCRIPT: &str = r"
 const { Client } = require('pg');
 const { DATABASE_URL, DATABASE_REPLICA_URL, LAGGARD_URL } = process.env;
 
@@ -102,7 +102,7 @@ async function main() {
   await Promise.all([primary.end(), replica.end()]);
 }
 main();
-"#;
+";
 
 #[test]
 #[ignore = "slow"]
