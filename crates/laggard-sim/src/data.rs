@@ -15,7 +15,7 @@ pub(crate) use clock::TimestampGenerator;
 pub use conflicts::ConflictResolution;
 pub use crdt::{CrdtState, ValueKind};
 pub use key_state::{KeyState, MergeOutcome, Siblings, VectorSiblings};
-pub use revision::RevisionPath;
+pub use revision::{RevisionId, RevisionPath};
 pub use value::{CrdtUpdate, Value};
 #[cfg(feature = "testing")]
 pub use vector::COMPARISONS;

@@ -241,7 +241,9 @@ impl Snapshot {
             stamps = timestamp_texts(pair, self.view.settings.clocks).map(Some);
         }
         let is_concurrent = later.version.relation(&earlier.version) == CausalOrder::Concurrent;
-        let unseen = is_concurrent.then_some(&first_words);
+        // A history that was cut short makes an ancestor look concurrent.
+        let is_unseen = is_concurrent && !later.version.covers(&earlier.version);
+        let unseen = is_unseen.then_some(&first_words);
         Some([
             CauseStep::rival_write(earlier.at.at, &first_words, stamps[0].as_deref(), None),
             CauseStep::rival_write(later.at.at, &second_words, stamps[1].as_deref(), unseen),

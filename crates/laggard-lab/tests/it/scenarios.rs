@@ -10,6 +10,7 @@ mod cases;
 mod clocks;
 mod conflicts;
 mod coordination;
+mod couchdb;
 mod elected_primary;
 mod joining;
 mod level_any;

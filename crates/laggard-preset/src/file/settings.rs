@@ -185,7 +185,8 @@ pub struct VersionVectorConfig {
     pub kind: Option<VersionVectorKind>,
     /// The maximum number of entries in a version vector (Dynamo: 10). Beyond it, the least
     /// recently incremented entry is dropped, so a value can look concurrent with a value that it
-    /// replaces. Default: no limit.
+    /// replaces. Default: no limit. Under `conflicts: winner` it is instead the number of revisions
+    /// that a history keeps (`_revs_limit`), by default 1000.
     pub truncate_at: Option<u64>,
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     KeyId, SharedSort,
     action::{Command, KeyOperation},
-    data::{ConflictResolution, CrdtUpdate, Value, ValueKind},
+    data::{ConflictResolution, CrdtUpdate, RevisionPath, Value, ValueKind},
     scenario::limits::{MAX_AMOUNT, MAX_ELEMENTS},
 };
 
@@ -213,8 +213,8 @@ impl PresetResolver<'_> {
             .unwrap_or_default()
     }
 
-    /// Reports `versions: {kind: vector}` if no key keeps siblings. Also reports `truncate_at`
-    /// under `conflicts: winner`, which needs the whole history.
+    /// Reports `versions: {kind: vector}` if no key keeps siblings. Also reports a `truncate_at`
+    /// that is too low for `conflicts: winner`.
     pub(super) fn check_sibling_tracking(&mut self) {
         let cluster = BorrowedPath::Root.key("cluster");
         let at = cluster.key("versions");
@@ -230,9 +230,11 @@ impl PresetResolver<'_> {
                 help,
             );
         }
-        if conflicts == ConflictResolution::Winner && self.settings.truncate_at.is_some() {
-            let message = "histories cannot be cut short under `conflicts: winner`";
-            let help = "remove it: the whole history decides the winner";
+        let limit = self.settings.truncate_at;
+        if conflicts.keeps_revisions() && limit.is_some_and(|limit| limit < RevisionPath::MIN_LIMIT)
+        {
+            let message = "a history needs a revision and its parent";
+            let help = "write 2 or more; CouchDB keeps 1000";
             self.add_error(&at.key("truncate_at"), message, help);
         }
     }

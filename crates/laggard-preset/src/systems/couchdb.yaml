@@ -1,5 +1,5 @@
 title: CouchDB
-reference: "Apache CouchDB 3.5: manual, Replication and conflict model; PouchDB 9.0, tried; each replica is a database"
+reference: "Apache CouchDB 3.5: manual, Replication and conflict model; CouchDB 3.3.1 and PouchDB 9.0, tried; each replica is a database"
 presets: [couchdb-notes]
 
 own_settings:
@@ -25,3 +25,5 @@ cluster:
         style: push_pull     # chosen here: two databases replicate both ways
         digest: vector       # chosen here: a replication asks for the revisions that it lacks
   conflicts: winner          # manual, Replication and conflict model: all replicas pick the same revision and keep the others
+  versions:
+    truncate_at: 1000        # manual, /db/_revs_limit; measured on 3.3.1: an older revision becomes a conflict

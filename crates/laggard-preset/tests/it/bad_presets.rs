@@ -39,7 +39,7 @@ refuses! {
     more_acknowledgements_than_copies: "title: T\ncluster: {replication: {leaderless: {n: 3, write: 4, read: all}}}\n";
     empty_file: "";
     bounded_clocks_under_a_primary: "title: T\ncluster: {replication: {primary: {}}, clocks: {hlc: {max_drift: 5min}}}\n";
-    short_histories_under_a_winner: "title: T\nsystem: couchdb\ncluster: {versions: {truncate_at: 5}}\n";
+    short_histories_under_a_winner: "title: T\nsystem: couchdb\ncluster: {versions: {truncate_at: 1}}\n";
     rules_of_equals_under_a_primary: "title: T\nsystem: redis\nscript:\n  - set: {coordinator: any, read_repair: async}\n";
     only_comments: "# nothing\n";
     stranger_in_a_partition: "title: T\ncluster: {replicas: [ams, lon, nyc]}\nscript:\n  - partition: [[ams, lon], [bos]]\n";

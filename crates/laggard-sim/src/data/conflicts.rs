@@ -79,7 +79,7 @@ impl ConflictResolution {
 pub(super) struct RevisionRank {
     is_edit: bool,
     /// The number of writes that led to the version.
-    length: u64,
+    length: usize,
     /// A hash of the value. It stands in for the digest of a revision, whose order is just as
     /// arbitrary.
     revision: u64,
@@ -98,14 +98,9 @@ impl RevisionRank {
         let revision = text
             .bytes()
             .fold(0, |hash, byte| crate::base::mix(hash ^ u64::from(byte)));
-        let length = version
-            .context
-            .entries()
-            .map(|(_, counter)| u64::from(counter))
-            .sum();
         Self {
             is_edit: !version.value.is_tombstone(),
-            length,
+            length: version.revisions.generation(),
             revision,
             write: version.id,
         }

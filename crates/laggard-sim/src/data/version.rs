@@ -137,17 +137,18 @@ impl Version {
     /// Returns true if this version was written on top of `other`, as far as the contexts can tell.
     /// If contexts are truncated, whole vector clocks are compared (Dynamo), and a descendant can
     /// look concurrent (`docs/rules.md#dynamo`). If two writes made the same revision, the later
-    /// write counts as a descendant of the earlier one.
+    /// write counts as a descendant of the earlier one. Between revisions only the path decides, so
+    /// an ancestor that was cut off the path looks concurrent too (`docs/rules.md#couchdb`).
     #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {
-        if self.context.covers(other.dot)
-            && (!self.context.is_dated() || self.includes_history_of(other))
-        {
-            return true;
+        if self.revisions.head().is_some() && other.revisions.head().is_some() {
+            return self
+                .revisions
+                .distance_from(&other.revisions)
+                .is_some_and(|edits| edits > 0 || self.id > other.id);
         }
-        self.revisions
-            .distance_from(&other.revisions)
-            .is_some_and(|edits| edits > 0 || self.id > other.id)
+        self.context.covers(other.dot)
+            && (!self.context.is_dated() || self.includes_history_of(other))
     }
 
     #[cold]

@@ -246,7 +246,7 @@ impl Simulation {
                 node: self.owners(key).next().unwrap_or(dot.node),
                 counter: 1,
             };
-            revisions = revisions.child(&value);
+            revisions = revisions.child(&value, None);
         }
         let stamp = Timestamp::at(i64::MIN + 1);
         self.next_write.0 += 1;

@@ -190,7 +190,7 @@ impl<'a> Conflict<'a> {
         let limit = self.snapshot.run.simulation().settings().truncate_at;
         let may_be_truncated = |record: &WriteRecord| {
             let entries = record.version.history().entries().count();
-            limit.is_some_and(|limit| entries >= usize::from(limit))
+            !self.rule.keeps_revisions() && limit.is_some_and(|limit| entries >= usize::from(limit))
         };
         let has_one_writer = earlier.writer().is_some() && earlier.writer() == later.writer();
         let relation = if may_be_truncated(earlier) || may_be_truncated(later) {

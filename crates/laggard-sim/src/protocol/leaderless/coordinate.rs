@@ -349,7 +349,7 @@ fn new_version(
         let parent = ctx.store.held(key).versions().first();
         version.revisions = parent
             .map_or(&RevisionPath::NONE, |parent| &parent.revisions)
-            .child(value);
+            .child(value, ctx.inputs.settings.truncate_at);
 
         let previous_dot = Dot {
             node: version.dot.node,
@@ -366,6 +366,7 @@ fn new_version(
     // Under last-write-wins a context only shows which writes were concurrent, so it is not
     // truncated.
     if conflicts.keeps_siblings()
+        && !conflicts.keeps_revisions()
         && let Some(max) = ctx.inputs.settings.truncate_at
     {
         version.context.keep_dates();

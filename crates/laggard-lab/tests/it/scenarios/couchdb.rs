@@ -1,0 +1,98 @@
+//! The rules of `docs/rules.md#couchdb`, each with twenty seeds.
+
+use std::sync::Arc;
+
+use laggard_run::Timeline;
+use laggard_sim::Seed;
+
+use crate::scenarios::support::scenario;
+
+/// Returns a preset with two databases. `cluster` has further settings, each after a comma.
+fn preset(cluster: &str, script: &str) -> String {
+    format!(
+        "title: T\nsystem: couchdb\ncluster: {{replicas: [home, shop]{cluster}}}\n\
+         network: {{latency: 2ms}}\ndata: {{list: milk}}\n\
+         clients: [{{name: ann, at: home}}, {{name: ben, at: shop}}, {{name: cid, at: home}}]\n\
+         script: [{script}]"
+    )
+}
+
+/// Runs the preset with `seeds` seeds, and asserts that its claims hold.
+fn run_seeds(yaml: &str, seeds: u64) -> Vec<Timeline> {
+    let scenario = Arc::new(scenario(yaml));
+    let run = |seed| {
+        let report = laggard_lab::run(&scenario, Seed(seed), |_, _| {});
+        assert_eq!(report.exit_code(), 0, "seed {seed}: {:#?}", report.findings);
+        report.timeline
+    };
+    (1..=seeds).map(run).collect()
+}
+
+fn runs(cluster: &str, script: &str) -> Vec<Timeline> {
+    run_seeds(&preset(cluster, script), 20)
+}
+
+/// Returns the steps in which `client` writes the values `client1` to `clientN`.
+fn edits(client: &str, count: u32) -> String {
+    let edit = |number| format!("write: {{by: {client}, key: list, value: {client}{number}}}");
+    (1..=count).map(edit).collect::<Vec<_>>().join(", ")
+}
+
+/// Returns a script that performs `steps` during a partition. It claims that both databases then
+/// show `winner`, and keep `live` revisions that are not deleted.
+fn apart(steps: &str, winner: &str, live: u32) -> String {
+    let ends = ["home", "shop"].map(|at| {
+        format!(
+            "{{replica: {at}, key: list, holds: {winner}}}, \
+             {{replica: {at}, key: list, siblings: {live}}}"
+        )
+    });
+    format!(
+        "isolate: shop, {steps}, pause: 1s, heal: all, {{until: converged, claim: {{all: [{}]}}}}",
+        ends.join(", ")
+    )
+}
+
+const DELETE: &str = "delete: {by: ann, key: list}";
+
+#[test]
+fn the_longer_history_wins_and_a_deleted_revision_is_no_conflict() {
+    let steps = format!("{}, {}", edits("ann", 8), edits("ben", 9));
+    runs("", &apart(&steps, "ben9", 2));
+    let steps = format!("{}, {DELETE}, {}", edits("ann", 3), edits("ben", 1));
+    runs("", &apart(&steps, "ben1", 1));
+}
+
+#[test]
+fn only_the_same_text_is_the_same_edit() {
+    let both = |first: &str, second: &str| {
+        format!(
+            "write: {{by: ann, key: list, value: '{first}'}}, \
+             write: {{by: ben, key: list, value: '{second}'}}, {}",
+            edits("ann", 1)
+        )
+    };
+    let fields = r#"{"tea":1,"jam":2}"#;
+    runs("", &apart(&both(fields, fields), "ann1", 1));
+    runs("", &apart(&both(fields, r#"{"jam":2,"tea":1}"#), "ann1", 2));
+}
+
+#[test]
+fn a_revision_beyond_the_limit_becomes_a_conflict_and_survives_a_delete() {
+    let limit = ", versions: {truncate_at: 5}";
+    runs(limit, &apart(&edits("ann", 4), "ann4", 1));
+    runs(limit, &apart(&edits("ann", 5), "ann5", 2));
+    let steps = format!("{}, {DELETE}", edits("ann", 10));
+    runs(limit, &apart(&steps, "milk", 1));
+    // The length of a history still counts after it was cut.
+    let steps = format!("{}, {}", edits("ann", 12), edits("ben", 11));
+    runs(limit, &apart(&steps, "ann12", 2));
+}
+
+#[test]
+fn a_history_keeps_a_thousand_revisions_by_default() {
+    for (count, live) in [(999, 1), (1_000, 2)] {
+        let script = apart(&edits("ann", count), &format!("ann{count}"), live);
+        run_seeds(&preset("", &script), 1);
+    }
+}
