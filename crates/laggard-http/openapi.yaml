@@ -40,7 +40,7 @@ x-shared:
     '408': &408 {description: the body did not arrive in time, content: *problem}
     '409': &409
       description: >-
-        PATCH met versions that conflict; the key holds another kind of value; an undo went back to before the request; no session
+        PATCH met versions that conflict; the condition of a write fails under `conflicts: winner`; the key holds another kind of value; an undo went back to before the request; no session
         has that secret; or a name looks like that of another participant
       content: *problem
     '412': &412
@@ -54,7 +54,7 @@ x-shared:
       content: *problem
     '500': &500 {description: 'the disk failed while the journal took the write, which may have happened; or the program has a bug', content: *problem}
     '501': &501
-      description: 'the write has a condition, and no leader can check it: only presets with a primary or with regions have one'
+      description: 'the write has a condition, and no leader can check it: only presets with a primary, with regions or with `conflicts: winner` take conditions'
       content: *problem
     '503': &503
       description: >-

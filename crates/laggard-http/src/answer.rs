@@ -133,6 +133,7 @@ fn operation_error(
     let status = match outcome {
         OperationOutcome::ConditionFailed { .. } => StatusCode::PRECONDITION_FAILED,
         OperationOutcome::NotFound => StatusCode::NOT_FOUND,
+        OperationOutcome::RevisionConflict => StatusCode::CONFLICT,
         _ => return HttpError::temporary(detail, advice),
     };
     HttpError::new(status, detail, advice)

@@ -11,7 +11,7 @@ use axum::{
 };
 use laggard_lab::CallError;
 use laggard_sim::{
-    CommandError, NodeId, WriteId,
+    ClusterView, CommandError, KeyId, NodeId, WriteId,
     action::{CausalContext, KeyOperation, WritePrecondition},
     data::{Value, Version},
 };
@@ -125,7 +125,7 @@ pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
             // The patch must be merged into the expected version. The leader checks the version
             // again when it writes.
             if !held.iter().map(|version| version.id).eq([expected]) {
-                return Err(version_mismatch(expected));
+                return Err(request.version_mismatch(expected));
             }
             (held, at)
         }
@@ -218,14 +218,9 @@ impl KeyRequest {
                 ));
             }
         };
-        let protocol_supports_it = self
-            .service
-            .snapshot()
-            .view
-            .settings
-            .protocol
-            .has_conditional_writes();
-        if !protocol_supports_it {
+        let snapshot = self.service.snapshot();
+        let key = self.key_id(&snapshot.view);
+        if !snapshot.view.settings.has_conditional_writes(key) {
             return Err(CallError::from(CommandError::NoConditionalWrites).into());
         }
 
@@ -235,23 +230,37 @@ impl KeyRequest {
             WritePrecondition::Version(expected)
                 if !self.service.has_key(&self.resource.key).await =>
             {
-                Err(version_mismatch(expected))
+                Err(self.version_mismatch(expected))
             }
             _ => Ok(Some(precondition)),
         }
+    }
+
+    /// Returns the id of the key, or the id that a new key would get.
+    fn key_id(&self, view: &ClusterView) -> KeyId {
+        let index = view.keys.iter().position(|key| **key == *self.resource.key);
+        index.map_or_else(|| KeyId::next_free(&view.keys), KeyId::at)
+    }
+
+    fn version_mismatch(&self, expected: WriteId) -> HttpError {
+        let snapshot = self.service.snapshot();
+        let view = &snapshot.view;
+        let conflicts = view.settings.conflict_resolution(self.key_id(view));
+        let status = if conflicts.keeps_revisions() {
+            StatusCode::CONFLICT
+        } else {
+            StatusCode::PRECONDITION_FAILED
+        };
+        let detail =
+            format!("The replica that was asked does not hold {expected}. Nothing was written.");
+        HttpError::new(
+            status,
+            detail,
+            "Read it again, and send its ETag with If-Match.",
+        )
     }
 }
 
 fn write_response(done: CompletedOperation) -> Response {
     (done.headers, "OK\n").into_response()
-}
-
-fn version_mismatch(expected: WriteId) -> HttpError {
-    let detail =
-        format!("The replica that was asked does not hold {expected}. Nothing was written.");
-    HttpError::new(
-        StatusCode::PRECONDITION_FAILED,
-        detail,
-        "Read it again, and send its ETag with If-Match.",
-    )
 }

@@ -6,7 +6,10 @@ use std::sync::Arc;
 use crate::{
     action::{CausalContext, ClientPolicy, SessionGuarantee, SessionMechanism},
     base::{KeyId, ShortList, WriteId},
-    data::{CausalDependencies, ConflictResolution, KeyState, Timestamp, Version, VersionVector},
+    data::{
+        CausalDependencies, ConflictResolution, KeyState, RevisionId, Timestamp, Version,
+        VersionVector,
+    },
 };
 
 /// One client's memory, by key.
@@ -27,6 +30,8 @@ struct KeyHistory {
     /// The version that the client read or wrote last, or `None` if that was a read that found
     /// nothing.
     last_version: Option<WriteId>,
+    /// The revision that the client read or wrote last, unless it was a deleted one.
+    last_revision: Option<RevisionId>,
     /// The result of the client's last read, if that read returned a single version and the session
     /// token contains that version.
     last_read: Option<WriteId>,
@@ -151,6 +156,7 @@ impl Session {
     pub(crate) fn record_write(&mut self, version: &Arc<Version>, conflicts: ConflictResolution) {
         let memory = self.history_mut(version.key);
         memory.last_version = Some(version.id);
+        memory.last_revision = version.live_revision();
         remember(&mut memory.token.written, version, conflicts);
     }
 
@@ -163,6 +169,10 @@ impl Session {
     ) {
         let memory = self.history_mut(key);
         memory.last_version = held.newest();
+        if conflicts.keeps_revisions() {
+            let winner = held.versions().first();
+            memory.last_revision = winner.and_then(|winner| winner.live_revision());
+        }
         // Most reads return the same version as the previous read, and then the token already
         // contains that version.
         let write = held.single_write();
@@ -181,6 +191,12 @@ impl Session {
     /// Returns the version of `key` that the client read or wrote last, if there was one.
     pub(crate) fn last_version(&self, key: KeyId) -> Option<WriteId> {
         self.history(key)?.last_version
+    }
+
+    /// Returns the revision of `key` that the client read or wrote last, unless it was a deleted
+    /// one.
+    pub(crate) fn last_revision(&self, key: KeyId) -> Option<RevisionId> {
+        self.history(key)?.last_revision
     }
 
     /// Returns the vector of everything that the client has read or written of `key`. A session

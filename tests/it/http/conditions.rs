@@ -122,3 +122,19 @@ fn a_patch_with_an_unsupported_header_writes_nothing() {
         );
     }
 }
+
+#[test]
+fn couchdb_answers_an_old_revision_with_a_conflict() {
+    let server = Server::start("couchdb-notes");
+    let write = |request: &str, version: &str| {
+        let request = format!("{request}?at=phone");
+        server.ask_with(&request, &if_match(version), "{}").0
+    };
+    assert_eq!(write("PUT /kv/note", "w0"), 200);
+    assert_eq!(write("PUT /kv/note", "w0"), 409);
+    assert_eq!(write("PUT /kv/other", "w0"), 409);
+    assert_eq!(write("DELETE /kv/note", "w1"), 200);
+    assert_eq!(server.ask(&format!("PUT {PROFILE}?at=phone"), "{}").0, 200);
+    assert_eq!(write(&format!("PATCH {PROFILE}"), "w3"), 200);
+    assert_eq!(write(&format!("PATCH {PROFILE}"), "w3"), 409);
+}

@@ -7,7 +7,7 @@ use laggard_sim::{
     OperationOutcome::{
         ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
         NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly,
-        Throttled, TimedOut, Unavailable, Waited, Written,
+        RevisionConflict, Throttled, TimedOut, Unavailable, Waited, Written,
     },
     action::{
         OperationKind,
@@ -144,6 +144,11 @@ fn general_outcome_text(
             "not found",
             format!("{replica} has no value to delete"),
             "Write a value first.",
+        ),
+        RevisionConflict => text(
+            "409 conflict",
+            format!("the write does not name a current revision at {replica}"),
+            "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         ),
         Throttled { region } => {
             let region = names
@@ -303,6 +308,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         ReadOnly { .. } => "read_only",
         ConditionFailed { .. } => "condition_failed",
         NotFound => "not_found",
+        RevisionConflict => "revision_conflict",
         Throttled { .. } => "throttled",
         CoordinatorDown => "coordinator_down",
         NotFresh(_) => "not_fresh",

@@ -126,6 +126,7 @@ fn outcomes() -> Vec<OperationOutcome> {
         },
         O::ConditionFailed { found: None },
         O::NotFound,
+        O::RevisionConflict,
         O::Throttled { region: 1 },
         O::CoordinatorDown,
         O::NotFresh(SessionGuarantee::ReadYourWrites),

@@ -209,10 +209,10 @@ pub struct WriteStep {
     /// Under a primary: how many replicas to wait for after the primary has accepted the write, and
     /// for how long.
     pub wait: Option<ReplicaWaitConfig>,
-    /// Under a primary: whether the write is refused if the key already has a value. Default:
+    /// Under a primary or `conflicts: winner`: whether the write is refused if the key already has a value. Default:
     /// false.
     pub if_absent: Option<bool>,
-    /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
+    /// Under a primary or `conflicts: winner`: it is refused unless the key still has this version: `last`, which the client read or wrote
     /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
 }
@@ -245,10 +245,10 @@ pub struct DeleteStep {
     pub level: Option<ConsistencyLevelConfig>,
     /// The versions that the client has read before, as for a write. Default: `last`.
     pub context: Option<WriteContext>,
-    /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
+    /// Under a primary or `conflicts: winner`: it is refused unless the key still has this version: `last`, which the client read or wrote
     /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
-    /// Under a primary: whether the delete is refused if the key has a value.
+    /// Under a primary or `conflicts: winner`: whether the delete is refused if the key has a value.
     pub if_absent: Option<bool>,
 }
 

@@ -1,6 +1,7 @@
 //! Refuses settings of clients, steps and conditions that the protocol of the preset does not support.
 
 use laggard_sim::{
+    KeyId,
     action::{
         CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
         ProtocolOption, SettingChange, WritePrecondition,
@@ -63,13 +64,14 @@ impl PresetResolver<'_> {
     }
 
     /// Returns the context of a conditional write. Reports an error if the protocol has no primary
-    /// that could evaluate the condition.
+    /// that could evaluate the condition, and `key` keeps no revisions.
     pub(crate) fn conditional_write(
         &mut self,
+        key: KeyId,
         precondition: WritePrecondition,
         at: PathRef,
     ) -> CausalContext {
-        if !self.settings.protocol.has_conditional_writes() {
+        if !self.settings.has_conditional_writes(key) {
             let message = "a conditional write needs a primary to check it";
             let help = "replicate by `primary` or `multi_region`: lightweight transactions are not modelled";
             self.add_error(at, message, help);

@@ -37,6 +37,8 @@ pub(super) struct OperationFields<'a> {
 /// The fields that say which version a write or a delete builds on. At most one is set.
 #[derive(Clone, Copy)]
 struct ContextFields<'a> {
+    /// The name of the key that is written.
+    key: &'a str,
     context: Option<&'a WriteContext>,
     if_absent: Option<bool>,
     if_version: Option<VersionPrecondition>,
@@ -124,6 +126,7 @@ impl PresetResolver<'_> {
         self.require_register(&write.key, "written", at);
         let value = self.value(&write.value, &at.key("value"));
         let context_fields = ContextFields {
+            key: &write.key,
             context: write.context.as_ref(),
             if_absent: write.if_absent,
             if_version: write.if_version,
@@ -153,11 +156,13 @@ impl PresetResolver<'_> {
     }
 
     fn causal_context(&mut self, fields: ContextFields, at: PathRef) -> CausalContext {
+        // An unknown key is reported with the operation.
+        let key = KeyId::at(self.keys.find(fields.key).unwrap_or_default());
         if fields.if_absent == Some(true) {
-            return self.conditional_write(WritePrecondition::Absent, &at.key("if_absent"));
+            return self.conditional_write(key, WritePrecondition::Absent, &at.key("if_absent"));
         }
         if let Some(version) = fields.if_version {
-            return self.conditional_write(version.0, &at.key("if_version"));
+            return self.conditional_write(key, version.0, &at.key("if_version"));
         }
         match fields.context {
             Some(WriteContext::Vector(vector)) => self.vector_context(vector, &at.key("context")),
@@ -198,6 +203,7 @@ impl PresetResolver<'_> {
     fn delete(&mut self, delete: &DeleteStep, at: PathRef) -> Command {
         self.require_register(&delete.key, "deleted", at);
         let context_fields = ContextFields {
+            key: &delete.key,
             context: delete.context.as_ref(),
             if_absent: delete.if_absent,
             if_version: delete.if_version,

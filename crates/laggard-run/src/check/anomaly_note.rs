@@ -398,6 +398,7 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         | Outcome::Found(_)
         | Outcome::ConditionFailed { .. }
         | Outcome::NotFound
+        | Outcome::RevisionConflict
         | Outcome::NotPrimary { primary: Some(_) }
         | Outcome::Sql(SqlError::ReadOnly)
         | Outcome::ClientLeft => return None,

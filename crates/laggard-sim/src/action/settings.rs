@@ -107,6 +107,12 @@ impl ClusterSettings {
             })
     }
 
+    /// Returns true if a write of `key` may have a condition. That takes a leader that checks it,
+    /// or revisions, which each replica checks for itself.
+    pub fn has_conditional_writes(&self, key: KeyId) -> bool {
+        self.protocol.has_conditional_writes() || self.conflict_resolution(key).keeps_revisions()
+    }
+
     /// Sets N.
     pub fn set_copies(&mut self, copies: &ReplicationFactor) {
         self.copies = copies.total();

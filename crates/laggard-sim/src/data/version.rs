@@ -4,7 +4,7 @@
 use std::{cmp::Ordering, fmt, sync::Arc};
 
 use super::{
-    revision::RevisionPath,
+    revision::{RevisionId, RevisionPath},
     value::Value,
     vector::{Dot, Timestamp, VersionVector},
 };
@@ -118,6 +118,16 @@ impl Version {
             key: self.key,
             number: self.number,
         }
+    }
+
+    /// Returns the revision of this version, or `None` for a delete and under policies without
+    /// revisions.
+    #[inline]
+    pub fn live_revision(&self) -> Option<RevisionId> {
+        if self.value.is_tombstone() {
+            return None;
+        }
+        self.revisions.head()
     }
 
     /// Returns the causal relation of this version to `other`.

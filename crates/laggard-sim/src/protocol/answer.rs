@@ -95,6 +95,9 @@ pub enum OperationOutcome {
     },
     /// A delete found no revision to delete, and wrote nothing (`CouchDB`: 404).
     NotFound,
+    /// The write names a revision that an edit has replaced, or names none although the document
+    /// exists. Nothing was written (`CouchDB`: 409).
+    RevisionConflict,
     /// The write region refused the write because another region would exceed the staleness bound.
     Throttled {
         /// The index of the region that is too far behind.

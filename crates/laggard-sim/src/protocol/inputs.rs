@@ -8,7 +8,7 @@ use crate::{
         SharedOperation,
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
-    data::{CausalDependencies, Timestamp, Version, VersionCounts, VersionVector},
+    data::{CausalDependencies, RevisionId, Timestamp, Version, VersionCounts, VersionVector},
     net::{ActivePartitions, Network},
 };
 
@@ -86,6 +86,8 @@ pub struct ClientRequest {
     pub freshness: Option<ReadConsistency>,
     /// The version that the client read or wrote last.
     pub last_read: Option<WriteId>,
+    /// The revision that the client read or wrote last, unless it was a deleted one.
+    pub last_revision: Option<RevisionId>,
     /// The versions that a replica must have before it may show this write.
     pub dependencies: CausalDependencies,
     /// The latest timestamp of the key in the client's session token. A write gets a later one.

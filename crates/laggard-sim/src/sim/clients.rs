@@ -244,6 +244,7 @@ impl Simulation {
             client: node,
             freshness,
             last_read: session.last_version(key),
+            last_revision: session.last_revision(key),
             dependencies,
             token_stamp: session.latest_stamp(key, policy),
             min_position: Balancer::of(self)

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_run::Timeline;
-use laggard_sim::Seed;
+use laggard_sim::{OperationOutcome, Seed};
 
 use crate::scenarios::support::scenario;
 
@@ -94,5 +94,57 @@ fn a_history_keeps_a_thousand_revisions_by_default() {
     for (count, live) in [(999, 1), (1_000, 2)] {
         let script = apart(&edits("ann", count), &format!("ann{count}"), live);
         run_seeds(&preset("", &script), 1);
+    }
+}
+
+/// Returns for each write whether it was refused with a conflict.
+fn conflicts(run: &Timeline) -> Vec<bool> {
+    let operations = run.history().operations.iter();
+    operations
+        .filter(|operation| !operation.act.is_read())
+        .map(|write| write.answer == Some(OperationOutcome::RevisionConflict))
+        .collect()
+}
+
+#[test]
+fn only_the_first_edit_of_a_revision_succeeds_at_one_database() {
+    let script = "read: {by: ann, key: list}, read: {by: cid, key: list}, read: {by: ben, key: list}, \
+        write: {by: ann, key: list, value: tea, if_version: last}, \
+        write: {by: cid, key: list, value: jam, if_version: last}, \
+        delete: {by: cid, key: list, if_version: w0}, \
+        write: {by: cid, key: list, value: jam, if_absent: true}, \
+        write: {by: ben, key: list, value: figs, if_version: last}, \
+        write: {by: ann, key: list, value: rice, if_version: last}, \
+        {until: converged, claim: {replica: shop, key: list, siblings: [rice, figs]}}";
+    for run in runs("", script) {
+        assert_eq!(conflicts(&run), [false, true, true, true, false, false]);
+    }
+}
+
+#[test]
+fn a_write_continues_the_revision_that_it_names() {
+    // Ann reads the winner, although the loser was written later. Ben still names the loser.
+    let steps = format!("{}, {}", edits("ann", 2), edits("ben", 1));
+    let script = format!(
+        "{}, read: {{by: ann, key: list}}, \
+         write: {{by: ann, key: list, value: tea, if_version: last}}, \
+         delete: {{by: ben, key: list, if_version: last}}, \
+         {{until: converged, claim: {{replica: shop, key: list, siblings: [tea]}}}}",
+        apart(&steps, "ann2", 2)
+    );
+    for run in runs("", &script) {
+        assert_eq!(conflicts(&run), [false; 5]);
+        assert_eq!(run.ledger().lost_writes(run.simulation()), 0);
+    }
+}
+
+#[test]
+fn a_revision_is_current_whoever_made_it_and_a_deleted_document_needs_none() {
+    let script = "write: {by: ann, key: list, value: tea}, write: {by: ben, key: list, value: tea}, \
+        until: converged, delete: {by: ann, key: list, if_version: last}, \
+        read: {by: cid, key: list}, write: {by: cid, key: list, value: jam, if_version: last}, \
+        write: {by: ann, key: list, value: figs, if_version: last}";
+    for run in runs("", script) {
+        assert_eq!(conflicts(&run), [false, false, false, false, true]);
     }
 }

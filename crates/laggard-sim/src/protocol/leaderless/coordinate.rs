@@ -25,7 +25,7 @@ use super::{
 use crate::{
     action::{
         CausalContext, ClusterSettings, CoordinatorRule, CountedReplicas, KeyOperation,
-        OperationKind, WritePropagation,
+        OperationKind, WritePrecondition, WritePropagation,
     },
     base::{KeyId, NodeId, OperationId, WriteId},
     data::{CrdtState, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version},
@@ -72,7 +72,10 @@ impl LeaderlessReplica {
                 context,
                 stamp,
             } => {
-                let version = new_version(request, value, context, *stamp, ctx);
+                let Some(base) = base_of_write(request, context, ctx) else {
+                    return reply(op, client, OperationOutcome::RevisionConflict, ctx);
+                };
+                let version = new_version(request, value, context, *stamp, &base, ctx);
                 self.coordinate_write(request, version, ctx);
             }
             KeyOperation::Update(update) => self.coordinate_update(request, update, ctx),
@@ -322,6 +325,35 @@ fn has_no_revision_to_delete(key: KeyId, ctx: &ReplicaContext) -> bool {
     ctx.conflicts(key).keeps_revisions() && !has_value(ctx.store.held(key))
 }
 
+/// Returns the state on top of which a write is made, or `None` if its condition does not hold.
+///
+/// Only writes of revisions have conditions here. Such a write may name any revision that no edit
+/// has replaced, also one that has lost a conflict, and it then continues that branch.
+fn base_of_write(
+    request: &ClientRequest,
+    context: &CausalContext,
+    ctx: &ReplicaContext,
+) -> Option<KeyState> {
+    let held = ctx.store.held(request.key);
+    let CausalContext::Conditional(condition) = context else {
+        return Some(held.clone());
+    };
+    let mut leaves = held.all_versions().iter();
+    let named = match (*condition, request.last_revision) {
+        (WritePrecondition::Absent, _) | (WritePrecondition::LastRead, None) => {
+            return (!has_value(held)).then(|| held.clone());
+        }
+        (WritePrecondition::LastRead, revision) => {
+            leaves.find(|leaf| leaf.live_revision() == revision)?
+        }
+        (WritePrecondition::Version(write), _) => leaves.find(|leaf| leaf.id == write)?,
+    };
+    if named.value.is_tombstone() && has_value(held) {
+        return None;
+    }
+    Some(KeyState::One(Arc::clone(named)))
+}
+
 /// Returns the version of a client's write, with the context that the client or this replica has
 /// seen.
 fn new_version(
@@ -329,6 +361,7 @@ fn new_version(
     value: &Value,
     context: &CausalContext,
     stamp: Option<Timestamp>,
+    base: &KeyState,
     ctx: &mut ReplicaContext,
 ) -> Version {
     let key = request.key;
@@ -337,16 +370,11 @@ fn new_version(
     let mut version = ctx.new_version(key, value.clone(), Some(stamp));
     version.dependencies.clone_from(&request.dependencies);
 
-    // Leaderless replicas check no conditions: the simulation refuses conditional writes before
-    // this point.
     let seen = (*context != CausalContext::None).then_some(&request.context);
-    version.context = ctx
-        .store
-        .held(key)
-        .context_for_write(version.dot, seen, conflicts);
+    version.context = base.context_for_write(version.dot, seen, conflicts);
 
     if conflicts.keeps_revisions() {
-        let parent = ctx.store.held(key).versions().first();
+        let parent = base.versions().first();
         version.revisions = parent
             .map_or(&RevisionPath::NONE, |parent| &parent.revisions)
             .child(value, ctx.inputs.settings.truncate_at);

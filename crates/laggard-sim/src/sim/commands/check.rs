@@ -208,7 +208,7 @@ impl<'a> CommandChecker<'a> {
             return Ok(());
         };
         ensure(
-            self.simulation.settings.protocol.has_conditional_writes(),
+            self.simulation.settings.has_conditional_writes(request.key),
             CommandError::NoConditionalWrites,
         )?;
         let client = self.simulation.clients.get(request.client.index());
