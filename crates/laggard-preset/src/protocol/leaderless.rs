@@ -8,7 +8,7 @@ use laggard_sim::{
         ReadRepair, ReadTargets, SpeculationDelay, TombstoneRules, WritePropagation,
     },
     data::ClockKind,
-    scenario::PresetChange,
+    scenario::{DatabaseSystem, PresetChange},
 };
 use serde::{Deserialize, Serialize};
 
@@ -131,7 +131,12 @@ pub(super) fn mitigations(
         )
     };
 
-    let mut changes = level_changes(settings);
+    // A database that answers alone has no levels to raise.
+    let mut changes = if policy.has_separate_databases {
+        Vec::new()
+    } else {
+        level_changes(settings)
+    };
     if settings.clocks == ClockKind::Physical {
         changes.push(PresetChange::new(
             "cluster.clocks=hlc",
@@ -268,6 +273,7 @@ impl LeaderlessConfig {
             failure_detector: self.failure_detector(resolver, &at.key("failure_detector")),
             tombstones: self.tombstones(resolver, &at.key("tombstones")),
             durability: resolver.durability(self.durability, &at.key("durability")),
+            has_separate_databases: resolver.system == Some(DatabaseSystem::Couchdb),
         }
     }
 

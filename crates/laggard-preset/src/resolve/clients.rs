@@ -154,6 +154,9 @@ impl PresetResolver<'_> {
                 );
             }
             (Some(SessionMechanism::Quorum), _) => {
+                if self.settings.has_separate_databases() {
+                    self.rejects_level(ConsistencyLevel::Quorum, LevelUsage::Both, &at.key("by"));
+                }
                 for (index, guarantee) in client.guarantees.iter().enumerate() {
                     if !guarantee.is_read_guarantee() {
                         let message = "a quorum does not order writes to different keys";

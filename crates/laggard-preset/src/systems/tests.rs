@@ -151,12 +151,22 @@ fn every_default_can_be_overridden() {
                 ),
                 // The new value may be refused only if other settings depend on this setting.
                 Err(problems) => {
-                    assert!(NEEDS_MORE.contains(&&*setting.path), "{text}\n{problems}");
+                    let is_fixed = profile.name == "couchdb" && LEVELS.contains(&&*setting.path);
+                    assert!(
+                        is_fixed || NEEDS_MORE.contains(&&*setting.path),
+                        "{text}\n{problems}"
+                    );
                 }
             }
         }
     }
 }
+
+/// The settings that a database which answers alone cannot change.
+const LEVELS: &[&str] = &[
+    "cluster.replication.leaderless.write",
+    "cluster.replication.leaderless.read",
+];
 
 /// The settings that cannot be changed without also changing another one.
 const NEEDS_MORE: &[&str] = &[

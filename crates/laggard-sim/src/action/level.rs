@@ -187,6 +187,9 @@ pub enum LevelError {
     /// A write has a level, but the protocol always waits for a majority.
     #[error("here every write waits for a majority of its region")]
     WritesByMajority,
+    /// The level waits for other replicas, but each replica is a database of its own.
+    #[error("here each database answers alone, and waits for no quorum")]
+    AnswersAlone,
 }
 
 impl fmt::Display for ConsistencyLevel {

@@ -113,6 +113,12 @@ impl ClusterSettings {
         self.protocol.has_conditional_writes() || self.conflict_resolution(key).keeps_revisions()
     }
 
+    /// Returns true if each replica is a database of its own, as under `system: couchdb`.
+    pub fn has_separate_databases(&self) -> bool {
+        self.leaderless()
+            .is_some_and(|policy| policy.has_separate_databases)
+    }
+
     /// Sets N.
     pub fn set_copies(&mut self, copies: &ReplicationFactor) {
         self.copies = copies.total();

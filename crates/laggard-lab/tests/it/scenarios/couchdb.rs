@@ -3,7 +3,10 @@
 use std::sync::Arc;
 
 use laggard_run::Timeline;
-use laggard_sim::{OperationOutcome, Seed};
+use laggard_sim::{
+    OperationOutcome, Seed,
+    action::{Command, ConsistencyLevel, LevelError, SettingChange},
+};
 
 use crate::scenarios::support::scenario;
 
@@ -147,4 +150,29 @@ fn a_revision_is_current_whoever_made_it_and_a_deleted_document_needs_none() {
     for run in runs("", script) {
         assert_eq!(conflicts(&run), [false, false, false, false, true]);
     }
+}
+
+#[test]
+fn quorums_are_refused_wherever_they_are_asked_for() {
+    let plain = preset("", "pause: 1s");
+    let session = "name: ann, guarantees: [read_your_writes], by: quorum";
+    for yaml in [
+        preset(", replication: {leaderless: {write: quorum}}", "pause: 1s"),
+        preset(", replication: {leaderless: {read: 2}}", "pause: 1s"),
+        preset("", "read: {key: list, level: all}"),
+        plain.replace("name: ann", "name: ann, level: quorum"),
+        plain.replace("name: ann", session),
+    ] {
+        let errors = laggard_preset::parse("test", yaml.as_bytes()).expect_err(&yaml);
+        assert!(errors.to_string().contains("(202)"), "{errors}");
+    }
+
+    let mut simulation = run_seeds(&plain, 1)[0].simulation().clone();
+    let quorum = Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum));
+    assert_eq!(
+        simulation.apply(&quorum, &mut Vec::new()),
+        Err(LevelError::AnswersAlone.into())
+    );
+    let changes = laggard_preset::protocol_changes(simulation.settings(), 2);
+    assert!(!format!("{changes:?}").to_lowercase().contains("quorum"));
 }

@@ -7,7 +7,10 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use crate::{
-    action::{Durability, IdleRhythm, ProtocolPolicy, SettingGroup},
+    action::{
+        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LevelError, LevelUsage, OperationKind,
+        ProtocolPolicy, SettingGroup,
+    },
     base::SimDuration,
     data::ConflictResolution,
 };
@@ -42,6 +45,9 @@ pub struct LeaderlessPolicy {
     pub tombstones: Option<TombstoneRules>,
     /// The part of a replica's data, hints included, that survives a crash.
     pub durability: Durability,
+    /// True if each replica is a database of its own, which answers without the others
+    /// (`docs/rules.md#couchdb`).
+    pub has_separate_databases: bool,
 }
 
 impl LeaderlessPolicy {
@@ -49,6 +55,12 @@ impl LeaderlessPolicy {
     /// enough.
     pub(crate) fn repairs_every_read(&self) -> bool {
         self.read_repair != ReadRepair::Off && self.asks == ReadTargets::All
+    }
+
+    /// Returns false for a level that waits for other replicas, if each is a database of its own.
+    fn has_level(&self, level: ConsistencyLevel) -> bool {
+        use ConsistencyLevel::{Any, Exactly, LocalOne, One};
+        !self.has_separate_databases || matches!(level, Any | One | LocalOne | Exactly(0 | 1))
     }
 }
 
@@ -67,6 +79,25 @@ impl ProtocolPolicy for LeaderlessPolicy {
 
     fn conflicts(&self) -> Option<ConflictResolution> {
         None
+    }
+
+    fn check_level(&self, level: ConsistencyLevel, _: OperationKind) -> Result<(), LevelError> {
+        level.reject_freshness()?;
+        if self.has_level(level) {
+            Ok(())
+        } else {
+            Err(LevelError::AnswersAlone)
+        }
+    }
+
+    fn level_error(&self, level: ConsistencyLevel, _: LevelUsage) -> Option<ErrorText> {
+        if self.has_level(level) {
+            return None;
+        }
+        Some((
+            "a CouchDB database answers alone, and waits for no quorum",
+            "leave it out: even a CouchDB cluster that misses its quorum stores the write (202) and answers the read",
+        ))
     }
 
     fn durability(&self) -> Durability {

@@ -8,8 +8,8 @@ use crate::{
     action::{
         AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
         HealTarget, KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus, OperationKind,
-        PromotionMethod, ReplicationFactor, SettingChange, WorkloadSwitch, WritePrecondition,
-        WritePropagation,
+        PromotionMethod, ReplicationFactor, SessionMechanism, SettingChange, WorkloadSwitch,
+        WritePrecondition, WritePropagation,
     },
     base::{ClientId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
     net::{
@@ -118,6 +118,9 @@ impl<'a> CommandChecker<'a> {
             }
             Command::SetClient { client, change } => {
                 self.expect_present(*client)?;
+                if let Some(mechanism) = change.mechanism {
+                    self.check_mechanism(mechanism)?;
+                }
                 self.check_nodes(change.node)
             }
             Command::Workload(switch) => {
@@ -343,6 +346,7 @@ impl<'a> CommandChecker<'a> {
             CommandError::TooManyJoined,
         )?;
         self.check_node(newcomer.node)?;
+        self.check_mechanism(newcomer.policy.mechanism)?;
 
         // If the protocol makes every write wait for a majority, a client's level applies only to
         // its reads.
@@ -359,6 +363,14 @@ impl<'a> CommandChecker<'a> {
             self.check_client_level(&SettingChange::ReadLevel(level))?;
         }
         Ok(())
+    }
+
+    fn check_mechanism(&self, mechanism: SessionMechanism) -> Result<(), CommandError> {
+        let needs_quorum = mechanism == SessionMechanism::Quorum;
+        ensure(
+            !(needs_quorum && self.simulation.settings.has_separate_databases()),
+            LevelError::AnswersAlone.into(),
+        )
     }
 
     /// Checks the level of a client. A protocol without levels ignores it.
