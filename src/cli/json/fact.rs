@@ -218,6 +218,13 @@ enum FactJson<'a> {
         /// `up` or `down`.
         belief: &'static str,
     },
+    /// Two databases reach each other again, but their replication job waits for its next try.
+    JobWaits {
+        /// The two databases.
+        between: [&'a str; 2],
+        /// The nanoseconds until the job resumes.
+        wait_ns: u64,
+    },
     /// A replica deleted a tombstone.
     Purged(WriteAtReplica<'a>),
     /// A partition began.
@@ -515,6 +522,10 @@ impl<'a> FactJson<'a> {
                 at: names.node(by),
                 about: names.node(about),
                 belief: if belief == Liveness::Up { "up" } else { "down" },
+            },
+            EventKind::JobWaits { between, wait } => Self::JobWaits {
+                between: between.map(|node| names.node(node)),
+                wait_ns: wait.0,
             },
             EventKind::Purged { node, key, write } => Self::Purged(write_at(node, key, write)),
             EventKind::PartitionStarted { id } => Self::PartitionStarted { partition: id.0 },

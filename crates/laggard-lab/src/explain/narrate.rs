@@ -176,9 +176,11 @@ impl Narrator<'_> {
                 }
                 EventCategory::Stored
             }
-            HeldBack { .. } | Redirected { .. } | Deferred { .. } | ReadRepeated { .. } => {
-                EventCategory::HeldBack
-            }
+            HeldBack { .. }
+            | Redirected { .. }
+            | Deferred { .. }
+            | ReadRepeated { .. }
+            | EventKind::JobWaits { .. } => EventCategory::HeldBack,
             Dropped {
                 kind, to, carries, ..
             } => {

@@ -157,9 +157,34 @@ impl Snapshot {
             }
             NodeStatus::Up => {
                 let trace = trace_write(version.id, node, version.key, simulation, ledger);
-                trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(&trace))
+                match trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(&trace)) {
+                    state @ (CopyState::InFlight(_)
+                    | CopyState::HeldBack
+                    | CopyState::HeldByUser) => state,
+                    state => self
+                        .job_wait(version, node)
+                        .map_or(state, CopyState::JobWaits),
+                }
             }
         }
+    }
+
+    /// Returns the time until the first job resumes that can bring a write to `node`. Returns
+    /// `None` unless the jobs of all replicas with that write wait.
+    fn job_wait(&self, version: &Version, node: NodeId) -> Option<SimDuration> {
+        let simulation = self.run.simulation();
+        let rule = simulation.settings().conflict_resolution(version.key);
+        let resumes_at = simulation
+            .node_ids()
+            .filter(|holder| {
+                simulation
+                    .held(*holder, version.key)
+                    .reflects(version, rule)
+            })
+            .map(|holder| simulation.job_resumes_at(holder, node))
+            // `None` is the least of all options.
+            .min()??;
+        Some(resumes_at.since(self.run.position().at))
     }
 
     fn traced_copy_state(&self, trace: &MissingWriteTrace) -> CopyState {

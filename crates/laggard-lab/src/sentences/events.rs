@@ -352,6 +352,14 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             };
             format!("{} believes {} is {belief}", name(by), name(about))
         }
+        EventKind::JobWaits {
+            between: [one, other],
+            wait,
+        } => format!(
+            "replication between {} and {} broke off, and resumes in {wait}",
+            name(one),
+            name(other)
+        ),
         Purged { node, key, write } => {
             let node = name(node);
             let key = names.key(*key);

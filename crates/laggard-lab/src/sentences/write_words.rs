@@ -86,6 +86,8 @@ pub enum CopyState {
     HeldByUser,
     /// It was dropped, for this reason and at this time.
     Dropped(DropReason, SimTime),
+    /// The replication job that will bring it broke off, and resumes after this time.
+    JobWaits(SimDuration),
     /// The replica has crashed.
     ReceiverDown,
     /// The replica is frozen.
@@ -132,6 +134,10 @@ impl CopyState {
             Self::Dropped(DropReason::InboxFull | DropReason::Expired, _) => {
                 format!("{replica} dropped its copy while it was frozen.")
             }
+            Self::JobWaits(left) => format!(
+                "Replication to {replica} broke off, and resumes in {}.",
+                short_duration(left)
+            ),
             Self::ReceiverDown => format!("{replica} is down, and lacks {version}."),
             Self::ReceiverFrozen => format!("{replica} is frozen, and lacks {version}."),
             Self::NotApplied => {

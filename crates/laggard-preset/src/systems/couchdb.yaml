@@ -21,7 +21,7 @@ cluster:
       failure_detector: off  # chosen here: a replication that broke off is tried again
       tombstones: off        # manual, Deletion: what is deleted leaves a revision that says so
       anti_entropy:
-        every: 1s            # chosen here: how soon a replication that broke off is tried again
+        every: 1s            # chosen here: how soon a running replication finds what was missed
         style: push_pull     # chosen here: two databases replicate both ways
         digest: vector       # chosen here: a replication asks for the revisions that it lacks
   conflicts: winner          # manual, Replication and conflict model: all replicas pick the same revision and keep the others

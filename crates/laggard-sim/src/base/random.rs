@@ -40,6 +40,8 @@ pub enum RandomPurpose {
     HeartbeatPhase,
     /// The peers that receive a heartbeat.
     HeartbeatPeers,
+    /// The time at which a replication job that broke off is tried again.
+    JobRestart,
     /// The replication id of a primary's data set.
     Replid = 40,
     /// The id of one run of a member's process.

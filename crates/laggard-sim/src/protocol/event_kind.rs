@@ -275,6 +275,13 @@ pub enum EventKind {
         /// The newest write in the hint.
         write: WriteId,
     },
+    /// Two databases reach each other again, but their replication job waits for its next try.
+    JobWaits {
+        /// The two databases.
+        between: [NodeId; 2],
+        /// The time until the job resumes.
+        wait: SimDuration,
+    },
     /// A partition began.
     PartitionStarted {
         /// The partition.

@@ -34,6 +34,12 @@ impl Simulation {
         self.forecasts.clear();
         self.recording(facts, |simulation| {
             simulation.execute(command);
+            if matches!(
+                command,
+                Command::Partition { .. } | Command::Heal(_) | Command::Fault(..)
+            ) {
+                simulation.update_jobs();
+            }
             if command.changes_config() {
                 simulation.record(EventKind::ConfigChanged(Arc::new(command.clone())));
             }

@@ -64,6 +64,7 @@ impl Simulation {
             && !self
                 .arrivals()
                 .any(|(_, message)| self.will_arrive(message) && self.carries_new_data(message))
+            && !self.has_job_with_work()
             && !self.may_come(AwaitedChange::Data)
     }
 

@@ -6,10 +6,12 @@
 //! message      a message in flight
 //! index        finds the messages that carry a write
 //! connections  TCP connections that a partition stalls
+//! jobs         replication jobs that wait after an interruption
 //! ```
 
 pub(super) mod connections;
 pub(super) mod index;
+pub(super) mod jobs;
 pub(super) mod message;
 
 use self::message::{HeldMessage, MessageSummary};
@@ -55,6 +57,9 @@ impl Simulation {
 
     /// Sends a replica's message. `cause` identifies the event that made the replica send it.
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, body: ProtocolMessage, cause: u64) {
+        if self.waits_for_job(from, to, &body) {
+            return;
+        }
         let MessageHeader {
             kind,
             channel,

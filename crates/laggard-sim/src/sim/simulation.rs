@@ -13,7 +13,12 @@ use super::{
         workload::WorkloadGenerator,
     },
     convergence::forecast::ForecastCache,
-    network::{connections::StalledConnections, index::LazyMessageIndex, message::HeldMessage},
+    network::{
+        connections::StalledConnections,
+        index::LazyMessageIndex,
+        jobs::{BrokenJobs, JobEnds},
+        message::HeldMessage,
+    },
     replicas::{liveness::PeerLiveness, node::SimulatedNode},
 };
 use crate::{
@@ -62,6 +67,7 @@ pub struct Simulation {
     pub(super) message_index: LazyMessageIndex,
     pub(super) held_messages: Vec<HeldMessage>,
     pub(super) stalled_connections: StalledConnections,
+    pub(super) broken_jobs: BrokenJobs,
 
     // The replicas.
     pub(crate) nodes: Vec<SimulatedNode>,
@@ -129,6 +135,8 @@ pub(super) enum ScheduledEvent {
     HealthCheck,
     /// The clients' drivers look for the primary. This recurs only while they have open operations.
     DriverCheck,
+    /// A replication job that broke off is tried again.
+    JobTry(JobEnds),
 }
 
 impl Simulation {
@@ -170,6 +178,7 @@ impl Simulation {
             forecasts: ForecastCache::default(),
             held_messages: Vec::new(),
             stalled_connections: StalledConnections::default(),
+            broken_jobs: BrokenJobs::default(),
             open: OperationTable::default(),
             next_op: OperationId(0),
             next_write: WriteId(0),
@@ -324,6 +333,7 @@ impl Simulation {
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
             ScheduledEvent::HealthCheck => balancer::check_health(self),
             ScheduledEvent::DriverCheck => self.check_drivers(),
+            ScheduledEvent::JobTry(ends) => self.try_job(ends),
         }
     }
 

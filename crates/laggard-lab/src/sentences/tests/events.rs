@@ -141,6 +141,10 @@ pub(super) fn fault_events() -> Vec<EventKind> {
         dropped(MessageKind::Hint, write, DropReason::Down),
         dropped(MessageKind::Repair, write, DropReason::InboxFull),
         dropped(MessageKind::Write, write, DropReason::Expired),
+        E::JobWaits {
+            between: [AMS, NYC],
+            wait: SECOND,
+        },
         E::LivenessChanged {
             by: AMS,
             about: NYC,

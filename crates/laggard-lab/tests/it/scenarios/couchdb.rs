@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{Explanation, Snapshot, diagnosis::DiagnosisSubject};
 use laggard_run::Timeline;
 use laggard_sim::{
-    OperationOutcome, Seed,
+    KeyId, NodeId, OperationOutcome, Seed, SimDuration, SimTime,
     action::{Command, ConsistencyLevel, LevelError, SettingChange},
 };
 
@@ -175,4 +176,62 @@ fn quorums_are_refused_wherever_they_are_asked_for() {
     );
     let changes = laggard_preset::protocol_changes(simulation.settings(), 2);
     assert!(!format!("{changes:?}").to_lowercase().contains("quorum"));
+}
+
+/// Returns the steps of an outage during which Ann writes tea.
+fn outage(begin: &str, length: &str, end: &str) -> String {
+    format!("{begin}, write: {{by: ann, key: list, value: tea}}, pause: {length}, {end}")
+}
+
+#[test]
+fn a_job_that_broke_off_resumes_after_the_measured_time() {
+    let down = ("crash: shop", "restart: shop");
+    let cut = ("isolate: shop", "heal: all");
+    for ((begin, end), away, least, most) in [
+        (down, 5, 0.0, 2.0),
+        (down, 10, 25.0, 82.0),
+        (down, 300, 225.0, 282.0),
+        (cut, 10, 2.5, 7.0),
+        (cut, 60, 4.0, 32.0),
+        (cut, 300, 4.0, 102.0),
+    ] {
+        let outage = outage(begin, &format!("{away}s"), end);
+        let script = format!("{outage}, {{until: converged, within: 10min}}");
+        for run in runs("", &script) {
+            let converged = run.ledger().converged_since.expect("convergence");
+            let took = converged.since(SimTime::ZERO).as_secs_f64() - f64::from(away);
+            assert!((least..=most).contains(&took), "{outage}: {took} s");
+        }
+    }
+}
+
+#[test]
+fn a_waiting_job_passes_on_no_new_write_and_is_named_as_the_cause() {
+    let script = format!(
+        "{}, write: {{by: ann, key: list, value: jam}}, pause: 15s, \
+         {{read: {{by: ben, key: list}}, claim: {{read: last, returns: milk}}}}",
+        outage("crash: shop", "5min", "restart: shop")
+    );
+    for mut run in runs("", &script) {
+        run.seek_time(SimTime::ZERO + SimDuration::secs(320));
+        assert!(!run.simulation().settled());
+        let explanation = Explanation {
+            subject: Some(DiagnosisSubject::Replica(NodeId(1), KeyId(0))),
+            ..Explanation::default()
+        };
+        let cause = Snapshot::plain_cause(&run, &explanation).expect("a cause");
+        let last = cause.steps.last().expect("a step").text();
+        assert!(last.starts_with("Replication to shop broke off"), "{last}");
+    }
+}
+
+#[test]
+fn a_repair_does_not_wait_for_the_job_and_a_partition_does_not_shorten_the_wait() {
+    let script = format!(
+        "{}, isolate: shop, pause: 1s, heal: all, \
+         {{pause: 1min, claim: {{replica: shop, key: list, holds: milk}}}}, \
+         repair: home, {{pause: 1s, claim: converged}}",
+        outage("crash: shop", "5min", "restart: shop")
+    );
+    runs("", &script);
 }

@@ -54,6 +54,18 @@ struct Round {
     mode: AntiEntropyMode,
 }
 
+impl Message {
+    /// Returns true if continuous replication sends this message. A repair is a replication of its
+    /// own, which an operator starts.
+    pub(crate) fn belongs_to_job(&self) -> bool {
+        match self {
+            Self::Write { .. } | Self::Compare(_) => true,
+            Self::Sync { round, .. } => round & REPAIR_BIT == 0,
+            _ => false,
+        }
+    }
+}
+
 impl LeaderlessReplica {
     /// Opens a round with a few random peers.
     pub(super) fn start_round(&mut self, settings: AntiEntropy, ctx: &mut ReplicaContext) {

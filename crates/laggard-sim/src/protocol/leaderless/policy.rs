@@ -45,7 +45,8 @@ pub struct LeaderlessPolicy {
     pub tombstones: Option<TombstoneRules>,
     /// The part of a replica's data, hints included, that survives a crash.
     pub durability: Durability,
-    /// True if each replica is a database of its own, which answers without the others
+    /// True if each replica is a database of its own, which answers without the others and
+    /// replicates by jobs
     /// (`docs/rules.md#couchdb`).
     pub has_separate_databases: bool,
 }

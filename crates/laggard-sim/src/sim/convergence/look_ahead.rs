@@ -194,6 +194,7 @@ impl LookAhead {
             ScheduledEvent::Timeout(op) | ScheduledEvent::ReadRetry(op) => {
                 self.copy.open.contains(*op)
             }
+            ScheduledEvent::JobTry(ends) => self.copy.is_job_waiting(*ends),
             ScheduledEvent::Gossip(_)
             | ScheduledEvent::WorkloadOperation { .. }
             | ScheduledEvent::DriverCheck

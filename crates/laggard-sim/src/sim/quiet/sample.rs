@@ -421,6 +421,7 @@ impl ScheduledEvent {
             (Self::WorkloadOperation { era }, Self::WorkloadOperation { era: other }) => {
                 era == other
             }
+            (Self::JobTry(one), Self::JobTry(other)) => one == other,
             (Self::HealthCheck, Self::HealthCheck) => true,
             _ => false,
         }
@@ -478,5 +479,6 @@ impl Simulation {
             && self.etcd == other.etcd
             && self.health_checks == other.health_checks
             && self.stalled_connections == other.stalled_connections
+            && self.broken_jobs == other.broken_jobs
     }
 }
