@@ -223,15 +223,18 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         Vec::new()
     };
     let script = format!("script=[{}{{{step_name}: {body}}}]", before.concat());
-    let changed = scenario
-        .with_changes(&[script, "expect=[]".into()])
-        .map_err(|error| {
-            let why = error.headline();
-            let in_script = why
-                .strip_prefix("`script=")
-                .and_then(|why| why.split_once("`: "));
-            refused(in_script.map_or(why.as_str(), |(_, why)| why))
-        })?;
+    let mut changes = vec![script, "expect=[]".into()];
+    if scenario.allowed_actions.is_some() {
+        // A challenge may have no script. The laboratory applies its rules to the commands.
+        changes.insert(0, "play=~".into());
+    }
+    let changed = scenario.with_changes(&changes).map_err(|error| {
+        let why = error.headline();
+        let in_script = why
+            .strip_prefix("`script=")
+            .and_then(|why| why.split_once("`: "));
+        refused(in_script.map_or(why.as_str(), |(_, why)| why))
+    })?;
 
     let is_alone = step_name == "set" || changed.script.len() == 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {
