@@ -8,7 +8,7 @@ use std::sync::Arc;
 use axum::http::StatusCode;
 use laggard_lab::{
     CallerKind, CopyOperation,
-    class::participants::{ClassState, Classroom},
+    class::participants::{ClassState, Classroom, looks_like_name},
 };
 use laggard_sim::{
     action::{CausalContext, KeyOperation},
@@ -68,6 +68,14 @@ pub(crate) fn operation_for_copy(
             action,
             class,
         }));
+    }
+    // Such a key could be mistaken for that of a participant, who may also join later.
+    if !is_read && caller.kind == CallerKind::Class && looks_like_name(key) {
+        return Err(write_refusal(
+            "A key that begins with @ belongs to the participant with exactly that name.",
+            caller,
+            class,
+        ));
     }
     match (caller.kind, access) {
         (CallerKind::Presenter, _) | (_, PhoneAccess::Shared) => Ok(None),

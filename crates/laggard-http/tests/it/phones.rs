@@ -382,6 +382,20 @@ fn a_phone_reads_what_the_replicas_on_the_screen_hold_while_the_clock_is_paused(
 }
 
 #[test]
+fn nobody_in_the_class_writes_a_key_that_looks_like_a_name() {
+    let class = Class::open(&story("shared"), Seed(1), &["ada", "ben"]);
+    let ben = &class.phones[1].1;
+    class.run_to(1);
+    // The last two keys begin with a full-width @, and with a space.
+    for key in ["@ADA", "@BEN", "@cid", "%EF%BC%A0ada", "%20@ada"] {
+        let (status, text) = class.ask(&format!("PUT /kv/{key}"), ben, "black");
+        assert_eq!(status, 403, "{key}: {text}");
+    }
+    assert_eq!(class.ask("PUT /kv/@ben", ben, "black"), ok("OK"));
+    assert_eq!(class.ask("PUT /kv/ben@home", ben, "black"), ok("OK"));
+}
+
+#[test]
 fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);
     let ada = &class.phones[0].1;

@@ -22,7 +22,7 @@ use laggard_sim::{
     ClientId, ClusterView, SimTime,
     scenario::{PhoneAccess, PredictionChoice, limits::MAX_CLIENTS},
 };
-pub use names::{NAME_PREFIX, is_name_char};
+pub use names::{NAME_PREFIX, is_name_char, looks_like_name};
 use names::{TakenNames, normalize_name};
 pub use places::{ClassPlace, FEW_PLACES, HttpSession, PlaceKind, count_by_address};
 use serde::{Deserialize, Serialize};

@@ -51,6 +51,13 @@ pub fn is_name_char(c: char) -> bool {
     c.is_alphanumeric() || matches!(c, '-' | '_') || is_combining
 }
 
+/// Returns true if `text` begins like the name of a participant, apart from characters that nobody
+/// sees.
+pub fn looks_like_name(text: &str) -> bool {
+    let is_visible = |c: &char| !c.is_whitespace() && !is_combining_mark(*c) && !is_blank(*c);
+    text.nfkc().find(is_visible) == Some(NAME_PREFIX)
+}
+
 /// Normalizes the words of a typed name (NFKC), removes other characters and joins the words with
 /// `-`. Returns `None` if no visible letter or digit remains.
 pub(super) fn normalize_name(name: &str) -> Option<String> {
