@@ -42,6 +42,11 @@ enum ResumeError {
 struct ServerState {
     address: SocketAddr,
     codes: Option<AccessCodes>,
+    /// The further names of the server, from `--host`.
+    #[serde(default)]
+    hosts: Vec<String>,
+    #[serde(default)]
+    clock: ClockMode,
 }
 
 /// A session to continue.
@@ -62,10 +67,9 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     let start = LaboratoryOptions {
         seed: args.seed.map_or(scenario.seed, Seed),
         first_stale_read: StaleReadAction::Ignore,
-        clock: if args.when_asked {
-            ClockState::Stopped
-        } else {
-            ClockState::Running
+        clock: match server.info.clock {
+            ClockMode::OnRequest => ClockState::Stopped,
+            ClockMode::WallClock => ClockState::Running,
         },
     };
     let class = Arc::<Classroom>::default();
@@ -91,18 +95,25 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     }
 }
 
-/// Opens the port. The arguments override the address and the join code of an `earlier` session.
+/// Opens the port. The arguments override the address, the host names, the clock and the join code
+/// of an `earlier` session.
 fn open_server(args: &ServeArgs, earlier: Option<ServerState>) -> CliResult<Server> {
     let any_local_port = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
     let earlier_address = earlier.as_ref().map(|state| state.address);
     let address = args.address.or(earlier_address).unwrap_or(any_local_port);
-    let mut server = Server::open(address, args.code.as_deref(), &args.host)?;
+    let hosts = match &earlier {
+        Some(state) if args.host.is_empty() => &state.hosts,
+        _ => &args.host,
+    };
+    let mut server = Server::open(address, args.code.as_deref(), hosts)?;
 
     let info = Arc::get_mut(&mut server.info).expect("the server was just opened");
     info.clock = if args.when_asked {
         ClockMode::OnRequest
     } else {
-        ClockMode::WallClock
+        earlier
+            .as_ref()
+            .map_or(ClockMode::WallClock, |state| state.clock)
     };
     if let Some(codes) = &mut info.codes
         && let Some(old) = earlier.and_then(|state| state.codes)
@@ -181,6 +192,7 @@ async fn print_journal_failures(mut handle: ActorHandle) {
 /// An HTTP server whose port is open, but which does not answer yet.
 pub(super) struct Server {
     listener: TcpListener,
+    hosts: Vec<String>,
     info: Arc<ServerInfo>,
 }
 
@@ -194,6 +206,7 @@ impl Server {
         let (listener, info) = laggard_http::listen(address, join_code, hosts)?;
         Ok(Self {
             listener,
+            hosts: hosts.to_vec(),
             info: Arc::new(info),
         })
     }
@@ -240,6 +253,8 @@ fn spawn_cluster(
     let state = ServerState {
         address: server.listener.local_addr()?,
         codes: server.info.codes.clone(),
+        hosts: server.hosts.clone(),
+        clock: server.info.clock,
     };
     let (sender, receiver) = std::sync::mpsc::channel();
     let run = move || {

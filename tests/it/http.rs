@@ -55,15 +55,16 @@ impl Server {
 
     /// Starts the server with `command`, which may have an environment of its own.
     fn spawn(mut command: Command, arguments: &[&str], state: Option<&Path>) -> Self {
+        command.args(["serve", "--when-asked"]).args(arguments);
+        Self::run(command, state)
+    }
+
+    /// Starts the server with `command`, which has all of its arguments.
+    fn run(mut command: Command, state: Option<&Path>) -> Self {
         command
             .env_remove("HOME")
             .env("XDG_STATE_HOME", state.unwrap_or(Path::new("")));
-        let mut child = command
-            .args(["serve", "--when-asked"])
-            .args(arguments)
-            .stdout(Stdio::piped())
-            .spawn()
-            .expect("the program");
+        let mut child = command.stdout(Stdio::piped()).spawn().expect("the program");
         let mut output = BufReader::new(child.stdout.take().expect("a pipe"));
         let mut line = String::new();
         output.read_line(&mut line).expect("a line");

@@ -83,3 +83,41 @@ fn resume_without_a_session_begins_the_named_preset_or_refuses() {
         404
     );
 }
+
+/// Returns the command that resumes the last session on a free port, without further options.
+fn resume() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    command.args(["serve", "--resume", "user-profile", "0"]);
+    command
+}
+
+#[test]
+fn a_resumed_server_keeps_its_host_name_and_its_clock() {
+    let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kept-options");
+    let _ = fs::remove_dir_all(&state);
+    let by_number = |server: &mut Server| {
+        server.address = server.address.replace("room.test", "127.0.0.1");
+    };
+    let mut first = Server::with_state(&["user-profile", "--host=room.test"], Some(&state));
+    by_number(&mut first);
+    assert_eq!(first.ask("PUT /kv/note", "tea").0, 200);
+    drop(first);
+
+    // The options also outlive a second resume.
+    for _ in 0..2 {
+        let mut resumed = Server::run(resume(), Some(&state));
+        assert!(
+            resumed.address.starts_with("room.test:"),
+            "{}",
+            resumed.address
+        );
+        by_number(&mut resumed);
+        assert_eq!(resumed.ask("POST /wait", "1s").0, 200);
+        assert!(
+            resumed
+                .ask("GET /state", "")
+                .1
+                .contains(r#""clock":"stopped""#)
+        );
+    }
+}

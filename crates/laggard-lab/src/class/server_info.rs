@@ -15,7 +15,8 @@ pub struct ServerInfo {
 }
 
 /// What makes virtual time pass while a cluster is served.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum ClockMode {
     /// Virtual time follows the wall clock.
     #[default]
