@@ -9,9 +9,9 @@ use std::{
 };
 
 use laggard_lab::{
-    AccessCodes, ActorHandle, ClockMode, ClockState, JournalFile, JournalFolder, JournalReadError,
-    JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo, StaleReadAction,
-    StatePart, class::participants::Classroom, spawn_with_journal,
+    AccessCodes, ActorHandle, ClockMode, ClockState, EndedSession, JournalFile, JournalFolder,
+    JournalReadError, JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo,
+    StaleReadAction, StatePart, class::participants::Classroom, spawn_with_journal,
 };
 use laggard_sim::{Seed, scenario::Scenario};
 use serde::{Deserialize, Serialize};
@@ -134,7 +134,7 @@ fn find_run(
     let named = args.preset.as_deref().map(load).transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
     if args.resume
-        && let Some(session) = folder.and_then(|folder| folder.last_session(text))
+        && let Some(session) = folder.and_then(|folder| last_session(folder, text))
     {
         let (run, journal) = session.open().map_err(|source| ResumeError::Unreadable {
             path: session.path.clone(),
@@ -150,6 +150,15 @@ fn find_run(
         print_error("note: this preset has no session to resume, so a new one begins");
     }
     Ok((scenario, None))
+}
+
+/// Returns the last session of `preset`, and warns of newer journals that cannot be read.
+fn last_session(folder: &JournalFolder, preset: Option<&str>) -> Option<EndedSession> {
+    let session = folder.last_session(preset);
+    for warning in folder.skip_warnings(session.as_ref()) {
+        print_error(&format!("warning: {warning}"));
+    }
+    session
 }
 
 /// Replays the session, and returns when that is done. Meanwhile, requests wait at the port.

@@ -23,6 +23,8 @@ struct ScreenState {
 #[derive(Debug, Default)]
 pub(super) struct SessionResumer {
     last_session: Option<EndedSession>,
+    /// A warning about the newest journal, if it is not offered because it cannot be read.
+    skip_warning: Option<String>,
     /// The run that the actor is replaying.
     resuming: Option<Arc<SavedRun>>,
     /// The state that was last written to the journal.
@@ -43,7 +45,9 @@ impl SessionResumer {
                 None => format!("{offer} ({title})"),
             });
         }
+        let warnings = folder.map(|folder| folder.skip_warnings(last_session.as_ref()));
         Self {
+            skip_warning: warnings.unwrap_or_default().into_iter().next(),
             last_session,
             ..Self::default()
         }
@@ -74,6 +78,10 @@ impl SessionResumer {
             self.last_session = None;
             self.kept = None;
             restore(ui, &run);
+            if let Some(warning) = self.skip_warning.take() {
+                ui.status
+                    .warn(format!("this is an older session, because {warning}"));
+            }
         }
         ui.on_snapshot(snapshot);
         if let Some(failure) = &snapshot.journal_failure

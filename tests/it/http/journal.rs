@@ -121,3 +121,31 @@ fn a_resumed_server_keeps_its_host_name_and_its_clock() {
         );
     }
 }
+
+#[test]
+fn a_journal_that_is_passed_over_is_named() {
+    let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("damaged-start");
+    let _ = fs::remove_dir_all(&state);
+    for value in ["older", "newer"] {
+        let server = Server::with_state(&["user-profile"], Some(&state));
+        assert_eq!(server.ask("PUT /kv/note?at=oslo", value).0, 200);
+    }
+    let newer = state.join("laggard/session-2.journal");
+    let mut bytes = fs::read(&newer).expect("a journal");
+    bytes[20] ^= 1;
+    fs::write(&newer, bytes).expect("a journal");
+
+    let errors = state.join("errors");
+    let mut command = resume();
+    command.stderr(fs::File::create(&errors).expect("a file"));
+    let resumed = Server::run(command, Some(&state));
+    assert_eq!(
+        resumed.ask("GET /kv/note?at=oslo", ""),
+        (200, "older".into())
+    );
+    let errors = fs::read_to_string(errors).expect("a file");
+    assert!(
+        errors.contains("session-2.journal cannot be resumed"),
+        "{errors}"
+    );
+}

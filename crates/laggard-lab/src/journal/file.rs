@@ -63,6 +63,19 @@ impl JournalFolder {
         })
     }
 
+    /// Returns a warning for each journal that [`Self::last_session`] has passed over because its
+    /// first line cannot be read. `found` is the result of that search.
+    pub fn skip_warnings(&self, found: Option<&EndedSession>) -> Vec<String> {
+        let is_newer = |path: &PathBuf| found.is_none_or(|session| session.path != *path);
+        let warning = |path: PathBuf| {
+            let file = open_unlocked(&path).ok()?;
+            let error = read_header(&mut BufReader::new(file)).err()?;
+            Some(format!("{} cannot be resumed: {error}", path.display()))
+        };
+        let paths = self.journals().into_iter().map(|(_, path)| path);
+        paths.take_while(is_newer).filter_map(warning).collect()
+    }
+
     /// Returns all journals with their numbers, most recently written first.
     fn journals(&self) -> Vec<(u64, PathBuf)> {
         let journal = |entry: fs::DirEntry| {
