@@ -6,6 +6,8 @@
 //! A third of the requests write and the rest read, while partitions come and go and listeners
 //! follow the event stream. The benchmark prints the requests per second, the server's memory, and
 //! whether the server counted every write that it acknowledged. It never fails on time.
+//!
+//! With `--state` it instead times `GET /state` while the writes of 9,000 keys are in flight.
 
 #![expect(clippy::print_stdout, reason = "a benchmark prints its results")]
 #![expect(
@@ -35,6 +37,8 @@ use tokio::{
 
 const ASKERS: usize = 32;
 const KEYS: usize = 100;
+/// The number of keys with which `GET /state` is timed.
+const STATE_KEYS: usize = 9_000;
 
 /// What the clients and listeners have received.
 #[derive(Debug, Default)]
@@ -180,11 +184,12 @@ impl Frames {
 }
 
 impl Server {
-    fn alone() -> io::Result<Self> {
+    fn alone(arguments: &[&str]) -> io::Result<Self> {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
         command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
         let mut child = command
-            .args(["serve", "user-profile"])
+            .arg("serve")
+            .args(arguments)
             .stdout(Stdio::piped())
             .spawn()?;
         let mut line = String::new();
@@ -307,7 +312,7 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
     let server = if screen {
         Server::beside_the_screen().await?
     } else {
-        Server::alone()?
+        Server::alone(&["user-profile"])?
     };
     let counts = Rc::new(Counts::default());
     let address = || server.address.clone();
@@ -353,10 +358,38 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
     Ok(())
 }
 
+/// Times `GET /state` under each kind of replication. The clock stands still, so no write arrives.
+async fn measure_state() -> io::Result<()> {
+    for (preset, replica) in [
+        ("user-profile", "oslo"),
+        ("redis-wait", "redis1"),
+        ("mariadb-zero-lag", "db1"),
+    ] {
+        let server = Server::alone(&[preset, "--when-asked"])?;
+        let mut connection = Connection::to(&server.address).await?;
+        for key in 0..STATE_KEYS {
+            let path = format!("/kv/key{key}?at={replica}");
+            let (status, body) = connection.ask("PUT", &path, "1").await?;
+            assert_eq!(status, 200, "{body}");
+        }
+        let start = Instant::now();
+        let (_, state) = connection.ask("GET", "/state", "").await?;
+        println!(
+            "{preset}: GET /state with {STATE_KEYS} keys took {} ms ({} kB)",
+            start.elapsed().as_millis(),
+            state.len() / 1_000
+        );
+    }
+    Ok(())
+}
+
 fn main() -> io::Result<()> {
     let arguments: Vec<String> = std::env::args().collect();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
+    if arguments.iter().any(|item| item == "--state") {
+        return runtime.block_on(measure_state());
+    }
     LocalSet::new().block_on(&runtime, measure(&arguments))
 }

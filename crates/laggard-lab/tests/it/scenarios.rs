@@ -25,6 +25,7 @@ mod relayed_reads;
 mod repair;
 mod routes;
 mod sessions;
+mod spreading;
 mod stories;
 mod support;
 mod token_stamps;

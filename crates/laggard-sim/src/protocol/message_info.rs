@@ -45,6 +45,10 @@ pub trait MessageInfo {
     fn carries_write(&self, _write: &Version) -> bool {
         false
     }
+
+    /// Appends the writes for which [`Self::carries_write`] is true to `writes`. The updates of
+    /// counters and sets that merge are left out.
+    fn list_writes(&self, _writes: &mut Vec<WriteId>) {}
 }
 
 /// The properties of a message that the network needs.

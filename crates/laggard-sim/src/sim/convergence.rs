@@ -12,7 +12,7 @@ use self::forecast::AwaitedChange;
 use super::{NetworkMessage, Simulation, clients::state::OpenOperation};
 use crate::{
     action::NodeStatus,
-    base::{KeyId, MessageId, NodeId},
+    base::{KeyId, MessageId, NodeId, WriteId},
     data::{KeyState, Version},
     protocol::{MessageKind, ProtocolMessage, table::each_protocol},
 };
@@ -89,7 +89,25 @@ impl Simulation {
             message.body.carries_write(write)
                 && self.will_arrive(message)
                 && self.carries_new_data(message)
-        }) || self.will_apply(write)
+        }) || self.writes_to_apply().any(|id| id == write.id)
+    }
+
+    /// Returns the writes for which [`Self::is_spreading`] is true, sorted. The updates of counters
+    /// and sets that merge are left out.
+    ///
+    /// This reads each message once, so it is much faster than asking about many writes in turn.
+    pub fn spreading_writes(&self) -> Vec<WriteId> {
+        let mut writes: Vec<WriteId> = self.writes_to_apply().collect();
+        for (_, message) in self.arrivals() {
+            if message.label.carries.is_some()
+                && self.will_arrive(message)
+                && self.carries_new_data(message)
+            {
+                message.body.list_writes(&mut writes);
+            }
+        }
+        writes.sort_unstable();
+        writes
     }
 
     /// Returns true if some replica can reach another replica that holds a different state for one

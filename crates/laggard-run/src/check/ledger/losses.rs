@@ -191,7 +191,13 @@ impl KeyHistory {
         false
     }
 
-    pub(super) fn outcome_of(&self, record: &WriteRecord, simulation: &Simulation) -> WriteOutcome {
+    /// Returns the outcome of a write. `is_spreading` answers as [`Simulation::is_spreading`] does.
+    pub(super) fn outcome_of(
+        &self,
+        record: &WriteRecord,
+        simulation: &Simulation,
+        is_spreading: impl FnOnce(&Version) -> bool,
+    ) -> WriteOutcome {
         let version = &record.version;
         let showing = self
             .owners
@@ -207,7 +213,7 @@ impl KeyHistory {
             && (!self.conflicts.uses_log_order() || is_held())
         {
             WriteOutcome::Superseded
-        } else if showing > 0 && simulation.is_spreading(version) {
+        } else if showing > 0 && is_spreading(version) {
             WriteOutcome::Visible
         } else if is_held() || is_in_flight(version, simulation) {
             WriteOutcome::Stranded

@@ -1,5 +1,7 @@
 //! The questions that the ledger answers.
 
+use std::cell::LazyCell;
+
 use laggard_sim::{
     ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, RunPosition, SimDuration, Simulation,
     WriteId,
@@ -273,10 +275,18 @@ impl Ledger {
     /// The outcomes of all acknowledged writes until now.
     pub fn write_outcomes(&self, simulation: &Simulation) -> WriteOutcomeCounts {
         let mut counts = WriteOutcomeCounts::default();
+        let spreading = LazyCell::new(|| simulation.spreading_writes());
         for key in &self.keys {
+            let is_spreading = |version: &Version| {
+                if key.is_crdt {
+                    simulation.is_spreading(version)
+                } else {
+                    spreading.binary_search(&version.id).is_ok()
+                }
+            };
             counts.add(&key.forgotten.outcomes);
             let acked = key.writes.iter().filter(|record| record.acked.is_some());
-            acked.for_each(|record| counts.count(key.outcome_of(record, simulation)));
+            acked.for_each(|record| counts.count(key.outcome_of(record, simulation, is_spreading)));
         }
         let unfollowed = self.keys.iter().map(|key| key.acks.count).sum::<u64>() - counts.total();
         WriteOutcomeCounts {
@@ -295,7 +305,8 @@ impl Ledger {
         let record = self
             .record(key, write)
             .filter(|record| record.acked.is_some())?;
-        Some(self.keys[key.index()].outcome_of(record, simulation))
+        let is_spreading = |version: &Version| simulation.is_spreading(version);
+        Some(self.keys[key.index()].outcome_of(record, simulation, is_spreading))
     }
 
     /// Returns how long recent writes took to reach every replica, in the order of their

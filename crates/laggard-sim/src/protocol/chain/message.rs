@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
-    base::OperationId,
+    base::{OperationId, WriteId},
     data::Version,
     protocol::{
         ClientRequest, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
@@ -79,8 +79,16 @@ impl MessageInfo for ChainMessage {
         }
     }
 
+    fn carries_single_version(&self) -> bool {
+        self.versions().take(2).count() == 1
+    }
+
     fn carries_write(&self, write: &Version) -> bool {
         self.versions().any(|version| version.id == write.id)
+    }
+
+    fn list_writes(&self, writes: &mut Vec<WriteId>) {
+        writes.extend(self.versions().map(|version| version.id));
     }
 }
 

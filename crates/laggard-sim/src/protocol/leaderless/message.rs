@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{ClientRequest, Placement};
 use crate::{
     action::AntiEntropyMode,
-    base::{KeyId, NodeId, OperationId},
+    base::{KeyId, NodeId, OperationId, WriteId},
     data::{KeyState, Version},
     protocol::{
         CorrelationId, MessageContents, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
@@ -204,8 +204,22 @@ impl MessageInfo for LeaderlessMessage {
     }
 
     fn carries_write(&self, write: &Version) -> bool {
-        self.contents()
-            .any(|(key, held)| key == Some(write.key) && held.contains(write))
+        let many = self.key_contents();
+        if let Ok(index) = many.binary_search_by_key(&write.key, |(key, _)| *key) {
+            return many[index].1.contains(write);
+        }
+        many.is_empty()
+            && self
+                .contents()
+                .any(|(key, held)| key == Some(write.key) && held.contains(write))
+    }
+
+    fn list_writes(&self, writes: &mut Vec<WriteId>) {
+        for (key, held) in self.contents() {
+            if key.is_some() && held.as_crdt().is_none() {
+                writes.extend(held.all_versions().iter().map(|version| version.id));
+            }
+        }
     }
 }
 
@@ -242,25 +256,33 @@ impl LeaderlessMessage {
     /// Returns the data that the receiver would store or return, with its key if the message names
     /// it.
     fn contents(&self) -> impl Iterator<Item = (Option<KeyId>, &KeyState)> {
-        let (one, many) = match self {
+        let one = match self {
             Self::Write { key, held, .. }
             | Self::Hint { key, held, .. }
-            | Self::Repair { key, held, .. } => (Some((Some(*key), held)), &[][..]),
+            | Self::Repair { key, held, .. } => Some((Some(*key), held)),
             Self::ReadReply { held, .. }
             | Self::ForwardReply {
                 answer: OperationOutcome::Found(held),
                 ..
-            } => (Some((None, held)), &[][..]),
+            } => Some((None, held)),
+            _ => None,
+        };
+        let many = self.key_contents().iter();
+        one.into_iter()
+            .chain(many.map(|(key, held)| (Some(*key), held)))
+    }
+
+    /// Returns the states that an exchange of many keys brings, sorted by key.
+    fn key_contents(&self) -> &[(KeyId, KeyState)] {
+        match self {
             Self::Sync {
                 exchange: AntiEntropyMode::Push | AntiEntropyMode::PushPull,
                 contents,
                 ..
             }
-            | Self::SyncReply { contents, .. } => (None, &**contents),
-            _ => (None, &[][..]),
-        };
-        one.into_iter()
-            .chain(many.iter().map(|(key, held)| (Some(*key), held)))
+            | Self::SyncReply { contents, .. } => contents,
+            _ => &[],
+        }
     }
 }
 

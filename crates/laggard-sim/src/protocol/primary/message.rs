@@ -15,7 +15,7 @@
 use std::{slice, sync::Arc};
 
 use crate::{
-    base::{NodeId, OperationId},
+    base::{NodeId, OperationId, WriteId},
     data::Version,
     protocol::{
         ClientRequest, Liveness, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
@@ -236,8 +236,16 @@ impl MessageInfo for ReplicaSetMessage {
         )
     }
 
+    fn carries_single_version(&self) -> bool {
+        self.versions().len() == 1
+    }
+
     fn carries_write(&self, write: &Version) -> bool {
         self.versions().iter().any(|version| version.id == write.id)
+    }
+
+    fn list_writes(&self, writes: &mut Vec<WriteId>) {
+        writes.extend(self.versions().iter().map(|version| version.id));
     }
 }
 

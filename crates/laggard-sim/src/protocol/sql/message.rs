@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     action::NodeStatus,
-    base::SimTime,
+    base::{SimTime, WriteId},
     data::Version,
     protocol::{MessageHeader, MessageInfo, MessageKind, message_info::channel},
 };
@@ -129,8 +129,16 @@ impl MessageInfo for SqlMessage {
         }
     }
 
+    fn carries_single_version(&self) -> bool {
+        self.versions().take(2).count() == 1
+    }
+
     fn carries_write(&self, write: &Version) -> bool {
         self.versions().any(|version| version.id == write.id)
+    }
+
+    fn list_writes(&self, writes: &mut Vec<WriteId>) {
+        writes.extend(self.versions().map(|version| version.id));
     }
 }
 

@@ -167,9 +167,9 @@ impl Simulation {
             .any(|(_, server)| server.hidden_writes().any(keeps))
     }
 
-    /// Returns true if a running standby has received `write`, and no pause or error keeps it from
-    /// applying it.
-    pub(crate) fn will_apply(&self, write: &Version) -> bool {
+    /// Returns the writes that a running standby has received, if no pause or error keeps it from
+    /// applying them.
+    pub(crate) fn writes_to_apply(&self) -> impl Iterator<Item = WriteId> {
         let applies = |server: &SqlServer| {
             !server.is_down()
                 && matches!(
@@ -177,8 +177,10 @@ impl Simulation {
                     ApplyState::Running | ApplyState::BlockedByQuery
                 )
         };
-        self.hiding(write)
-            .any(|node| self.is_up(node) && self.sql_server(node).is_some_and(applies))
+        self.sql_servers()
+            .filter(move |(node, server)| self.is_up(*node) && applies(server))
+            .flat_map(|(_, server)| server.hidden_writes())
+            .map(|hidden| hidden.id)
     }
 
     /// Returns true if `message` is a standby's report that may complete a waiting commit.
