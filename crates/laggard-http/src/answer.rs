@@ -93,11 +93,11 @@ fn version(operation: &RunOperation) -> Option<String> {
     (!names.is_empty()).then(|| names.join("+"))
 }
 
-/// Returns the name of the replica that the client contacted last.
+/// Returns the name of the replica that answered, or else of the one that the client contacted last.
 pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> String {
     let view = operation
-        .contacts
-        .last()
+        .source
+        .or(operation.contacts.last().copied())
         .and_then(|node| snapshot.view.replicas.get(node.index()));
     view.map_or_else(String::new, |replica| replica.name.to_string())
 }

@@ -120,3 +120,23 @@ fn an_outside_checker_finds_the_same_violations() {
         "{violated} of {SESSIONS} sessions: both ways are tried"
     );
 }
+
+#[test]
+fn the_header_names_the_replica_that_answered_an_eventual_read() {
+    let preset = "title: T\nsystem: dynamodb\nnetwork: {latency: 10ms}\ndata: {x: 1}\n";
+    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("relayed-read.yaml");
+    std::fs::write(&file, preset).expect("a file");
+    let server = Server::start(file.to_str().expect("UTF-8"));
+    let mut relayed = 0;
+    for _ in 0..20 {
+        let answer = server.answer("GET /kv/x?at=a", "X: ", "");
+        let is_relayed = super::header(&answer, "laggard-replica") != Some("a");
+        // Only the answer of another replica crosses the network.
+        let has_travelled = super::header(&answer, "laggard-took") == Some("20ms");
+        assert_eq!(is_relayed, has_travelled, "{answer}");
+        if is_relayed {
+            relayed += 1;
+        }
+    }
+    assert!(relayed > 0);
+}

@@ -96,6 +96,7 @@ impl Recorder {
                     returned: None,
                     answer: None,
                     contacts: Nodes::of(node),
+                    source: None,
                     coordinator: None,
                     asked: Nodes::default(),
                     answered: Nodes::default(),
@@ -306,6 +307,7 @@ impl Recorder {
         };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
+        operation.source = ledger.answered(op).map(|answered| answered.source);
         operation.staleness = ledger
             .answered(op)
             .and_then(|answered| answered.staleness.clone());

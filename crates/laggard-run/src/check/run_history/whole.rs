@@ -49,6 +49,9 @@ pub struct RunOperation {
     pub answer: Option<OperationOutcome>,
     /// The replica that its client asked first, and those that it was redirected to, in order.
     pub contacts: Nodes,
+    /// The replica that answered, which may be another than the one that the client asked. `None`
+    /// while the client waits.
+    pub source: Option<NodeId>,
     /// The coordinator; `None` if it is unknown, as for a primary's read.
     pub coordinator: Option<NodeId>,
     /// The replicas that were asked to read or to store the write, including the coordinator if it
