@@ -4,10 +4,11 @@
 use std::{fmt::Write as _, sync::Arc};
 
 use laggard_lab::{
-    statistics::{CureRanking, PooledFigures, cure_candidates, own_settings},
+    diagnosis::CureJudge,
+    statistics::{CureRanking, PooledFigures, ScriptOrder, cure_candidates, own_settings},
     sweep::{ShardIndex, SweepPlan, SweepVariant, VariantSettings},
 };
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{Seed, scenario::Scenario};
 
 use super::{
     args::CuresArgs,
@@ -21,6 +22,9 @@ use crate::terminal::shell::{set_options, shell_quote};
 
 /// With fewer runs than this, the output warns that chance may decide the order of the fixes.
 const MIN_RUNS: u64 = 16;
+
+/// The order of the script's operations is taken from the runs with this many seeds.
+const ORDER_SEEDS: usize = 8;
 
 /// The preset has neither a script nor a workload, so no fix could change anything.
 #[derive(Debug, thiserror::Error)]
@@ -41,6 +45,8 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
     }
     let mut variants = vec![variant(Arc::clone(&scenario))];
     let mut changes = Vec::new();
+    let first_seeds = (args.seeds.first..=args.seeds.last).take(ORDER_SEEDS);
+    let order = ScriptOrder::of(&scenario, first_seeds.map(Seed));
     for change in cure_candidates(&scenario) {
         // Skip a fix that cannot be applied, for example because it contradicts the preset's
         // script.
@@ -48,7 +54,8 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
             continue;
         };
         if behaviour(&cured) != behaviour(&scenario) {
-            variants.push(variant(cured));
+            let change = order.kept_under(&change, &cured);
+            variants.push(variant(apply_changes(Arc::clone(&scenario), &change.set)?));
             changes.push(change);
         }
     }
@@ -66,7 +73,12 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
     let played = changes
         .into_iter()
         .zip(pooled[1..].iter().map(PooledFigures::estimates));
-    let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played);
+    let mut judge = pooled[0]
+        .seed_with_anomaly()
+        .and_then(|seed| CureJudge::of_worst_anomaly(&scenario, seed));
+    let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played, |change| {
+        judge.as_mut()?.judge(change)
+    });
 
     print(&heading_text(
         &scenario,

@@ -178,7 +178,10 @@ fn print_fixes(findings: &DiagnosisResult) {
                 "  - {}\n",
                 tried.result.describe(&tried.change.description)
             ));
-            if matches!(tried.result, ChangeResult::Prevented(_)) {
+            if matches!(
+                tried.result,
+                ChangeResult::Prevented(_) | ChangeResult::Sometimes { .. }
+            ) {
                 print(&format!("      {}\n", set_options(&tried.change.set)));
             }
         }

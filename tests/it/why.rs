@@ -1,6 +1,8 @@
 //! Tests of `laggard run PRESET --why` and `--set`. Many cover mistakes that rule-based
 //! explanations once made.
 
+mod judgement;
+mod law;
 mod names;
 mod prevention;
 mod recurrence;
@@ -19,9 +21,13 @@ use laggard_sim::Seed;
 use serde_json::Value;
 
 fn laggard(preset: &str, arguments: &[&str]) -> Output {
+    laggard_command("run", preset, arguments)
+}
+
+fn laggard_command(name: &str, preset: &str, arguments: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
     command
-        .args(["run", "-"])
+        .args([name, "-"])
         .args(arguments)
         .env("RUST_BACKTRACE", "0");
     let mut child = command
@@ -41,6 +47,11 @@ fn laggard(preset: &str, arguments: &[&str]) -> Output {
 
 /// Returns the explanation of `what`, and the changes that prevent it.
 fn why(preset: &str, what: &str) -> (String, Vec<String>) {
+    why_allowing(u64::MAX, preset, what)
+}
+
+/// Works like [`why`], but leaves out the changes that cost more than `errors` operations.
+fn why_allowing(errors: u64, preset: &str, what: &str) -> (String, Vec<String>) {
     let output = laggard(preset, &["--why", what, "--json"]);
     assert!(output.status.success(), "{output:?}");
     let printed: Value = serde_json::from_slice(&output.stdout).expect("JSON");
@@ -49,7 +60,8 @@ fn why(preset: &str, what: &str) -> (String, Vec<String>) {
         .iter()
         .map(|line| line.as_str().expect("text").to_owned())
         .collect();
-    let helps = |tried: &&Value| tried["came"] == "prevented";
+    let helps =
+        |tried: &&Value| tried["came"] == "prevented" && tried["failed"].as_u64() <= Some(errors);
     let tried = list("tried");
     let sets = tried
         .iter()
@@ -77,7 +89,7 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
     let unheard = include_str!("../cases/clock-decides-unheard.yaml");
     // A hybrid clock helps only if the second writer has received a message from the first.
     for (preset, hybrid_clocks_help) in [(ahead, true), (unheard, false)] {
-        let (printed, sets) = why(preset, "w2");
+        let (printed, sets) = why_allowing(0, preset, "w2");
         assert!(printed.contains("(v3)"), "{printed}");
         assert!(sets.contains(&"clocks=right".into()), "{sets:?}");
         assert_eq!(
@@ -102,7 +114,7 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
 
 #[test]
 fn a_forgotten_delete_needs_a_longer_grace_and_nothing_else() {
-    let (_, sets) = why(include_str!("../cases/tombstone-forgotten.yaml"), "w1");
+    let (_, sets) = why_allowing(0, include_str!("../cases/tombstone-forgotten.yaml"), "w1");
     let [set] = &sets[..] else { panic!("{sets:?}") };
     assert!(
         set.starts_with("cluster.replication.leaderless.tombstones.gc_grace="),

@@ -7,6 +7,7 @@
 //! other    s─c────c──────c──●     s: the setting that differs
 //! ```
 
+pub(crate) mod added_waits;
 pub(crate) mod command_replay;
 pub(crate) mod command_timing;
 mod difference;
@@ -293,11 +294,12 @@ impl ComparisonRun {
         self.replay.retain(log, now.at);
         self.waits_until = None;
         for logged in &log[self.replay.repeated.len()..] {
-            let timed = TimedCommand::new(
+            let mut timed = TimedCommand::new(
                 main_run,
                 logged,
                 self.replay.repeated.last().map(|last| &last.timed),
             );
+            timed.follow_as_written(self.replay.run.simulation().scenario());
             let command = self
                 .with
                 .applied_to(&logged.command, main_run.simulation().scenario());

@@ -14,8 +14,11 @@
 
 mod admin_options;
 mod change_options;
+mod completion;
 mod cure_trials;
+mod judge;
 mod operation_costs;
+mod other_seeds;
 mod prevention;
 mod recurrence_curve;
 mod recurrence_survey;
@@ -32,18 +35,17 @@ use std::{
 };
 
 use cure_trials::CureTrials;
+pub use judge::CureJudge;
 use laggard_run::Timeline;
 use laggard_sim::{MessageId, NodeId, action::Command, scenario::PresetChange};
-use prevention::ChangedReplay;
 pub use recurrence_curve::{RecurrenceCurve, RecurrenceMoment};
 pub use recurrence_survey::RecurrenceSurvey;
 pub use repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use repair_attempt::{MissingWrites, RepairAttempt, RepairGoal, SimulationFork};
 pub use repair_options::effect;
-use target::PreventionTarget;
 pub use write_history::WriteHistory;
 
-pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan};
+pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan, SuccessRate};
 use crate::{
     explain::lagging_replica::lagging_replica, sentences::LongerWaits,
     snapshot::freshness::find_conflicts, statistics::CureRanking,
@@ -90,9 +92,9 @@ pub struct Diagnosis {
     /// Commands that may help, the smallest set first.
     repairs: VecDeque<Vec<Command>>,
     attempt: Option<RepairAttempt>,
-    target: Option<PreventionTarget>,
+    judge: Option<CureJudge>,
+    /// The changes that are left to test. The judge works on the first.
     changes: VecDeque<PresetChange>,
-    replay: Option<ChangedReplay>,
     trials: Option<CureTrials>,
 }
 
@@ -117,13 +119,13 @@ impl Diagnosis {
             }
             DiagnosisSubject::Overwrite(_) => None,
         };
-        let target = PreventionTarget::for_subject(timeline, subject);
-        let changes = match &target {
-            Some(target) => change_options::change_candidates(target, timeline),
+        let judge = CureJudge::new(timeline, subject);
+        let changes = match &judge {
+            Some(judge) => change_options::change_candidates(&judge.target, timeline),
             None => VecDeque::new(),
         };
         Self {
-            target,
+            judge,
             changes,
             ..Self::with_goal(here, goal)
         }
@@ -154,9 +156,8 @@ impl Diagnosis {
             goal,
             repairs: repairs.unwrap_or_default(),
             attempt: None,
-            target: None,
+            judge: None,
             changes: VecDeque::new(),
-            replay: None,
             trials: None,
         }
     }
@@ -169,7 +170,7 @@ impl Diagnosis {
     /// Adds a last experiment, which plays each change under many seeds. `timeline` must be the one
     /// that was passed to [`Self::new`].
     pub fn try_cures(&mut self, timeline: &Timeline) {
-        if let (Some(target), None) = (&self.target, &self.trials) {
+        if let (Some(CureJudge { target, .. }), None) = (&self.judge, &self.trials) {
             let changes = change_options::change_candidates(target, timeline);
             self.trials = Some(CureTrials::new(target, changes.into_iter()));
         }
@@ -177,7 +178,7 @@ impl Diagnosis {
 
     /// Returns true if no experiment is left.
     pub fn is_over(&self) -> bool {
-        let has_experiment = self.attempt.is_some() || self.replay.is_some();
+        let has_experiment = self.attempt.is_some();
         let has_trials = self.trials.as_ref().is_some_and(|trials| !trials.is_over);
         !has_experiment && !has_trials && self.repairs.is_empty() && self.changes.is_empty()
     }
@@ -186,8 +187,8 @@ impl Diagnosis {
     pub fn advance(&mut self, steps: u64) {
         let mut left = steps;
         while left > 0 && !self.is_over() {
-            left -= 1;
             self.work(&mut left);
+            left = left.saturating_sub(1);
         }
         self.findings.trying = self.trying();
     }
@@ -205,24 +206,24 @@ impl Diagnosis {
         if self.attempt.is_some() || !self.repairs.is_empty() {
             return Some("what will help".into());
         }
-        let change = self
-            .replay
-            .as_ref()
-            .map(|replay| &replay.change)
-            .or(self.changes.front())?;
-        Some(change.description.clone())
+        Some(self.changes.front()?.description.clone())
     }
 
     /// Advances the current experiment, or starts the next one.
     fn work(&mut self, left: &mut u64) {
         if self.attempt.is_some() || !self.repairs.is_empty() {
             self.search_repair(left);
-        } else if self.replay.is_some() || !self.changes.is_empty() {
+        } else if !self.changes.is_empty() {
             self.test_changes(left);
-        } else if let (Some(trials), Some(target)) = (&mut self.trials, &self.target)
-            && let Some(ranking) = trials.advance(target, left)
-        {
-            self.findings.cures = Some(Arc::new(ranking));
+        } else if let (Some(trials), Some(judge)) = (&mut self.trials, &self.judge) {
+            let judged: &[TestedChange] = if judge.is_about_counted_anomaly() {
+                &self.findings.tried
+            } else {
+                &[]
+            };
+            if let Some(ranking) = trials.advance(&judge.target, judged, left) {
+                self.findings.cures = Some(Arc::new(ranking));
+            }
         }
     }
 
@@ -251,32 +252,18 @@ impl Diagnosis {
     }
 
     fn test_changes(&mut self, left: &mut u64) {
-        let target = self
-            .target
-            .as_ref()
-            .expect("only a target has changes to test");
-        let Some(replay) = &mut self.replay else {
-            if let Some(change) = self.changes.pop_front() {
-                self.replay = ChangedReplay::new(target, change);
-            }
+        let (Some(judge), Some(change)) = (&mut self.judge, self.changes.front()) else {
             return;
         };
-        let Poll::Ready(result) = replay.advance(target, left) else {
+        let Poll::Ready(tested) = judge.advance(change, left) else {
             return;
         };
-        let waits = replay.longer_waits(target);
-        let change = replay.change.clone();
-        self.replay = None;
-
-        if let Some(result) = result {
-            if let ChangeResult::Prevented(_) = result {
-                self.changes.retain(|other| !change.covers(other));
+        self.changes.pop_front();
+        if let Some(tested) = tested {
+            if let ChangeResult::Prevented(_) = tested.result {
+                self.changes.retain(|other| !tested.change.covers(other));
             }
-            self.findings.tried.push(TestedChange {
-                change,
-                result,
-                waits,
-            });
+            self.findings.tried.push(tested);
         }
     }
 }

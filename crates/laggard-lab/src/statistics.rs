@@ -26,3 +26,5 @@ pub use plot::BarPlot;
 pub use pooled_figures::{AffectedRuns, FigureEstimates, PooledFigures};
 pub use run_figures::{LatencyHistogram, LatencyRecorder, RunCount, RunFigures};
 pub use table::FigureTable;
+
+pub use crate::comparison::added_waits::ScriptOrder;

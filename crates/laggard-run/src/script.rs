@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 pub use awaited_event::AwaitedEvent;
 use laggard_sim::{
-    ClientId, CommandError, RunPosition, SimDuration, SimTime,
-    action::{ClientOperation, Condition, ReadCondition},
+    ClientId, CommandError, OperationId, RunPosition, SimDuration, SimTime,
+    action::{ClientOperation, Command, Condition, ReadCondition},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };
 use serde::{Deserialize, Serialize};
@@ -54,6 +54,13 @@ pub enum RunTarget {
         client: ClientId,
         /// When the wait began.
         since: SimTime,
+    },
+    /// The answer to one operation, or the deadline if that comes first.
+    Operation {
+        /// The operation.
+        op: OperationId,
+        /// When to go on without an answer.
+        deadline: SimTime,
     },
     /// A new anomaly.
     Anomaly {
@@ -210,6 +217,9 @@ impl RunTarget {
                     is_waiting && now.at >= *since + DEFAULT_LIMIT && waits_forever(),
                 )
             }
+            Self::Operation { op, deadline } => {
+                (!is_open(*op, timeline) || now.at >= *deadline, false)
+            }
             Self::Anomaly {
                 kind,
                 count,
@@ -242,6 +252,7 @@ impl RunTarget {
             | Self::Moment(RunPosition { at: time, .. })
             | Self::Condition { deadline: time, .. }
             | Self::Event { deadline: time, .. }
+            | Self::Operation { deadline: time, .. }
             | Self::Anomaly { deadline: time, .. } => *time,
             Self::Answer { .. } => SimTime(u64::MAX),
         }
@@ -252,7 +263,10 @@ impl RunTarget {
         match self {
             Self::Time(_) | Self::Moment(_) => true,
             Self::Condition { condition, .. } => depends_only_on_events(condition),
-            Self::Answer { .. } | Self::Anomaly { .. } | Self::Event { .. } => false,
+            Self::Answer { .. }
+            | Self::Operation { .. }
+            | Self::Anomaly { .. }
+            | Self::Event { .. } => false,
         }
     }
 
@@ -441,6 +455,13 @@ impl ScriptRunner {
         {
             return Some(obstacle);
         }
+        for client in &step.after_answer_to {
+            if let Some(target) = answer_to_latest_step(*client, timeline)
+                && let Some(obstacle) = Obstacle::of(target, timeline)
+            {
+                return Some(obstacle);
+            }
+        }
         Obstacle::of(self.awaited_of_client(step)?, timeline)
     }
 
@@ -525,6 +546,24 @@ fn depends_only_on_events(condition: &Condition) -> bool {
         Condition::Not(inner) => depends_only_on_events(inner),
         _ => false,
     }
+}
+
+/// Returns true if the operation has begun and has no answer yet.
+pub fn is_open(op: OperationId, timeline: &Timeline) -> bool {
+    let operation = timeline.history().operation(op);
+    operation.is_some_and(|operation| operation.answer.is_none())
+}
+
+/// Returns the answer to the latest operation that a command gave to `client`, as a target.
+fn answer_to_latest_step(client: ClientId, timeline: &Timeline) -> Option<RunTarget> {
+    let applied = &timeline.log()[..timeline.applied_commands()];
+    let latest = applied.iter().rfind(
+        |logged| matches!(&logged.command, Command::Submit(operation) if operation.client == client),
+    )?;
+    Some(RunTarget::Operation {
+        op: latest.op,
+        deadline: latest.at.at + DEFAULT_LIMIT,
+    })
 }
 
 /// The first choice of a `judge` step whose condition holds. `None` for other steps.

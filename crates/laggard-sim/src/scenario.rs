@@ -138,6 +138,10 @@ pub struct WorkloadSpec {
 pub struct ScriptStep {
     /// When the step begins.
     pub timing: StepTiming,
+    /// The clients whose latest scripted operation must be answered before the step begins.
+    pub after_answer_to: Vec<ClientId>,
+    /// The index of the entry under `script` that produced this step. One entry can produce several.
+    pub entry: usize,
     /// What the step does.
     pub action: StepAction,
     /// A condition that must hold right after the action.

@@ -84,15 +84,29 @@ struct TriedJson<'a> {
     /// The change in words.
     #[serde(rename = "words")]
     description: &'a str,
-    /// `prevented`, `refused` or `same`.
+    /// `prevented`, `sometimes`, `refused`, `postponed` or `same`.
     #[serde(rename = "came")]
     result: &'static str,
+    /// How often the change helps. The field is present only with `sometimes`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rate: Option<RateJson>,
     /// The number of additional operations that fail; `null` unless the change prevents the anomaly.
     failed: Option<u64>,
+    /// The number of additional writes that are lost. The field is omitted if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lost: Option<u64>,
     /// The cost of the change. The field is present only if the change prevents the anomaly in a
     /// SQL cluster.
     #[serde(flatten)]
     sql_cost: Option<SqlCostJson>,
+}
+
+#[derive(Serialize)]
+struct RateJson {
+    /// The number of runs in which the change prevented the anomaly.
+    helped: u32,
+    /// The number of runs that have the anomaly without the change.
+    runs: u32,
 }
 
 #[derive(Serialize)]
@@ -107,11 +121,16 @@ struct SqlCostJson {
 
 impl<'a> TriedJson<'a> {
     fn new(tested: &'a TestedChange, timeline: &Timeline) -> Self {
-        let (result, cost) = match &tested.result {
-            ChangeResult::Prevented(cost) => ("prevented", Some(cost)),
-            ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => ("refused", None),
+        let (result, rate) = match tested.result {
+            ChangeResult::Prevented(_) => ("prevented", None),
+            ChangeResult::Sometimes { rate, .. } => ("sometimes", Some(rate)),
+            ChangeResult::Refused
+            | ChangeResult::RefusedOneOfTwo
+            | ChangeResult::FailsMissedWrite => ("refused", None),
+            ChangeResult::Postponed => ("postponed", None),
             ChangeResult::Same => ("same", None),
         };
+        let cost = tested.result.cost();
         let is_sql = timeline.simulation().settings().sql().is_some();
         let sql_cost = match cost {
             Some(cost) if is_sql => Some(SqlCostJson {
@@ -125,7 +144,12 @@ impl<'a> TriedJson<'a> {
             set: &tested.change.set,
             description: &tested.change.description,
             result,
+            rate: rate.map(|rate| RateJson {
+                helped: rate.helped,
+                runs: rate.runs,
+            }),
             failed: cost.map(|cost| cost.failed),
+            lost: cost.map(|cost| cost.lost).filter(|lost| *lost > 0),
             sql_cost,
         }
     }

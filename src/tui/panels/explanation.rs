@@ -127,16 +127,13 @@ impl<'a> WhyPanel<'a> {
 
     /// Returns the changes that prevented the anomaly, each with the text of its cost.
     fn helpful_changes(&self) -> impl Iterator<Item = (&'a TestedChange, String)> {
-        self.snapshot
-            .explanation
-            .tried
-            .iter()
-            .filter_map(|tested| match tested.result {
-                ChangeResult::Prevented(cost) => {
-                    Some((tested, price_text(&tested.change, cost, tested.waits)))
-                }
-                _ => None,
-            })
+        self.snapshot.explanation.tried.iter().filter_map(|tested| {
+            let mut price = price_text(&tested.change, tested.result.cost()?, tested.waits);
+            if let ChangeResult::Sometimes { rate, .. } = tested.result {
+                price = format!("only in {rate}; {price}");
+            }
+            Some((tested, price))
+        })
     }
 
     /// Returns the lines below the list: the changes that did not help, or the state of the
@@ -161,9 +158,12 @@ impl<'a> WhyPanel<'a> {
         let refused = changes(|result| {
             matches!(
                 result,
-                ChangeResult::Refused | ChangeResult::RefusedOneOfTwo
+                ChangeResult::Refused
+                    | ChangeResult::RefusedOneOfTwo
+                    | ChangeResult::FailsMissedWrite
             )
         });
+        let postponing = changes(|result| result == ChangeResult::Postponed);
         let useless = changes(|result| result == ChangeResult::Same);
 
         let mut notes = Vec::new();
@@ -171,6 +171,18 @@ impl<'a> WhyPanel<'a> {
             notes.push("Pause the clock, and experiments find out what would help.".to_owned());
         } else if let Some(change) = &explanation.trying {
             notes.push(format!("Trying {change} …"));
+        }
+        let mut elsewhere = Vec::new();
+        for tested in &explanation.tried {
+            if let ChangeResult::Sometimes { rate, cost: None } = tested.result {
+                elsewhere.push(format!("{} ({rate})", change_title(&tested.change)));
+            }
+        }
+        if !elsewhere.is_empty() {
+            notes.push(format!("Only in other runs: {}", elsewhere.join(", ")));
+        }
+        if !postponing.is_empty() {
+            notes.push(change_list("Only lost later", &postponing, width.into()));
         }
         if !refused.is_empty() {
             notes.push(change_list("An error instead", &refused, width.into()));

@@ -165,6 +165,8 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
         .into_iter()
         .map(|action| ScriptStep {
             timing: StepTiming::Next,
+            after_answer_to: Vec::new(),
+            entry: 0,
             action,
             claim: None,
             note: None,

@@ -99,6 +99,8 @@ pub(crate) fn lesson() -> Scenario {
     let mut scenario = favourite_colour(3);
     let step = |action| ScriptStep {
         timing: StepTiming::Next,
+        after_answer_to: Vec::new(),
+        entry: 0,
         action,
         claim: None,
         note: None,

@@ -14,6 +14,7 @@ use crate::why::support::{preventions, result_of, run_with, runs};
 
 const FREE: ChangeResult = ChangeResult::Prevented(ChangeCost {
     failed: 0,
+    lost: 0,
     slowest_write: None,
     slowest_read: None,
     reads_at_primary: 0,
@@ -86,21 +87,21 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
         let mut helped = 0;
         for mut timeline in runs(preset).filter(loses) {
             let findings = about_first(AnomalyKind::LostWrite, &mut timeline);
-            if settings
-                .iter()
-                .all(|setting| result_of(&findings, setting) == Some(FREE))
-            {
+            if settings.iter().all(|setting| {
+                result_of(&findings, setting).and_then(ChangeResult::cost) == FREE.cost()
+            }) {
                 helped += 1;
             }
+            // A postponed loss may come after the end of the script.
             for tried in findings
                 .tried
                 .iter()
-                .filter(|tried| tried.result != ChangeResult::Refused)
+                .filter(|tried| tried.result != ChangeResult::Postponed)
             {
                 let is_lost = loses(&run_with(&timeline, &tried.change));
                 assert_eq!(
                     is_lost,
-                    tried.result == ChangeResult::Same,
+                    tried.result.cost().is_none(),
                     "{tried:?}, {:?}: {preset}",
                     timeline.seed()
                 );

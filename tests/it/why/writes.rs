@@ -34,6 +34,7 @@ fn kinds(history: &WriteHistory) -> String {
         WriteFinding::Ended(ending, _) => format!("{ending:?}"),
         WriteFinding::Unseen { was_overtaken, .. } => format!("overtook:{was_overtaken}"),
         WriteFinding::Shown(nodes) => format!("shown:{}", nodes.len()),
+        WriteFinding::Unreadable(nodes) => format!("unreadable:{}", nodes.len()),
         WriteFinding::Beside { sibling, .. } => format!("beside:{}", sibling.id),
         WriteFinding::Hidden(nodes) => format!("hidden:{}", nodes.len()),
         WriteFinding::Merged(nodes) => format!("merged:{}", nodes.len()),

@@ -1,13 +1,16 @@
 //! Repeats the commands of the main run in another run, in order. Comparisons and experiments share
 //! this code, so a comparison shows exactly what an experiment found.
 
-use laggard_run::{LoggedCommand, Timeline};
+use laggard_run::{LoggedCommand, Timeline, script::is_open};
 use laggard_sim::{
     MessageId, MessageView, OperationId, RunPosition, SimTime, action::Command,
     scenario::ScriptStep,
 };
 
-use super::command_timing::{ScriptWait, TimedCommand};
+use super::{
+    added_waits::AddedWaits,
+    command_timing::{ScriptWait, TimedCommand},
+};
 use crate::sentences::command_error_text;
 
 #[derive(Debug)]
@@ -19,6 +22,8 @@ pub(crate) struct CommandReplay {
     beginning: RunPosition,
     pub(crate) repeated: Vec<RepeatedCommand>,
     progress: WaitProgress,
+    /// The steps of the script that had to wait for the answer to a write in this run.
+    pub(crate) added_waits: AddedWaits,
 }
 
 /// The progress of the waits before the next command. It is kept so that the next slice of work can
@@ -81,6 +86,7 @@ impl CommandReplay {
             run,
             repeated: Vec::new(),
             progress: WaitProgress::default(),
+            added_waits: AddedWaits::default(),
         }
     }
 
@@ -215,6 +221,7 @@ impl CommandReplay {
             return Err(ReplayDelay::OutOfSteps);
         }
 
+        self.await_followed_writes(timed, limit)?;
         if let Some(client) = timed.awaited_client() {
             let mut unlimited_steps = usize::MAX;
             self.wait(
@@ -233,6 +240,43 @@ impl CommandReplay {
             done: self.run.position(),
             result,
         });
+        Ok(())
+    }
+
+    /// Waits for the answers to the writes that were acknowledged before this command in the main
+    /// run. Otherwise a slower write would hide a stale read, which would begin before the answer.
+    fn await_followed_writes(
+        &mut self,
+        timed: &TimedCommand,
+        limit: SimTime,
+    ) -> Result<(), ReplayDelay> {
+        for write in &timed.follows {
+            let submitted = self.repeated.iter().rfind(|repeated| {
+                let original = &repeated.timed.original;
+                original.op == write.op && matches!(original.command, Command::Submit(_))
+            });
+            let Some(&RepeatedCommand {
+                at: began,
+                result: RepeatResult::Applied(own),
+                ..
+            }) = submitted
+            else {
+                continue;
+            };
+            if !is_open(own, &self.run) {
+                continue;
+            }
+            if let (Some(step), Some(_)) = (timed.script_step, write.script_step) {
+                self.added_waits.insert(step, write.client);
+            }
+            let mut unlimited_steps = usize::MAX;
+            self.wait(
+                &ScriptWait::Operation(own),
+                began.at,
+                limit,
+                &mut unlimited_steps,
+            )?;
+        }
         Ok(())
     }
 
@@ -282,11 +326,12 @@ impl CommandReplay {
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
         let deadline = match wait {
-            ScriptWait::Answer(_) => since + ScriptStep::DEFAULT_TIMEOUT,
+            ScriptWait::Answer(_) | ScriptWait::Operation(_) => since + ScriptStep::DEFAULT_TIMEOUT,
             ScriptWait::Pause(span) | ScriptWait::Until(_, span) => since + *span,
         };
         let has_come = |run: &Timeline| match wait {
             ScriptWait::Answer(client) => !run.simulation().is_waiting(*client),
+            ScriptWait::Operation(op) => !is_open(*op, run),
             ScriptWait::Pause(_) => false,
             ScriptWait::Until(condition, _) => run.meets(condition),
         };

@@ -12,9 +12,9 @@ use laggard_run::{
     script::{has_given, waits_for_time},
 };
 use laggard_sim::{
-    ClientId, MessageView, SimDuration, SimTime,
-    action::{Command, Condition},
-    scenario::{ScriptStep, StepAction, StepTiming},
+    ClientId, MessageView, OperationId, OperationOutcome, SimDuration, SimTime,
+    action::{Command, Condition, KeyOperation, NodeFault},
+    scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
 
 #[derive(Debug, Clone)]
@@ -31,12 +31,29 @@ pub(crate) struct TimedCommand {
     /// The message that the command refers to, if known. With another seed that message has another
     /// id.
     pub(crate) message: Option<MessageView>,
+    /// The index of the script step that gave the command. `None` if no step did.
+    pub(crate) script_step: Option<usize>,
+    /// The writes that were acknowledged before this command, and that no earlier command follows.
+    /// The command must wait for their answers in every run.
+    pub(crate) follows: Vec<EarlierWrite>,
+    /// The writes up to this command that later commands may have to follow.
+    open_writes: Vec<EarlierWrite>,
+}
+
+/// A write that a command of the main run submitted.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct EarlierWrite {
+    pub(crate) op: OperationId,
+    pub(crate) client: ClientId,
+    pub(crate) script_step: Option<usize>,
 }
 
 #[derive(Debug, Clone)]
 pub(crate) enum ScriptWait {
     /// A wait for the answer to this client's operation.
     Answer(ClientId),
+    /// The answer to this operation of the run that waits.
+    Operation(OperationId),
     Pause(SimDuration),
     /// A wait until a condition holds, with a time limit.
     Until(Condition, SimDuration),
@@ -49,6 +66,69 @@ impl TimedCommand {
         logged: &LoggedCommand,
         previous: Option<&Self>,
     ) -> Self {
+        let mut timed = Self::with_script_timing(main_run, logged, previous);
+        if let Some(previous) = previous {
+            timed.open_writes.clone_from(&previous.open_writes);
+        }
+        if waits_for_acknowledgements(&logged.command) {
+            timed.follow_acknowledged_writes(main_run);
+        }
+        if let Command::Submit(operation) = &logged.command
+            && operation.action != KeyOperation::Read
+        {
+            timed.open_writes.push(EarlierWrite {
+                op: logged.op,
+                client: operation.client,
+                script_step: timed.script_step,
+            });
+        }
+        timed
+    }
+
+    /// Removes the writes that had ended before this command from `open_writes`, and adds those
+    /// that it must wait for to `follows`.
+    fn follow_acknowledged_writes(&mut self, main_run: &Timeline) {
+        // A step waits for its own client anyway, unless it has a fixed position.
+        let script = &main_run.simulation().scenario().script;
+        let is_fixed = self
+            .script_step
+            .is_some_and(|step| matches!(script[step].timing, StepTiming::AtPosition(_)));
+        let awaited = self.awaited_client().filter(|_| !is_fixed);
+
+        for write in std::mem::take(&mut self.open_writes) {
+            let Some(operation) = main_run.history().operation(write.op) else {
+                continue;
+            };
+            let has_ended = operation
+                .returned
+                .is_some_and(|returned| returned.at.step <= self.original.at.step);
+            let is_ok = operation
+                .answer
+                .as_ref()
+                .is_some_and(OperationOutcome::is_ok);
+            if !has_ended {
+                self.open_writes.push(write);
+            } else if is_ok && Some(write.client) != awaited {
+                self.follows.push(write);
+            }
+        }
+    }
+
+    /// Makes a step of the script wait only for the clients that it names in `scenario`, as it does
+    /// in `laggard run`.
+    pub(crate) fn follow_as_written(&mut self, scenario: &Scenario) {
+        if let Some(step) = self.script_step.and_then(|step| scenario.script.get(step)) {
+            self.follows
+                .retain(|write| step.after_answer_to.contains(&write.client));
+        }
+    }
+
+    /// Determines the waits and the gap that the script puts before a command.
+    fn with_script_timing(
+        main_run: &Timeline,
+        logged: &LoggedCommand,
+        previous: Option<&Self>,
+    ) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
         let fixed = Self {
             original: logged.clone(),
@@ -57,6 +137,9 @@ impl TimedCommand {
             not_before: logged.at.at,
             next_step,
             message: None,
+            script_step: None,
+            follows: Vec::new(),
+            open_writes: Vec::new(),
         };
 
         let script = &main_run.simulation().scenario().script;
@@ -71,6 +154,7 @@ impl TimedCommand {
         let steps = &script[next_step..=next_step + index];
         let mut timed = Self {
             next_step: next_step + index + 1,
+            script_step: Some(next_step + index),
             ..fixed
         };
         if matches!(steps[index].timing, StepTiming::AtPosition(_)) {
@@ -128,6 +212,17 @@ impl TimedCommand {
         };
         (!self.original.overlaps).then_some(operation.client)
     }
+}
+
+/// Returns true if `command` stays behind the acknowledgements that came before it. The end of an
+/// outage does not, because a slower write may be waiting for exactly that.
+fn waits_for_acknowledgements(command: &Command) -> bool {
+    !matches!(
+        command,
+        Command::Heal(_)
+            | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
+            | Command::Workload(_)
+    )
 }
 
 /// Returns the conditions that these steps wait for, with the pauses around them. The list is empty

@@ -1,4 +1,4 @@
-//! Measures what each fix costs. The commands before an anomaly are replayed under many seeds, once
+//! Measures what each fix costs. The commands of a run are replayed under many seeds, once
 //! unchanged and once with each change.
 
 use std::sync::Arc;
@@ -11,9 +11,13 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario},
 };
 
-use super::target::{PreventionTarget, TIME_LIMIT};
+use super::{
+    TestedChange,
+    completion::is_at_rest,
+    target::{PreventionTarget, TIME_LIMIT},
+};
 use crate::{
-    comparison::command_replay::CommandReplay,
+    comparison::{added_waits::AddedWaits, command_replay::CommandReplay},
     statistics::{CureRanking, LatencyRecorder, PooledFigures, RunFigures},
 };
 
@@ -31,6 +35,7 @@ struct Variant {
     change: PresetChange,
     scenario: Arc<Scenario>,
     figures: PooledFigures,
+    added_waits: AddedWaits,
 }
 
 #[derive(Debug)]
@@ -55,6 +60,7 @@ impl CureTrials {
             },
             scenario: Arc::clone(&target.scenario),
             figures: PooledFigures::default(),
+            added_waits: AddedWaits::default(),
         }];
         for change in changes {
             if let Ok(scenario) = target.scenario.with_changes(&change.set) {
@@ -62,6 +68,7 @@ impl CureTrials {
                     change,
                     scenario: Arc::new(scenario),
                     figures: PooledFigures::default(),
+                    added_waits: AddedWaits::default(),
                 });
             }
         }
@@ -77,16 +84,20 @@ impl CureTrials {
     pub(super) fn advance(
         &mut self,
         target: &PreventionTarget,
+        judged: &[TestedChange],
         left: &mut u64,
     ) -> Option<CureRanking> {
         let seed = Seed(self.variants[0].figures.runs() + 1);
-        let Variant {
-            change, scenario, ..
-        } = &self.variants[self.round.len()];
-        let Some(run) = replay(target, change, Timeline::new(Arc::clone(scenario), seed)) else {
+        let variant = &mut self.variants[self.round.len()];
+        let run = Timeline::new(Arc::clone(&variant.scenario), seed);
+        let Some(CommandReplay {
+            run, added_waits, ..
+        }) = replay(target, &variant.change, run)
+        else {
             self.is_over = true;
-            return self.ranking();
+            return self.ranking(target, judged);
         };
+        variant.added_waits.extend(&added_waits);
         let steps = run.position().step + SETUP_STEPS;
         self.steps += steps;
         *left = left.saturating_sub(steps);
@@ -105,32 +116,48 @@ impl CureTrials {
         }
         self.is_over = seed.0 == MAX_SEEDS || self.steps >= MAX_TOTAL_STEPS;
         if self.is_over || seed.0.is_power_of_two() {
-            self.ranking()
+            self.ranking(target, judged)
         } else {
             None
         }
     }
 
-    fn ranking(&self) -> Option<CureRanking> {
+    fn ranking(&self, target: &PreventionTarget, judged: &[TestedChange]) -> Option<CureRanking> {
         let (unchanged, changed) = self.variants.split_first()?;
         let runs = unchanged.figures.runs();
         if runs == 0 {
             return None;
         }
-        let played = changed
-            .iter()
-            .map(|variant| (variant.change.clone(), variant.figures.estimates()));
+        let played = changed.iter().map(|variant| {
+            let change = variant
+                .added_waits
+                .added_to(&variant.change, &target.scenario);
+            (change, variant.figures.estimates())
+        });
+        let judge = |change: &PresetChange| {
+            let mut judged = judged.iter();
+            Some(
+                judged
+                    .find(|tested| tested.change.description == change.description)?
+                    .result,
+            )
+        };
         Some(CureRanking::new(
             runs,
             unchanged.figures.estimates(),
             played,
+            judge,
         ))
     }
 }
 
-/// Replays the target's commands, advances to the target's time, and lets the run settle. Returns
+/// Replays the target's commands, advances to the end of its run, and lets the run settle. Returns
 /// `None` if that takes too many steps, or if the journal has dropped facts.
-fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Option<Timeline> {
+fn replay(
+    target: &PreventionTarget,
+    change: &PresetChange,
+    run: Timeline,
+) -> Option<CommandReplay> {
     let mut replay = CommandReplay::new(run);
     let mut steps = MAX_RUN_STEPS;
     for timed in &target.commands {
@@ -139,12 +166,12 @@ fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Op
             .repeat(timed, command, SimTime(u64::MAX), &mut steps)
             .ok()?;
     }
-    let moment = target.moment_in(&replay);
+    let moment = target.end_in(&replay);
     if !replay.run.seek_time_within(moment, &mut steps) {
         return None;
     }
 
-    let mut run = replay.run;
+    let run = &mut replay.run;
     if run.simulation().workload_running() {
         run.apply(
             Command::Workload(WorkloadSwitch::Stop),
@@ -152,11 +179,8 @@ fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Op
         )
         .ok()?;
     }
-    let is_at_rest = |run: &Timeline| {
-        run.simulation().operations_with_timeout() == 0 && run.simulation().settled()
-    };
-    while !is_at_rest(&run) && run.step_within(moment + TIME_LIMIT) {
+    while !is_at_rest(run) && run.step_within(moment + TIME_LIMIT) {
         steps = steps.checked_sub(1)?;
     }
-    (run.journal().complete_since().step == 0).then_some(run)
+    (run.journal().complete_since().step == 0).then_some(replay)
 }

@@ -1,8 +1,8 @@
 //! The cost of a change: how long operations take, and how many reads a primary answers.
 
-use laggard_run::Timeline;
+use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
-    EventKind, Fact, OperationOutcome, SimDuration,
+    EventKind, Fact, OperationId, OperationOutcome, SimDuration,
     protocol::{primary::ReplicationEvent, sql::SqlEvent},
 };
 
@@ -14,7 +14,6 @@ pub(super) struct OperationCosts {
     slowest: SlowestOperations,
     /// The number of reads that the primary answered, or `None` if the run had a promotion.
     reads_at_primary: Option<u64>,
-    pub(super) lost_writes: u64,
 }
 
 impl OperationCosts {
@@ -45,7 +44,6 @@ impl OperationCosts {
         }
         Some(Self {
             slowest: SlowestOperations::of(run),
-            lost_writes: run.ledger().lost_writes(run.simulation()),
             reads_at_primary: (!run.journal().facts().any(is_promotion)).then_some(at_primary),
         })
     }
@@ -55,6 +53,7 @@ impl OperationCosts {
         let reads = self.reads_at_primary.zip(before.reads_at_primary);
         ChangeCost {
             failed: 0,
+            lost: 0,
             slowest_write: Some(self.slowest.write).filter(|took| *took > before.slowest.write),
             slowest_read: Some(self.slowest.read).filter(|took| *took > before.slowest.read),
             reads_at_primary: reads.map_or(0, |(now, before)| now.saturating_sub(before)),
@@ -89,4 +88,38 @@ impl SlowestOperations {
         }
         slowest
     }
+}
+
+/// What a run has done up to its playhead. The price of a change is the difference to these totals.
+#[derive(Debug, Clone)]
+pub(super) struct RunTotals {
+    /// The number of operations that failed.
+    pub(super) failed: u64,
+    /// The successful operations that the history remembers.
+    pub(super) succeeded: Vec<OperationId>,
+    pub(super) lost_writes: u64,
+    pub(super) costs: Option<OperationCosts>,
+    pub(super) slowest: SlowestOperations,
+}
+
+impl RunTotals {
+    pub(super) fn of(run: &Timeline) -> Self {
+        let tally = run.ledger().tally;
+        let operations = run.history().operations.iter();
+        let succeeded = operations.filter(|operation| has_succeeded(operation));
+        Self {
+            failed: tally.refused + tally.timed_out,
+            succeeded: succeeded.map(|operation| operation.op).collect(),
+            lost_writes: run.ledger().lost_writes(run.simulation()),
+            costs: OperationCosts::of(run),
+            slowest: SlowestOperations::of(run),
+        }
+    }
+}
+
+pub(super) fn has_succeeded(operation: &RunOperation) -> bool {
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
 }

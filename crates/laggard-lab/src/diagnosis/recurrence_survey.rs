@@ -89,6 +89,10 @@ impl RecurrenceSurvey {
             .max(original.beginning().step);
         let start = start.max(twin.map_or(0, |twin| twin.at.step));
         let mut commands = TimedCommand::all_before(original, end);
+        // No setting changes here, so the operations keep the timing that the script gives them.
+        for timed in &mut commands {
+            timed.follows.clear();
+        }
         let earlier_commands = commands.partition_point(|timed| timed.original.at.step < start);
         let runs = u32::try_from(MOMENT_STEPS / (end - start).max(1))
             .unwrap_or(0)

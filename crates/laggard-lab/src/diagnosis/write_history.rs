@@ -7,6 +7,7 @@ use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, RunPosition,
     SharedSort, SimTime, Simulation, WriteId,
+    action::NodeStatus,
     data::{Version, VersionName},
     protocol::CoordinatorAction,
 };
@@ -511,9 +512,15 @@ impl WriteObserver {
         };
         let beside = showing.iter().find_map(sibling);
 
+        let (showing, stopped): (Vec<_>, Vec<_>) = showing
+            .into_iter()
+            .partition(|node| simulation.status(*node) == NodeStatus::Up);
         let mut findings = Vec::new();
         if !showing.is_empty() {
             findings.push(WriteFinding::Shown(showing));
+        }
+        if !stopped.is_empty() {
+            findings.push(WriteFinding::Unreadable(stopped));
         }
         findings.extend(beside);
         if !hiding.is_empty() {

@@ -18,8 +18,7 @@ use super::{
 };
 use crate::{
     diagnosis::{
-        ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan,
-        TestedChange, effect,
+        DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange, effect,
     },
     laboratory::notification::StatusMessage,
     saved::as_step,
@@ -144,7 +143,7 @@ impl Narrator<'_> {
                 .map(|change| format!("Trying: {change} …")),
         );
 
-        let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));
+        let prevented = |tried: &&TestedChange| tried.result.cost().is_some();
         let preventions = findings
             .tried
             .iter()

@@ -273,6 +273,8 @@ impl SavedRun {
             let timing = StepTiming::AtPosition(at);
             ScriptStep {
                 timing,
+                after_answer_to: Vec::new(),
+                entry: index,
                 action,
                 claim: None,
                 note: None,

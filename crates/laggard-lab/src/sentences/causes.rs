@@ -431,6 +431,9 @@ pub fn price_text(change: &PresetChange, cost: ChangeCost, waits: LongerWaits) -
     if cost.failed > 0 {
         parts.push(pluralize(cost.failed, "more failure"));
     }
+    if cost.lost > 0 {
+        parts.push(format!("loses {}", pluralize(cost.lost, "more write")));
+    }
     match (
         waits.write.map(short_duration),
         waits.read.map(short_duration),

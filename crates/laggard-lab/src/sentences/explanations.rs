@@ -2,6 +2,8 @@
 //!
 //! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
+use std::fmt;
+
 use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, pluralize};
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
@@ -274,6 +276,8 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
 pub struct ChangeCost {
     /// Additional operations that would have failed.
     pub failed: u64,
+    /// Additional acknowledged writes that would have been lost.
+    pub lost: u64,
     /// The time of the slowest write, if it is longer than without the change.
     pub slowest_write: Option<SimDuration>,
     /// The time of the slowest read, if it is longer than without the change.
@@ -290,6 +294,10 @@ impl ChangeCost {
             let operations = pluralize(self.failed, "more operation");
             clauses.push(format!("{operations} would have failed"));
         }
+        if self.lost > 0 {
+            let writes = pluralize(self.lost, "more write");
+            clauses.push(format!("{writes} would have been lost"));
+        }
         if let Some(took) = self.slowest_write {
             clauses.push(format!("a write takes up to {took}"));
         }
@@ -304,24 +312,62 @@ impl ChangeCost {
     }
 }
 
+/// How often a change helped, among the runs that have the problem without it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct SuccessRate {
+    /// The number of runs in which the change prevented the problem.
+    pub helped: u32,
+    /// The number of runs, each with another seed.
+    pub runs: u32,
+}
+
+impl fmt::Display for SuccessRate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {} runs", self.helped, self.runs)
+    }
+}
+
 /// What one change of the preset would have done.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChangeResult {
     /// The change prevents the anomaly, at this cost.
     Prevented(ChangeCost),
+    /// The change prevents the anomaly under some seeds only.
+    Sometimes {
+        /// How often it does.
+        rate: SuccessRate,
+        /// Its cost in this run, or `None` if it does not help in this run.
+        cost: Option<ChangeCost>,
+    },
     /// The anomaly is gone, but only because its operation fails.
     Refused,
     /// The conflict is gone, but only because one of the two writes fails.
     RefusedOneOfTwo,
+    /// The anomaly is gone, but only because the write that the read missed fails.
+    FailsMissedWrite,
+    /// The write is still lost, but later.
+    Postponed,
     /// The same anomaly happens.
     Same,
 }
 
 impl ChangeResult {
+    /// Returns the cost of the change if it prevents the anomaly in this run.
+    pub fn cost(self) -> Option<ChangeCost> {
+        match self {
+            Self::Prevented(cost) => Some(cost),
+            Self::Sometimes { cost, .. } => cost,
+            _ => None,
+        }
+    }
+
     /// Returns the heading of the changes that have this kind of result.
     pub fn heading(self) -> &'static str {
         match self {
             Self::Prevented(_) => "What would have prevented it",
+            Self::Sometimes { .. } => "These help only in some runs",
+            Self::FailsMissedWrite => "These would only have made the missed write fail",
+            Self::Postponed => "These would only have postponed the loss",
             Self::Refused => "These would only have made the operation itself fail",
             Self::RefusedOneOfTwo => "These would only have made one of the two writes fail",
             Self::Same => "These would not have helped",
@@ -330,10 +376,15 @@ impl ChangeResult {
 
     /// Returns the description of a change with this result, followed by its cost if it has one.
     pub fn describe(self, change: &str) -> String {
-        let costs = match self {
-            Self::Prevented(cost) => cost.clauses(),
-            Self::Refused | Self::RefusedOneOfTwo | Self::Same => Vec::new(),
-        };
+        let mut costs = self.cost().map(ChangeCost::clauses).unwrap_or_default();
+        if let Self::Sometimes { rate, cost } = self {
+            let here = if cost.is_some() {
+                "including this one"
+            } else {
+                "but not in this one"
+            };
+            costs.insert(0, format!("in {rate}, {here}"));
+        }
         if costs.is_empty() {
             change.to_owned()
         } else {
@@ -342,11 +393,17 @@ impl ChangeResult {
     }
 
     /// Returns one result of each kind, with the most helpful first.
-    pub fn kinds() -> [Self; 4] {
+    pub fn kinds() -> [Self; 7] {
         [
             Self::Prevented(ChangeCost::default()),
+            Self::Sometimes {
+                rate: SuccessRate::default(),
+                cost: None,
+            },
             Self::Refused,
             Self::RefusedOneOfTwo,
+            Self::FailsMissedWrite,
+            Self::Postponed,
             Self::Same,
         ]
     }

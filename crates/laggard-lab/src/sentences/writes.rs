@@ -69,6 +69,8 @@ pub enum WriteFinding {
     },
     /// These replicas show it.
     Shown(Vec<NodeId>),
+    /// These replicas hold it, but are down or frozen.
+    Unreadable(Vec<NodeId>),
     /// A replica shows it together with a concurrent write.
     Beside {
         /// The replica.
@@ -221,6 +223,10 @@ impl WriteFinding {
                 }
             }
             Self::Shown(showing) => format!("Now it is visible at {}.", nodes(showing)),
+            Self::Unreadable(stopped) => format!(
+                "It is stored at {}, where nobody can read it during the outage.",
+                nodes(stopped)
+            ),
             Self::Beside { node, sibling } => {
                 format!(
                     "{} shows it beside {}, as a sibling.",

@@ -13,6 +13,7 @@ use super::{
     figure::Figure,
     pooled_figures::FigureEstimates,
 };
+use crate::sentences::ChangeResult;
 
 /// The figures of a preset without a change and with each change.
 #[derive(Debug, Clone, PartialEq)]
@@ -44,6 +45,10 @@ pub enum CureEffect {
     /// errors has not risen.
     #[strum(serialize = "No anomaly left, the fastest first")]
     Cures,
+    /// No anomaly is left, but some operations fail that succeeded before. For example, a write is
+    /// refused instead of being lost.
+    #[strum(serialize = "No anomaly left, at the price of errors")]
+    CuresWithErrors,
     /// There are fewer anomalies, but some remain.
     #[strum(serialize = "Fewer anomalies")]
     FewerAnomalies,
@@ -56,6 +61,12 @@ pub enum CureEffect {
     /// Fewer operations fail, but the anomalies remain.
     #[strum(serialize = "Fewer errors, but the anomalies remain")]
     FewerErrors,
+    /// A stale read is gone only because the read fails, or the write that it missed.
+    #[strum(serialize = "No cure, because the read or the write fails instead")]
+    OnlyErrors,
+    /// A write that was lost is still lost, only later.
+    #[strum(serialize = "No cure, because the write is only lost later")]
+    Postpones,
     /// More steps fail or more runs are cut off, so the gain may only mean that the script played
     /// differently.
     #[strum(serialize = "Looks better, but the script no longer plays as written")]
@@ -69,6 +80,30 @@ impl CureEffect {
     /// Returns the heading above the changes with this effect.
     pub fn name(self) -> &'static str {
         self.into()
+    }
+
+    /// Corrects an effect that the figures suggest by what the change does about one anomaly. The
+    /// figures cannot show which operation fails, or which value a read returns.
+    fn corrected(self, result: ChangeResult, after: &FigureEstimates) -> Self {
+        let is_gain = matches!(
+            self,
+            Self::Cures | Self::FewerAnomalies | Self::FewerAnomaliesMoreErrors
+        );
+        // Without a successful operation, the figures say nothing.
+        let is_gain = is_gain || (self == Self::NoGain && after.successes == 0);
+        let is_clean = is_gain && after.anomalies.value == 0.0;
+        match result {
+            ChangeResult::Refused | ChangeResult::FailsMissedWrite if is_gain => Self::OnlyErrors,
+            ChangeResult::Postponed if is_clean || self == Self::NoGain => Self::Postpones,
+            ChangeResult::Same if is_clean => Self::NoGain,
+            ChangeResult::Sometimes { .. } if self == Self::Cures => Self::FewerAnomalies,
+            ChangeResult::Prevented(cost)
+                if is_clean && (cost.failed > 0 || self != Self::Cures) =>
+            {
+                Self::CuresWithErrors
+            }
+            _ => self,
+        }
     }
 
     fn of(before: &FigureEstimates, after: &FigureEstimates) -> Self {
@@ -100,16 +135,29 @@ impl CureEffect {
 }
 
 impl CureRanking {
-    /// Ranks the `played` changes against the unchanged preset. Each had `runs` runs.
+    /// Ranks the `played` changes against the unchanged preset. Each had `runs` runs. `judge`
+    /// returns what a change does about a typical anomaly of the preset, if that is known.
     pub fn new(
         runs: u64,
         as_it_is: FigureEstimates,
         played: impl Iterator<Item = (PresetChange, FigureEstimates)>,
+        mut judge: impl FnMut(&PresetChange) -> Option<ChangeResult>,
     ) -> Self {
-        let rank = |(change, figures)| RankedCure {
-            effect: CureEffect::of(&as_it_is, &figures),
-            change,
-            figures,
+        let rank = |(mut change, figures): (PresetChange, FigureEstimates)| {
+            let by_figures = CureEffect::of(&as_it_is, &figures);
+            let result = judge(&change);
+            let effect = result.map_or(by_figures, |result| by_figures.corrected(result, &figures));
+            // The other rows have their rate in the figures.
+            if let Some(ChangeResult::Sometimes { rate, .. }) = result
+                && by_figures == CureEffect::Cures
+            {
+                change.description = format!("{} (helps in {rate})", change.description);
+            }
+            RankedCure {
+                change,
+                figures,
+                effect,
+            }
         };
         let mut cures: Vec<RankedCure> = played.map(rank).collect();
         let harm = |cure: &RankedCure| match cure.effect {
@@ -242,7 +290,9 @@ fn for_clients(
 /// 1`. Returns `None` if the preset names no system, or the system has no such setting.
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
     let profile = profile_of(scenario.system?);
-    if change.set.iter().all(|set| set.starts_with("clients.")) {
+    let is_outside_the_server =
+        |set: &String| set.starts_with("clients.") || set.starts_with("script.");
+    if change.set.iter().all(is_outside_the_server) {
         return Some("in your application or its driver".into());
     }
     let settings: Vec<String> = change

@@ -113,6 +113,18 @@ impl PooledFigures {
         })
     }
 
+    /// Returns the first seed whose run has an anomaly. A lost write takes precedence.
+    pub fn seed_with_anomaly(&self) -> Option<Seed> {
+        let counts = [
+            RunCount::LostWrites,
+            RunCount::StaleReads,
+            RunCount::BrokenGuarantees,
+            RunCount::SplitBrain,
+        ];
+        let affected = counts.into_iter().find_map(|count| self.affected(count))?;
+        Some(affected.first)
+    }
+
     /// Estimates every figure from the runs added so far.
     pub fn estimates(&self) -> FigureEstimates {
         let estimates = Figure::all()

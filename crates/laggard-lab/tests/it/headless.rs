@@ -49,6 +49,8 @@ fn scenario(actions: impl IntoIterator<Item = StepAction>, expect: &[Condition])
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
     let step = |(line, action)| ScriptStep {
         timing: StepTiming::Next,
+        after_answer_to: Vec::new(),
+        entry: 0,
         action,
         claim: None,
         note: None,

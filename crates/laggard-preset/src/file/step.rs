@@ -37,6 +37,9 @@ pub struct StepConfig {
     pub label: Option<String>,
     /// The step happens as soon as this condition is true.
     pub when: Option<ConditionConfig>,
+    /// The step also waits until the latest scripted operation of each of these clients has its
+    /// answer, but for at most 60s since that operation began. Default: only its own client.
+    pub after_answer_to: Option<Vec<String>>,
     /// How long a `when` or `until` may take before it is an error. Default: 60s.
     pub within: Option<SimDuration>,
     /// What must be true once the step is done. Otherwise the run fails.

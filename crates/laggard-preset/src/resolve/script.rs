@@ -79,6 +79,10 @@ impl PresetResolver<'_> {
                 .claim
                 .as_ref()
                 .map(|claim| self.condition(claim, &at.key("claim")));
+            let mut after_answer_to = Vec::new();
+            for (place, name) in step.after_answer_to.iter().flatten().enumerate() {
+                after_answer_to.push(self.client(name, &at.key("after_answer_to").index(place)));
+            }
             let (line, text) = self.source_line(&at.path());
 
             // If a step has several actions, the first gets the timing and the last gets the claim.
@@ -87,6 +91,8 @@ impl PresetResolver<'_> {
                 let text = text.clone();
                 script.push(ScriptStep {
                     timing,
+                    after_answer_to: std::mem::take(&mut after_answer_to),
+                    entry: index,
                     action,
                     claim: None,
                     note: None,
@@ -97,6 +103,8 @@ impl PresetResolver<'_> {
             let note = step.note.as_deref().map(|note| note.trim_end().into());
             script.push(ScriptStep {
                 timing,
+                after_answer_to,
+                entry: index,
                 action: last,
                 claim,
                 note,

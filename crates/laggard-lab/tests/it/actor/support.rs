@@ -208,6 +208,8 @@ pub(crate) fn scripted(actions: impl IntoIterator<Item = StepAction>) -> Scenari
         .zip(actions)
         .map(|(line, action)| ScriptStep {
             timing: StepTiming::Next,
+            after_answer_to: Vec::new(),
+            entry: 0,
             action,
             claim: None,
             note: None,

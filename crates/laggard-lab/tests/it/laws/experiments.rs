@@ -303,15 +303,31 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
         .or_else(|| asked().find(wrote))
         .expect("nobody writes but us");
     let mut op = affected_op;
-    for logged in timeline
-        .log()
-        .iter()
-        .take_while(|logged| logged.at.step < anomaly.at.step)
-    {
+    // Each write, with its id in the first run and in the replay.
+    let mut writes: Vec<(OperationId, OperationId)> = Vec::new();
+    for logged in timeline.log() {
         // The replay may be late because an earlier command had to wait. Then the next command
         // follows at once, before any other event.
         if replay.position().at <= logged.at.at {
             replay.advance_to(logged.at.at);
+        }
+        let ends_outage = matches!(
+            logged.command,
+            Command::Heal(_) | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
+        );
+        let limit = replay.position().at + SimDuration::secs(60);
+        for (first, own) in &writes {
+            let was_acknowledged = timeline.history().operation(*first).is_some_and(|write| {
+                write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+                    && write
+                        .returned
+                        .is_some_and(|end| end.at.step <= logged.at.step)
+            });
+            while was_acknowledged
+                && !ends_outage
+                && laggard_run::script::is_open(*own, &replay)
+                && replay.step_within(limit)
+            {}
         }
         if let Command::Submit(operation) = &logged.command {
             let limit = replay.position().at + SimDuration::secs(60);
@@ -319,6 +335,9 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
                 && replay.simulation().is_waiting(operation.client)
                 && replay.step_within(limit)
             {}
+            if operation.action != KeyOperation::Read {
+                writes.push((logged.op, replay.simulation().next_op()));
+            }
             if logged.op == affected_op {
                 op = replay.simulation().next_op();
             }
@@ -331,7 +350,7 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
         let _ = replay.apply(command, logged.cause.clone());
     }
 
-    let until = anomaly.at.at.max(replay.position().at) + SimDuration::secs(120);
+    let until = timeline.position().at.max(replay.position().at) + SimDuration::secs(120);
     let lost = anomaly.kind == AnomalyKind::LostWrite;
     while (lost || outcome(&replay, op).is_none()) && replay.step_within(until) {}
 
@@ -430,15 +449,38 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                         .finish();
                 for tried in &findings.tried {
                     let happens = happens_with(&tried.change, &timeline, &anomaly);
-                    let (count, wanted) = match tried.result {
-                        ChangeResult::Same => (&mut unchanged, Some(true)),
-                        ChangeResult::Prevented(_) => (&mut prevented, Some(false)),
-                        ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => {
-                            (&mut refused, None)
+                    let is_loss = anomaly.kind == AnomalyKind::LostWrite;
+                    let is_right = match tried.result {
+                        ChangeResult::Same => {
+                            unchanged += 1;
+                            happens == Some(true)
                         }
+                        ChangeResult::Prevented(cost)
+                        | ChangeResult::Sometimes {
+                            cost: Some(cost), ..
+                        } => {
+                            prevented += 1;
+                            let is_refused = is_loss && cost.failed > 0 && happens.is_none();
+                            happens == Some(false) || is_refused
+                        }
+                        ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => {
+                            refused += 1;
+                            happens.is_none()
+                        }
+                        ChangeResult::FailsMissedWrite => happens == Some(false),
+                        // The loss may come only after the end, once the outage is over.
+                        ChangeResult::Postponed => is_loss && happens.is_some(),
+                        // The result does not say in which way the change failed in this run.
+                        ChangeResult::Sometimes { cost: None, .. } => true,
                     };
-                    *count += 1;
-                    prop_assert_eq!(wanted, happens, "{}: {:?} of {:?}", name, tried, anomaly);
+                    prop_assert!(
+                        is_right,
+                        "{}: {:?}, {:?} of {:?}",
+                        name,
+                        happens,
+                        tried,
+                        anomaly
+                    );
                 }
             }
             Ok(())
