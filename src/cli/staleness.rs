@@ -18,6 +18,7 @@ use laggard_sim::{
     Probability, Seed, SimDuration, Simulation,
     action::{ConsistencyLevel, CountedReplicas},
     scenario::Scenario,
+    units::group_digits,
 };
 
 use self::{
@@ -39,6 +40,10 @@ const PRESET_TRIAL_BUDGET: u32 = 300_000;
 const PRESET_RUN_BUDGET: u32 = 50_000;
 const MAX_DEFAULT_RUNS: u32 = 10_000;
 const MAX_WAITS: usize = 100;
+/// The assumption of the paper's model that affects its result most.
+const REMOTE_REPLICAS: &str = "This assumes that no coordinator holds a copy, so every replica is remote. \
+    If the coordinator is a replica, as is usual in Cassandra, it answers itself without delay, \
+    and far fewer reads may be fresh. To estimate that, give a preset with these latencies.";
 
 /// The reason why staleness is not estimated.
 #[derive(Debug, thiserror::Error)]
@@ -140,6 +145,7 @@ fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<Stalenes
         replicas,
         levels,
         sizes: Some(chosen),
+        warnings: vec![REMOTE_REPLICAS.into()],
         rows,
         ..report
     })
@@ -240,7 +246,13 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
             });
         }
     }
-    let report = from_models(&models, args)?;
+    let mut report = from_models(&models, args)?;
+    let counts = measured.iter().filter_map(|file| file.series.count);
+    if let Some(count) = counts.reduce(f64::min) {
+        report
+            .warnings
+            .extend(few_values_warning(count, args.chance));
+    }
 
     notes.push(
         "The max is not the worst case, because a file misses outages. No trial exceeds it.".into(),
@@ -256,6 +268,25 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         notes,
         ..report
     })
+}
+
+/// Returns a warning if `count` values are too few to contain one that lies beyond `chance`.
+fn few_values_warning(count: f64, chance: Probability) -> Option<String> {
+    let stale_per_million = 1_000_000 - chance.per_million();
+    if stale_per_million == 0 {
+        return Some(format!(
+            "No file has enough values for a chance of {chance}."
+        ));
+    }
+    let needed = 1_000_000_u32.div_ceil(stale_per_million);
+    if count >= f64::from(needed) {
+        return None;
+    }
+    Some(format!(
+        "Too few values: a chance of {chance} needs at least {}, and the file has {count}. \
+         It may miss the rare delays that make reads stale.",
+        group_digits(needed)
+    ))
 }
 
 /// The share of a measured time that each direction takes.

@@ -293,6 +293,31 @@ fn the_ways_of_a_round_trip_and_wide_buckets_give_ranges() {
 }
 
 #[test]
+fn the_report_names_its_main_assumption_and_warns_of_few_values() {
+    let file = temporary_file("steady.txt", "20.1\n21.4\n19.9\n22.0\n20.6\n");
+    let printed = |chance: &str| {
+        let words = "staleness --trials 1000 --unit ms --chance";
+        text(&laggard(words, &[chance, "--file", &file]).stdout)
+    };
+    let strict = printed("99.9%");
+    let (above_tables, _) = strict.split_once("read after").expect("a table");
+    assert!(
+        above_tables.contains("no coordinator holds a copy"),
+        "{strict}"
+    );
+    assert!(
+        above_tables.contains("at least 1,000, and the file has 5."),
+        "{strict}"
+    );
+    assert!(printed("81%").contains("Too few values"));
+    assert!(!printed("80%").contains("Too few values"));
+
+    let notes = |source: &str| report(&format!("--trials 1000 {source}"), &[])["notes"].to_string();
+    assert!(notes("--fit wan").contains("no coordinator holds a copy"));
+    assert!(!notes("quorum --runs 0").contains("no coordinator holds a copy"));
+}
+
+#[test]
 fn any_number_of_threads_prints_the_same_within_80_columns() {
     for source in [
         "--fit wan",

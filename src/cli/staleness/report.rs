@@ -28,6 +28,8 @@ pub(super) struct StalenessReport {
     /// Where the latencies come from.
     pub(super) sources: Vec<String>,
     pub(super) measured: Vec<Measurement>,
+    /// The limits that can overturn the main result. They are printed right below it.
+    pub(super) warnings: Vec<String>,
     pub(super) notes: Vec<String>,
     pub(super) replicas: usize,
     /// The chosen consistency levels, in words.
@@ -154,12 +156,18 @@ impl StalenessReport {
             ));
         }
 
+        let warnings = self
+            .warnings
+            .iter()
+            .flat_map(|warning| wrap(warning))
+            .collect();
         let notes = self
             .all_notes()
             .iter()
             .flat_map(|note| wrap(note))
             .collect();
         for section in [
+            warnings,
             self.freshness_table(),
             self.quorum_table(),
             self.versions_table(),

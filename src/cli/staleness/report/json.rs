@@ -70,7 +70,7 @@ impl<'a> StalenessJson<'a> {
             reads: reads.collect(),
             quorums: quorums.collect(),
             within_versions,
-            notes: report.all_notes(),
+            notes: [report.warnings.clone(), report.all_notes()].concat(),
         }
     }
 }
