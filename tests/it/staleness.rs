@@ -215,6 +215,40 @@ fn every_sample_reads_as_expected_or_is_refused_by_name() {
 }
 
 #[test]
+fn common_variants_of_ping_and_of_a_column_are_read() {
+    let parse = |text: &str| Measurement::parse(text, Some(LatencyUnit::Ms), None);
+    let summary = |text: &str| parse(text).expect("a known format").summary().join(", ");
+
+    let busybox = "64 bytes from 10.0.0.2: seq=0 ttl=64 time=3.000 ms
+64 bytes from 10.0.0.2: seq=1 ttl=64 time=7.000 ms
+64 bytes from 10.0.0.2: seq=2 ttl=64 time=5.000 ms
+";
+    assert_eq!(summary(busybox), "ping, count 3, median 5ms, max 7ms");
+
+    let windows = "Reply from 10.0.0.2: bytes=32 time<1ms TTL=64\r
+Reply from 10.0.0.2: bytes=32 time=7ms TTL=64\r
+Request timed out.\r
+Reply from 10.0.0.2: bytes=32 time=5ms TTL=64\r
+    Packets: Sent = 4, Received = 3, Lost = 1 (25% loss),\r
+";
+    assert_eq!(summary(windows), "ping, count 3, median 5ms, max 7ms");
+    assert!(parse(windows).expect("ping").series.notes[0].starts_with("1 of 4"));
+
+    for column in [
+        "rtt\n3\n7\n5\n",
+        "\"round trip (ms)\"\r\n\"3\"\r\n\"7\"\r\n\"5\"\r\n",
+    ] {
+        assert_eq!(
+            summary(column),
+            "one number a line, count 3, median 5ms, max 7ms"
+        );
+    }
+    let damaged = parse("rtt\n3\nlost\n5\n").expect_err("a word among the numbers");
+    assert!(damaged.to_string().contains("line 3"), "{damaged}");
+    assert_eq!(parse("3ms\n7\n5\n"), Err(LatencyError::UnknownFormat));
+}
+
+#[test]
 fn a_missing_unit_or_series_is_asked_for() {
     let open = |name: &str, unit: &str, series| {
         Measurement::open(&samples().join(name), parse_unit(unit).ok(), series)

@@ -97,7 +97,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "ping",
-        matches: |text| text.contains("icmp_seq"),
+        matches: |text| text.contains("icmp_seq") || text.lines().any(tool_output::is_ping_reply),
         support: Read {
             read: tool_output::read_ping,
             caveat: "",
@@ -208,7 +208,10 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "one number a line",
-        matches: |text| first_row(text).len() == 1 && is_numeric(text),
+        matches: |text| {
+            let first = tool_output::column_cells(text).next();
+            first.is_some_and(|(_, cell)| cell.parse::<f64>().is_ok())
+        },
         support: Read {
             read: tool_output::read_numbers,
             caveat: "",

@@ -13,25 +13,48 @@ use crate::file::LatencyUnit::{Ms, Us};
 
 /// The series of `pgbench --rate` that is read if the user names none.
 pub(super) const WITHOUT_QUEUE: &str = "without-queue";
+/// What the `ping` of Windows prints instead of a time, because it counts whole milliseconds.
+const BELOW_ONE_MILLISECOND: &str = " time<1ms";
+
+/// Returns the cells of a single column with their line numbers, without quotes and without the
+/// heading, if there is one.
+pub(super) fn column_cells(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let mut cells = data_lines(text)
+        .map(|(number, line)| (number, line.trim_matches('"')))
+        .peekable();
+    cells.next_if(|(_, cell)| cell.starts_with(char::is_alphabetic));
+    cells
+}
 
 pub(super) fn read_numbers(text: &str) -> ReadResult {
-    let values = data_lines(text)
+    let values = column_cells(text)
         .map(|(number, line)| parse_amount(line, number))
         .collect::<Result<_, _>>()?;
     let series = LatencySeries::from_buckets("", None, buckets_of_values(values))?;
     Ok(vec![series])
 }
 
+/// Returns true for the report of one answer, as `BusyBox` and Windows print it.
+pub(super) fn is_ping_reply(line: &str) -> bool {
+    let names_sender = line.contains(" bytes from ") || line.starts_with("Reply from ");
+    names_sender && (line.contains(" time=") || line.contains(BELOW_ONE_MILLISECOND))
+}
+
 pub(super) fn read_ping(text: &str) -> ReadResult {
     let mut values = Vec::new();
+    let mut below_one: u32 = 0;
     for (number, line) in data_lines(text).filter(|(_, line)| !line.contains("DUP!")) {
         if let Some((_, time)) = line.split_once(" time=") {
             let millis = time.split([' ', 'm']).next().unwrap_or_default();
             values.push(parse_amount(millis, number)?);
+        } else if line.contains(BELOW_ONE_MILLISECOND) {
+            below_one += 1;
         }
     }
-    let answered = values.len();
-    let mut series = LatencySeries::from_buckets("", Some(Ms), buckets_of_values(values))?;
+    let answered = values.len() + below_one as usize;
+    let mut buckets = buckets_of_values(values);
+    buckets.push(LatencyBucket::new(0.0, 1.0, below_one.into()));
+    let mut series = LatencySeries::from_buckets("", Some(Ms), buckets)?;
     if let Some(note) = lost_pings_note(text, answered) {
         series.notes.push(note);
     }
@@ -42,8 +65,7 @@ pub(super) fn read_ping(text: &str) -> ReadResult {
 fn lost_pings_note(text: &str, answered: usize) -> Option<String> {
     let sent = text
         .lines()
-        .filter_map(|line| line.split_once(" packets transmitted"))
-        .filter_map(|(sent, _)| sent.parse().ok())
+        .filter_map(pings_sent)
         .reduce(usize::saturating_add);
     let Some(sent) = sent else {
         return Some("The summary of ping is missing, so lost pings are not counted.".to_owned());
@@ -54,6 +76,15 @@ fn lost_pings_note(text: &str, answered: usize) -> Option<String> {
             "{lost} of {sent} pings got no answer. The figures leave that out."
         )),
     }
+}
+
+/// Returns the number of pings that were sent, if `line` is the summary of `ping`.
+fn pings_sent(line: &str) -> Option<usize> {
+    let (sent, _) = match line.trim().strip_prefix("Packets: Sent = ") {
+        Some(windows_summary) => windows_summary.split_once(',')?,
+        None => line.split_once(" packets transmitted")?,
+    };
+    sent.parse().ok()
 }
 
 /// Splits a line such as `host : 4.38 - 25.7` into the host and the times.
