@@ -26,6 +26,7 @@ use laggard_sim::{
         },
         sql::SqlError,
     },
+    scenario::DatabaseSystem,
 };
 
 use super::{
@@ -296,8 +297,10 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     format!("{node} gave up {gone}: {others} did not have it; now {now}")
                 }
                 DiscardReason::RolledBack => {
+                    let keeps_file = ctx.names.scenario().system == Some(DatabaseSystem::Mongodb);
+                    let whither = if keeps_file { " into a file" } else { "" };
                     format!(
-                        "{node} rolled back {gone} into a file: {others} did not have it; now {now}"
+                        "{node} rolled back {gone}{whither}: {others} did not have it; now {now}"
                     )
                 }
                 DiscardReason::Crashed => {

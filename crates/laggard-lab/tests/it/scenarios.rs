@@ -8,6 +8,7 @@ mod background;
 mod busy_clients;
 mod cases;
 mod clocks;
+mod committed_reads;
 mod conflicts;
 mod coordination;
 mod couchdb;

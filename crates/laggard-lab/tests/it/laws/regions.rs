@@ -248,6 +248,8 @@ struct CheckedRun {
     own: BTreeMap<ClientId, Vec<Arc<Version>>>,
     /// All accepted writes. They are in the order of the log unless a new leader was elected.
     log: Vec<Arc<Version>>,
+    /// The versions that reads have returned under last-write-wins, which must be committed.
+    returned: Vec<Arc<Version>>,
     mistakes: Vec<String>,
     judged: BTreeMap<&'static str, u64>,
 }
@@ -265,6 +267,7 @@ impl CheckedRun {
             acknowledged: Vec::new(),
             own: BTreeMap::new(),
             log: Vec::new(),
+            returned: Vec::new(),
             mistakes: Vec::new(),
             judged: BTreeMap::new(),
         }
@@ -386,6 +389,10 @@ impl CheckedRun {
             ));
         }
 
+        if conflicts == ConflictResolution::LastWriteWins {
+            self.returned.extend(held.versions().iter().cloned());
+        }
+
         let own = self.own.entry(read.client).or_default();
         own.extend(
             held.versions()
@@ -491,6 +498,13 @@ fn regions_converge_once_quiet_and_reads_keep_their_guarantees() {
                 .collect();
             prop_assert!(simulation.converged(), "{level:?}: {members:#?}");
             prop_assert!(simulation.settled());
+            for version in &checked.returned {
+                let held = simulation.held(NodeId(0), version.key);
+                prop_assert!(
+                    held.reflects(version, checked.conflicts()),
+                    "{version:?} was read, and then undone"
+                );
+            }
             Ok(())
         });
     }

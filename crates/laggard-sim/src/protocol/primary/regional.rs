@@ -25,6 +25,8 @@ pub(super) struct RegionalState {
     pub(super) region_offsets: Vec<u64>,
     /// The offset up to which a majority of this region has the log. Only the leader knows it.
     pub(super) committed: u64,
+    /// The commit point that this member last announced to its followers as their leader.
+    pub(super) announced_commit: Option<u64>,
     /// The offset up to which every region is known to have the shared log.
     pub(super) global_offset: u64,
     /// The writes that some region may lack, oldest first. Kept only under bounded staleness.

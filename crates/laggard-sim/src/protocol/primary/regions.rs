@@ -6,6 +6,7 @@
 //! message   the messages between regions
 //! ship      replication from region to region
 //! read      reads at each consistency level
+//! committed the data that a read may return
 //! ```
 //!
 //! Inside a region, a replica set with an elected leader acknowledges a write once a majority has
@@ -13,6 +14,7 @@
 //! timestamps are equal. Here the election is MongoDB's, and every region breaks ties by the value
 //! and then by the replica.
 
+mod committed;
 mod message;
 mod read;
 mod ship;
@@ -85,9 +87,13 @@ impl ReplicaSetMember {
             } => self.on_region_ping(link(session), *offset, ctx),
             RegionMessage::GlobalOffset { offset } => self.on_global_offset(*offset, ctx),
             RegionMessage::Read { op, key, .. } => {
+                // Without an answer, the sender asks the other members.
+                let Some(held) = self.readable_state(*key, ctx) else {
+                    return;
+                };
                 let reply = RegionMessage::ReadReply {
                     op: *op,
-                    held: ctx.store.held(*key).clone(),
+                    held,
                     offset: self.log.end(),
                     everywhere: self.regional.global_offset,
                 };

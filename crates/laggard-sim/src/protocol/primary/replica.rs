@@ -299,6 +299,7 @@ impl ReplicaSetMember {
             Message::Psync { session, data } => self.on_psync(link(session), data, ctx),
             Message::Resync { session, answer } => {
                 self.on_resync_answer(link(session), answer, ctx);
+                self.commit_received_writes(ctx);
             }
             Message::Data {
                 session,
@@ -308,6 +309,7 @@ impl ReplicaSetMember {
             } => {
                 if self.accepts(link(session), *term, ctx) {
                     self.on_data(*start, version, ctx);
+                    self.commit_received_writes(ctx);
                 }
             }
             Message::Ack {

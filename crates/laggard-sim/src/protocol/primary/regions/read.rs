@@ -93,10 +93,10 @@ impl ReplicaSetMember {
         let key = read.request.key;
         let attempt = read.attempt;
         match read.candidates.pop() {
-            Some(to) if to == ctx.me => {
-                let held = ctx.store.held(key).clone();
-                self.on_read_reply(to, op, &held, self.log.end(), ctx);
-            }
+            Some(to) if to == ctx.me => match self.readable_state(key, ctx) {
+                Some(held) => self.on_read_reply(to, op, &held, self.log.end(), ctx),
+                None => self.ask_next(op, ctx),
+            },
             Some(to) => ctx.send_to_region(to, RegionMessage::Read { op, key, attempt }),
             None if read.level == ReadConsistency::Session => {
                 let request = Arc::clone(&read.request);

@@ -42,6 +42,7 @@ impl ReplicaSetMember {
     pub(in super::super) fn start_leading_region(&mut self, ctx: &mut MemberContext) {
         self.regional.reset_connections();
         self.regional.committed = 0;
+        self.regional.announced_commit = None;
         self.regional.unreplicated.clear();
         for region in 0..self.regional.upstreams.len() {
             self.connect_region(region, ctx);
@@ -252,6 +253,7 @@ impl ReplicaSetMember {
         for region in 0..self.regional.upstreams.len() {
             self.send_writes(region, EmptyBatch::Skip, ctx);
         }
+        self.announce_region_commit(ctx);
         self.acknowledge_regions(None, ctx);
         self.announce_global_offset(ctx);
         self.answer_confirmed_reads(ctx);

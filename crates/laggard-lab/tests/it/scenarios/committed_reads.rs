@@ -1,0 +1,67 @@
+//! Eventual reads under DynamoDB return committed writes, and only those.
+
+use crate::scenarios::support::play_with_many_seeds;
+
+fn table(replicas: usize, script: &str) -> String {
+    format!(
+        "title: Committed reads
+system: dynamodb
+cluster: {{replicas: {replicas}}}
+network: {{latency: 10ms}}
+clients: [{{name: writer, at: a}}, {{name: near, at: a}}, {{name: far, at: b}}]
+data: {{stock: 5}}
+script:
+{script}"
+    )
+}
+
+#[test]
+fn a_minority_hides_the_write_that_only_it_has() {
+    for (replicas, fault, reader) in [
+        (3, "isolate: a", "near"),
+        (5, "partition: [[a, b], [c, d, e]]", "near"),
+        (5, "partition: [[a, b], [c, d, e]]", "far"),
+    ] {
+        let script = format!(
+            "  - {fault}
+  - write: {{by: writer, key: stock, value: 4}}
+  - pause: 50ms
+  - read: {{by: {reader}, key: stock}}
+    claim: {{read: last, returns: 5}}
+"
+        );
+        play_with_many_seeds(&table(replicas, &script));
+    }
+}
+
+/// The pause is much shorter than the period of the leader's pings.
+#[test]
+fn every_member_shows_a_write_soon_after_its_commit() {
+    let script = "  - write: {by: writer, key: stock, value: 4}
+  - pause: 35ms
+  - read: {by: far, key: stock}
+    claim: {read: last, returns: 4}
+";
+    for replicas in 2..=5 {
+        play_with_many_seeds(&table(replicas, script));
+    }
+}
+
+#[test]
+fn a_write_of_another_region_is_shown_as_soon_as_it_arrives() {
+    play_with_many_seeds(
+        "title: Two regions
+system: dynamodb-global
+cluster:
+  replicas: [{name: a, zone: us}, {name: b, zone: eu}, {name: c, zone: eu}]
+network: {latency: 10ms}
+clients: [{name: writer, at: a}, {name: reader, at: b}]
+data: {stock: 5}
+script:
+  - write: {by: writer, key: stock, value: 4}
+  - pause: 25ms
+  - read: {by: reader, key: stock}
+    claim: {read: last, returns: 4}
+",
+    );
+}
