@@ -21,6 +21,7 @@ mod mongodb;
 mod one_log;
 mod primary;
 mod real_systems;
+mod refused_reads;
 mod regions;
 mod relayed_reads;
 mod repair;

@@ -55,7 +55,9 @@ pub struct PrimaryConfig {
     /// Which writes a read may return, unless the read or its client has a `level`. Default:
     /// `local`.
     pub read_concern: Option<ReadConcern>,
-    /// What a replica does with reads while it is not connected to its primary. Default: `answer`.
+    /// What a replica does with reads while it is not connected to its primary. In a partition, a
+    /// replica notices that after 60s, or with `election` after the election timeout. Default:
+    /// `answer`.
     pub cut_off: Option<DisconnectedReads>,
     /// How long the primary waits for more replicas before it sends its full data to the replicas
     /// that need a full resync. Default: 0s.

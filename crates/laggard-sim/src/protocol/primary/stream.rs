@@ -88,6 +88,19 @@ impl ReplicaSetMember {
             .is_some_and(|timeout| silent > timeout)
     }
 
+    /// Returns true if this replica is connected to its primary. A member of a set with elections
+    /// keeps its connection during a partition, and gives its primary up after the election timeout.
+    pub(super) fn has_live_primary(&self, ctx: &MemberContext) -> bool {
+        if !matches!(self.upstream, ConnectionState::Up { .. }) {
+            return false;
+        }
+        let FailoverMode::Members { timeout } = ctx.policy.failover else {
+            return true;
+        };
+        let primary = self.role.primary(ctx.me);
+        primary.is_some_and(|primary| self.silence_of(primary, ctx) < timeout)
+    }
+
     /// Returns true if a MongoDB primary must step down, because no majority has been in contact
     /// within the election timeout.
     fn has_lost_its_majority(&self, ctx: &MemberContext) -> bool {

@@ -19,8 +19,7 @@ use crate::{
 
 use super::{
     MemberRole, MemberTimer, MongoError, ReplicaSetMember, ReplicaSetMessage,
-    link::ConnectionState, member_context::MemberContext, regional::reject_outdated,
-    replica::ReplicatingWrite,
+    member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
 };
 
 /// The time after which a primary forgets a forwarded write. The primary does not learn when the
@@ -41,7 +40,7 @@ impl ReplicaSetMember {
                 ctx.reply(request.op, OperationOutcome::Mongo(error));
             }
             MemberRole::Replica { .. } if answers_reads && request.is_read() => {
-                let is_connected = matches!(self.upstream, ConnectionState::Up { .. });
+                let is_connected = self.has_live_primary(ctx);
                 let answer = if is_connected || ctx.policy.cut_off == DisconnectedReads::Answer {
                     self.read(request, ctx)
                 } else {
