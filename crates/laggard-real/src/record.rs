@@ -120,6 +120,7 @@ impl From<&OperationOutcome> for RecordedOutcome {
             OperationOutcome::Waited { replicas, .. } => Self::Waited(u64::from(*replicas)),
             OperationOutcome::Found(held) => Self::Found(describe_held(held)),
             OperationOutcome::NotPrimary { .. } => Self::Refused("READONLY".into()),
+            OperationOutcome::Loading => Self::Refused("LOADING".into()),
             OperationOutcome::PrimaryUnreachable => Self::Refused("MASTERDOWN".into()),
             OperationOutcome::NoReplicas { .. } => Self::Refused("NOREPLICAS".into()),
             OperationOutcome::Unavailable { .. } => Self::Refused("Unavailable".into()),

@@ -6,8 +6,8 @@ use laggard_sim::{
     DisplayNames, OperationOutcome,
     OperationOutcome::{
         ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-        NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly,
-        RevisionConflict, Throttled, TimedOut, Unavailable, Waited, Written,
+        Loading, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable,
+        ReadOnly, RevisionConflict, Throttled, TimedOut, Unavailable, Waited, Written,
     },
     action::{
         OperationKind,
@@ -193,6 +193,11 @@ fn general_outcome_text(
             format!("{replica} has lost its primary, and does not answer from its own copy"),
             "Ask the primary, or let replicas answer all the same (cut_off: answer).",
         ),
+        Loading => text(
+            "LOADING",
+            format!("{replica} is loading a full copy of its primary's data"),
+            "Ask again later, or ask another replica (?at=NAME).",
+        ),
         NoCommitPoint { member } => text(
             "no majority",
             format!(
@@ -316,6 +321,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         CoordinatorCrashed => "coordinator_crashed",
         Disconnected => "disconnected",
         PrimaryUnreachable => "cut_off",
+        Loading => "loading",
         NoCommitPoint { .. } => "no_commit_point",
         ClientLeft => "client_left",
         OperationOutcome::Mongo(MongoError::NoUsableData(_)) => "not_primary_or_secondary",

@@ -63,6 +63,7 @@ pub struct PrimaryConfig {
     /// that need a full resync. Default: 0s.
     pub sync_delay: Option<SimDuration>,
     /// How long a full resync takes once it has begun. The replica keeps its old data until the end.
+    /// Without `election`, it refuses reads meanwhile (Redis: `LOADING`).
     /// Default: 0s.
     pub sync_duration: Option<SimDuration>,
     /// What a replica does with a request that only the primary may serve. Default: `redirect`.

@@ -423,6 +423,7 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::CoordinatorCrashed => "it crashed before it answered".into(),
         Outcome::Disconnected => "it no longer accepts writes".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),
+        Outcome::Loading => "it is loading a full copy".into(),
         Outcome::PrimaryUnreachable => "it has lost its primary".into(),
         Outcome::Mongo(MongoError::NoUsableData(_)) => "it is neither primary nor secondary".into(),
         Outcome::Mongo(MongoError::SteppedDown) => "the primary stepped down".into(),

@@ -123,6 +123,9 @@ pub enum OperationOutcome {
     Disconnected,
     /// The replica has lost its primary and refuses to answer from old data (MASTERDOWN).
     PrimaryUnreachable,
+    /// The replica is loading a full copy of its primary's data, and answers no reads meanwhile
+    /// (Redis: `LOADING`).
+    Loading,
     /// A read with read concern `majority` reached a member that cannot provide its data as of a
     /// known commit point.
     NoCommitPoint {

@@ -1,5 +1,7 @@
 //! Replicas of a primary that refuse reads for a while.
 
+use laggard_sim::OperationOutcome;
+
 use crate::scenarios::support::play_with_many_seeds;
 
 #[test]
@@ -24,6 +26,51 @@ script:
   - pause: 20s
   - read: {{key: price, at: b}}
     claim: {{read: last, returns: 3}}
+"
+        ));
+    }
+}
+
+/// The copy for b begins about 5s after its restart, and takes 10s.
+const EMPTY_REDIS_REPLICA: &str = "title: A slow full copy
+system: redis
+cluster: {replication: {primary: {sync_duration: 10s}}}
+data: {price: 3}
+script:
+  - destroy: b
+  - restart: b
+  - pause: 3s
+  - read: {key: price, at: b}
+    claim: {read: last, returns: ~}
+  - pause: 5s
+  - read: {key: price, at: b}
+";
+
+#[test]
+fn a_redis_replica_refuses_reads_while_it_loads_a_full_copy() {
+    let rest = "  - pause: 10s
+  - read: {key: price, at: b}
+    claim: {read: last, returns: 3}
+";
+    for report in play_with_many_seeds(&format!("{EMPTY_REDIS_REPLICA}{rest}")) {
+        let read = report
+            .timeline
+            .history()
+            .operations
+            .get(1)
+            .expect("a second read");
+        assert_eq!(read.answer, Some(OperationOutcome::Loading));
+    }
+}
+
+#[test]
+fn a_copy_that_never_arrives_does_not_block_reads_for_ever() {
+    for fault in ["isolate: b", "crash: a"] {
+        play_with_many_seeds(&format!(
+            "{EMPTY_REDIS_REPLICA}  - {fault}
+  - pause: 12s
+  - read: {{key: price, at: b}}
+    claim: {{read: last, returns: ~}}
 "
         ));
     }

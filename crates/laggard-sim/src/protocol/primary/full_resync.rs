@@ -7,25 +7,34 @@
 //!
 //! The answer contains the writes that the primary accepted during the copy. Only a new connection
 //! or a change of role aborts a copy; a partition does not pause it.
+//!
+//! A Redis replica answers reads from its old data until the copy begins, and refuses them while it
+//! loads the copy. The model does not tell the transfer from the loading, so the replica refuses
+//! reads for the whole `sync_duration`.
 
 use std::mem;
 
-use crate::base::SimDuration;
+use crate::{action::FailoverMode, base::SimDuration};
 
 use super::{
     MemberTimer, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent, Resync, ResyncAnswer,
-    link::PeerLink, member_context::MemberContext, replica::RunningResync,
+    link::{ConnectionState, PeerLink},
+    member_context::MemberContext,
+    replica::{IncomingCopy, RunningResync},
 };
 
 impl ReplicaSetMember {
     /// Queues a full resync for a replica. The replica repeats its request until it has the data.
     pub(super) fn request_full_resync(&mut self, link: PeerLink, ctx: &mut MemberContext) {
-        if self
+        let running = self
             .running_resyncs
             .iter()
-            .any(|resync| resync.link.node == link.node)
-        {
-            return;
+            .find(|resync| resync.link.node == link.node);
+        if let Some(resync) = running {
+            // The first announcement may have been dropped.
+            let elapsed = ctx.now().since(resync.since);
+            let remaining = SimDuration(ctx.policy.sync_duration.0.saturating_sub(elapsed.0));
+            return announce_copy(link, remaining, ctx);
         }
 
         let is_first = self.awaiting_full_resync.is_empty();
@@ -62,6 +71,7 @@ impl ReplicaSetMember {
                     duration,
                 });
                 ctx.set_timer(MemberTimer::FullResyncDone, duration);
+                announce_copy(link, duration, ctx);
             }
         }
     }
@@ -77,6 +87,34 @@ impl ReplicaSetMember {
         }
     }
 
+    /// Records that the primary is sending a full copy over `link`.
+    pub(super) fn on_copying(
+        &mut self,
+        link: PeerLink,
+        remaining: SimDuration,
+        ctx: &MemberContext,
+    ) {
+        let session = link.session;
+        if self.follows(link.node) && self.upstream == (ConnectionState::Connecting { session }) {
+            self.incoming_copy = Some(IncomingCopy {
+                session,
+                overdue_at: ctx.now() + remaining + ctx.policy.ack_every,
+            });
+        }
+    }
+
+    /// Returns true while this replica loads a full copy.
+    pub(super) fn is_loading(&self, ctx: &MemberContext) -> bool {
+        self.incoming_copy.is_some_and(
+            |IncomingCopy {
+                 session,
+                 overdue_at,
+             }| {
+                self.upstream == (ConnectionState::Connecting { session }) && ctx.now() < overdue_at
+            },
+        )
+    }
+
     fn send_full_data(&mut self, link: PeerLink, ctx: &mut MemberContext) {
         let answer = ResyncAnswer {
             how: Resync::Full,
@@ -89,5 +127,14 @@ impl ReplicaSetMember {
         };
         ctx.send(link.node, message);
         self.add_follower(link, 0, ctx);
+    }
+}
+
+/// Tells a replica that its copy is under way. This rule is Redis's, so it does not apply to
+/// members that elect their primary.
+fn announce_copy(link: PeerLink, remaining: SimDuration, ctx: &mut MemberContext) {
+    if !matches!(ctx.policy.failover, FailoverMode::Members { .. }) {
+        let session = link.session;
+        ctx.send(link.node, ReplicaSetMessage::Copying { session, remaining });
     }
 }

@@ -15,7 +15,7 @@
 use std::{slice, sync::Arc};
 
 use crate::{
-    base::{NodeId, OperationId, WriteId},
+    base::{NodeId, OperationId, SimDuration, WriteId},
     data::Version,
     protocol::{
         ClientRequest, Liveness, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
@@ -62,6 +62,11 @@ pub enum ReplicaSetMessage {
     Resync {
         session: ConnectionId,
         answer: ResyncAnswer,
+    },
+    /// The primary has begun a full copy, which will be complete after `remaining`.
+    Copying {
+        session: ConnectionId,
+        remaining: SimDuration,
     },
     /// The write that follows `start`.
     Data {
@@ -179,6 +184,7 @@ impl MessageInfo for ReplicaSetMessage {
                 }
                 Resync::Full => (channel::REPLICATION, Kind::FullResync, Some(*session)),
             },
+            Self::Copying { .. } => (channel::REPLICATION, Kind::Ping, None),
             Self::Data { .. } => (channel::REPLICATION, Kind::Stream, None),
             Self::Ack { round, .. } => (channel::REPLICATION, Kind::StreamAck, *round),
             Self::GetAck { .. } => (channel::REPLICATION, Kind::GetAck, None),

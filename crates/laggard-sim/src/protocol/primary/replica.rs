@@ -67,6 +67,7 @@ pub(crate) struct ReplicaSetMember {
     /// Replicas that need all data, with their connections.
     pub(super) awaiting_full_resync: Vec<PeerLink>,
     pub(super) running_resyncs: Vec<RunningResync>,
+    pub(super) incoming_copy: Option<IncomingCopy>,
     pub(super) handover: Option<Box<Handover>>,
     /// When the last message came from each member, in the order of `group`.
     pub(super) last_heard: Vec<SimTime>,
@@ -109,6 +110,14 @@ pub(super) struct Ballot {
 pub(super) struct RunningResync {
     pub(super) link: PeerLink,
     pub(super) since: SimTime,
+}
+
+/// A copy of all data that a replica is loading.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct IncomingCopy {
+    pub(super) session: ConnectionId,
+    /// If the copy is not complete by this time, the replica answers from its old data again.
+    pub(super) overdue_at: SimTime,
 }
 
 /// A planned change of primary. Writes wait until the successor `to` has the whole log.
@@ -189,6 +198,7 @@ impl ReplicaSetMember {
             },
             awaiting_full_resync: Vec::new(),
             running_resyncs: Vec::new(),
+            incoming_copy: None,
             handover: None,
             last_heard: vec![SimTime::ZERO; members.len()],
             mongo: MongoState::new(),
@@ -300,6 +310,9 @@ impl ReplicaSetMember {
             Message::Resync { session, answer } => {
                 self.on_resync_answer(link(session), answer, ctx);
                 self.commit_received_writes(ctx);
+            }
+            Message::Copying { session, remaining } => {
+                self.on_copying(link(session), *remaining, ctx);
             }
             Message::Data {
                 session,
@@ -440,6 +453,7 @@ impl ReplicaSetMember {
         self.followers.clear();
         self.awaiting_full_resync.clear();
         self.running_resyncs.clear();
+        self.incoming_copy = None;
         self.drop_source();
     }
 

@@ -41,10 +41,12 @@ impl ReplicaSetMember {
             }
             MemberRole::Replica { .. } if answers_reads && request.is_read() => {
                 let is_connected = self.has_live_primary(ctx);
-                let answer = if is_connected || ctx.policy.cut_off == DisconnectedReads::Answer {
-                    self.read(request, ctx)
-                } else {
+                let answer = if !is_connected && ctx.policy.cut_off == DisconnectedReads::Refuse {
                     OperationOutcome::PrimaryUnreachable
+                } else if self.is_loading(ctx) {
+                    OperationOutcome::Loading
+                } else {
+                    self.read(request, ctx)
                 };
                 self.answer_read(request, answer, ctx);
             }
