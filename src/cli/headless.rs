@@ -105,8 +105,12 @@ fn print_summary(report: &RunReport) {
         }
     }
 
+    let initial_values = match ledger.lost_initial_values() {
+        0 => String::new(),
+        count => format!(" and {}", pluralize(count, "initial value")),
+    };
     print(&format!(
-        "{} ({} lost), {} ({} stale), {}, {} ({} dropped).\n",
+        "{}{initial_values} ({} lost), {} ({} stale), {}, {} ({} dropped).\n",
         pluralize(tally.writes, "write"),
         ledger.lost_writes(simulation),
         pluralize(tally.reads, "read"),

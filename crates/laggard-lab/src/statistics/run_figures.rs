@@ -31,7 +31,7 @@ run_counts! {
     Reads "reads" "Reads that were answered without an error",
     StaleReads "stale_reads" "Reads that missed an acknowledged write",
     PrimaryReads "primary_reads" "Reads that a primary answered, also if another replica passed them on",
-    Writes "writes" "Writes that were acknowledged",
+    Writes "writes" "Writes that were acknowledged, and initial values that are lost",
     LostWrites "lost_writes" "Acknowledged writes that are lost at the end",
     StrandedWrites "stranded_writes" "Acknowledged writes that the newest SQL primary lacks, and another server still has",
     Refused "refused" "Operations that failed and certainly did nothing",
@@ -170,7 +170,7 @@ impl LatencyRecorder {
         figures[RunCount::Reads] = ledger.tally.reads;
         figures[RunCount::StaleReads] = ledger.tally.stale_reads;
         figures[RunCount::PrimaryReads] = ledger.tally.primary_reads;
-        figures[RunCount::Writes] = ledger.tally.writes;
+        figures[RunCount::Writes] = ledger.tally.writes + ledger.lost_initial_values();
         figures[RunCount::LostWrites] = ledger.lost_writes(simulation);
         figures[RunCount::StrandedWrites] = ledger.stranded_writes(simulation).len() as u64;
         figures[RunCount::Refused] = ledger.tally.refused;

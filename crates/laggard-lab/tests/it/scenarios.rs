@@ -13,6 +13,7 @@ mod conflicts;
 mod coordination;
 mod couchdb;
 mod elected_primary;
+mod initial_values;
 mod joining;
 mod level_any;
 mod level_changes;

@@ -11,6 +11,7 @@
 //! write_record    one write                      suspects     the step in which a write is lost
 //! operations      requests and their answers     atomicity    the k that reads need
 //! forgetting      which records go               forgotten    the rule for that, and a summary of older writes
+//! initial_value   the loss of an initial value
 //! ```
 
 mod atomicity;
@@ -18,6 +19,7 @@ mod client_history;
 mod forgetting;
 mod forgotten;
 mod guarantees;
+mod initial_value;
 mod key_history;
 mod losses;
 mod observe;

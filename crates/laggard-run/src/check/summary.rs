@@ -236,14 +236,15 @@ impl Ledger {
         let lost = self
             .lost_writes(simulation)
             .max(logged.map_or(0, |anomalies: &AnomalyCount| anomalies.count));
-        let acknowledged = pluralize(self.tally.writes, "acknowledged write");
+        let writes = self.tally.writes + self.lost_initial_values();
+        let acknowledged = pluralize(writes, "acknowledged write");
         let first = self.first_anomaly(AnomalyKind::LostWrite);
         let says = match lost {
             0 => sentence!("none of {acknowledged}, up to now"),
             1 => sentence!("1 of {acknowledged} is lost"),
             lost => sentence!("{lost} of {acknowledged} are lost"),
         };
-        let nothing = (self.tally.writes == 0).then_some(NO_WRITE);
+        let nothing = (writes == 0).then_some(NO_WRITE);
         let unlogged = (lost > 0 && first.is_none()).then(|| says.clone());
         let mut judged = judged(VerdictSubject::LostWrites, nothing, first, says);
         if unlogged.is_some() {

@@ -162,6 +162,13 @@ impl CheckedRun {
                     mistakes.push(format!("logged at {here:?}: {anomaly:?}"));
                 }
                 match anomaly.kind {
+                    AnomalyKind::LostWrite if write.is_none() => {
+                        let initial = ledger.initial_version(anomaly.key);
+                        if initial.map(|initial| initial.id) != anomaly.write {
+                            mistakes.push(format!("never written: {anomaly:?}"));
+                        }
+                        lost.extend(anomaly.write);
+                    }
                     AnomalyKind::LostWrite => {
                         let is_lost = write.is_some_and(|write| {
                             write.acked.is_some() && !is_held(simulation, &write.version)
@@ -196,7 +203,10 @@ impl CheckedRun {
             }
 
             lost.retain(|write| {
-                let back = is_held(simulation, &observer.writes[write].version);
+                let back = match observer.writes.get(write) {
+                    Some(written) => is_held(simulation, &written.version),
+                    None => holds_initial_value(simulation, *write),
+                };
                 if back {
                     mistakes.push(format!(
                         "{write} was lost, and is back at {}",
@@ -208,6 +218,18 @@ impl CheckedRun {
             });
         });
     }
+}
+
+/// Returns true if any replica holds the initial value that has the id `write`.
+fn holds_initial_value(simulation: &Simulation, write: WriteId) -> bool {
+    let (key, _) = simulation.scenario().initial[write.index()];
+    simulation.node_ids().any(|node| {
+        let held = simulation.held(node, key);
+        match held.as_crdt() {
+            Some(state) => state.includes_initial_value(),
+            None => held.contains_id(write),
+        }
+    })
 }
 
 #[test]

@@ -311,7 +311,10 @@ fn check_write_outcomes(
         .filter_map(|operation| operation.accepted.as_ref())
         .map(|accepted| &accepted.version)
         .collect();
-    prop_assert_eq!(write_outcomes.total(), acked.len() as u64);
+    prop_assert_eq!(
+        write_outcomes.total(),
+        acked.len() as u64 + ledger.lost_initial_values()
+    );
     prop_assert_eq!(
         write_outcomes.overwritten + write_outcomes.rolled_back + write_outcomes.lost,
         ledger.lost_writes(simulation)

@@ -12,6 +12,7 @@ use super::{
     atomicity::Atomicity,
     client_history::KeySession,
     forgotten::ForgottenWrites,
+    initial_value::InitialLoss,
     write_record::{
         LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage,
     },
@@ -25,6 +26,7 @@ pub(super) struct KeyHistory {
     pub(super) is_crdt: bool,
     /// The value at the beginning. It counts as acknowledged before the run began.
     pub(super) initial: Option<Arc<Version>>,
+    pub(super) initial_loss: InitialLoss,
     /// The records of the key's writes, in the order of their ids.
     pub(super) writes: Vec<WriteRecord>,
     /// A version vector that covers all writes except the last [`NEWEST_WRITES`].
@@ -87,6 +89,7 @@ impl KeyHistory {
             conflicts: simulation.settings().conflict_resolution(key),
             is_crdt: simulation.settings().is_crdt(key),
             initial: held.versions().first().cloned(),
+            initial_loss: InitialLoss::NONE,
             writes: Vec::new(),
             older_dots: VersionVector::EMPTY,
             first_active: 0,

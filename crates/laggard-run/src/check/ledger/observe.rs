@@ -220,6 +220,7 @@ impl Ledger {
             } => {
                 let history = &mut self.keys[key.index()];
                 history.record_gap(node, at, gap_after(why));
+                history.note_dropped_data(node, loss_after(why));
                 if why != DiscardReason::Crashed
                     && let Some(record) = history.record_mut(write)
                 {
@@ -299,6 +300,7 @@ impl Ledger {
             for key in simulation.key_ids() {
                 self.keys[key.index()].wipe(node);
                 self.keys[key.index()].record_gap(node, at, GapKind::DiskLost);
+                self.keys[key.index()].note_dropped_data(node, LossReason::StorageLost);
                 if simulation.is_owner(node, key) {
                     self.on_data_loss(ReplicaState::new(node, key, 0, simulation), at, simulation);
                 }
@@ -408,5 +410,14 @@ fn gap_after(discard: DiscardReason) -> GapKind {
         GapKind::MemoryLost
     } else {
         GapKind::RolledBack
+    }
+}
+
+/// Returns why a value is lost if its last copy is discarded for this reason.
+fn loss_after(why: DiscardReason) -> LossReason {
+    if why == DiscardReason::Crashed {
+        LossReason::StorageLost
+    } else {
+        LossReason::RolledBack
     }
 }

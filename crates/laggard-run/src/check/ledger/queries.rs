@@ -204,8 +204,10 @@ impl Ledger {
     pub fn losses(&self, simulation: &Simulation) -> Vec<Loss> {
         let keys = self.keys.iter();
         keys.flat_map(|key| {
-            key.lost_records(simulation)
-                .map(|record| key.describe_loss(record, simulation))
+            let written = key
+                .lost_records(simulation)
+                .map(|record| key.describe_loss(record, simulation));
+            key.describe_initial_loss().into_iter().chain(written)
         })
         .collect()
     }
@@ -239,7 +241,16 @@ impl Ledger {
         let lost = |key: &KeyHistory| {
             key.forgotten.outcomes.losses() + key.lost_records(simulation).count() as u64
         };
-        self.keys.iter().map(lost).sum()
+        self.keys.iter().map(lost).sum::<u64>() + self.lost_initial_values()
+    }
+
+    /// Returns how many of the [lost writes](Self::lost_writes) are initial values, which no client
+    /// wrote.
+    pub fn lost_initial_values(&self) -> u64 {
+        self.keys
+            .iter()
+            .filter_map(KeyHistory::lost_initial)
+            .count() as u64
     }
 
     /// Returns the number of lost writes for each key that has any. Pass the result of
@@ -289,6 +300,9 @@ impl Ledger {
             acked.for_each(|record| counts.count(key.outcome_of(record, simulation, is_spreading)));
         }
         let unfollowed = self.keys.iter().map(|key| key.acks.count).sum::<u64>() - counts.total();
+        for key in self.keys.iter().filter(|key| key.lost_initial().is_some()) {
+            counts.count(key.initial_loss.outcome());
+        }
         WriteOutcomeCounts {
             unfollowed,
             ..counts

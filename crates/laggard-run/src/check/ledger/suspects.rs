@@ -82,7 +82,18 @@ impl Ledger {
         }
     }
 
+    fn suspect_initial(&mut self, key: KeyId) {
+        let history = &mut self.keys[key.index()];
+        if history.initial_loss.status == LossStatus::Unsuspected
+            && let Some(initial) = history.needed_initial()
+        {
+            self.suspects.add(key, Some(initial.id));
+            history.initial_loss.status = LossStatus::Suspected;
+        }
+    }
+
     pub(super) fn suspect_key(&mut self, key: KeyId) {
+        self.suspect_initial(key);
         self.suspect_where(key, |_| true);
         let is_listed = |suspect: &LossSuspect| suspect.key == key && suspect.write.is_none();
         if self.keys[key.index()].forgotten.count > 0
@@ -151,6 +162,13 @@ impl Ledger {
             let Some(write) = suspect.write else {
                 return history.check_forgotten(simulation);
             };
+            if history.is_initial(write) {
+                history.initial_loss.status = history.initial_loss_status(simulation);
+                if let Some(note) = history.initial_loss_note(simulation) {
+                    anomalies.push(note);
+                }
+                return history.initial_loss.status == LossStatus::Suspected;
+            }
             let Some(index) = history.index_of(write) else {
                 return false;
             };
@@ -165,7 +183,10 @@ impl Ledger {
             .all
             .drain(..suspects.all.len().saturating_sub(MAX_SUSPECTS))
         {
-            if let Some(record) = write.and_then(|write| keys[key.index()].record_mut(write)) {
+            let history = &mut keys[key.index()];
+            if write.is_some_and(|write| history.is_initial(write)) {
+                history.initial_loss.status = LossStatus::Unsuspected;
+            } else if let Some(record) = write.and_then(|write| history.record_mut(write)) {
                 record.loss = LossStatus::Unsuspected;
             }
         }

@@ -110,6 +110,7 @@ pub(super) struct Oracle {
     pub(super) writes: Vec<Write>,
     /// What the replicas held before the run began.
     pub(super) initial: BTreeMap<KeyId, Arc<Version>>,
+    lost_initial: BTreeSet<WriteId>,
     asked: BTreeMap<OperationId, Request>,
     pub(super) answered: BTreeSet<OperationId>,
     pub(super) reads: BTreeMap<OperationId, Read>,
@@ -288,7 +289,35 @@ impl Oracle {
         }
 
         self.update_spread(simulation);
+        self.note_lost_initial_values(simulation);
         judged
+    }
+
+    /// Records the initial values of which nothing is left, although no acknowledged write has
+    /// superseded them.
+    fn note_lost_initial_values(&mut self, simulation: &Simulation) {
+        for (key, initial) in &self.initial {
+            let is_superseded = !simulation.settings().is_crdt(*key)
+                && (self.acks.contains_key(key) || self.forgotten.contains_key(key));
+            let is_held = simulation.node_ids().any(|node| {
+                let held = simulation.held(node, *key);
+                held.as_crdt()
+                    .map_or(!held.is_empty(), |state| state.includes_initial_value())
+            });
+            if is_superseded || is_held {
+                continue;
+            }
+            let written = self.writes.iter().map(|write| &write.version);
+            let is_in_flight = written
+                .chain([initial])
+                .filter(|version| version.key == *key)
+                .any(|version| {
+                    simulation.may_still_spread(version) || simulation.is_hinted(version)
+                });
+            if !is_in_flight {
+                self.lost_initial.insert(initial.id);
+            }
+        }
     }
 
     /// Records an accepted write, and marks the earlier writes that it supersedes.
@@ -649,6 +678,7 @@ impl Oracle {
             .iter()
             .filter(lost)
             .map(|write| write.version.id)
+            .chain(self.lost_initial.iter().copied())
             .collect()
     }
 
