@@ -8,7 +8,7 @@ use laggard_run::{
     check::{Anomaly, StalenessExplanation, explain},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, OperationId, SharedSort, action::Command,
+    EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, action::Command,
     scenario::PresetChange,
 };
 
@@ -23,9 +23,9 @@ use crate::{
     laboratory::notification::StatusMessage,
     saved::as_step,
     sentences::{
-        FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        late_copy_text, missing_write_text, prevention_lines, read_text, repair_text,
-        standby_lines, stranded_text,
+        FRESH_EMPTY_READ, FRESH_READ, ReplicaFinding, commands_text, delivery_text,
+        endless_wait_text, late_copy_text, missing_write_text, prevention_lines, read_text,
+        repair_text, standby_lines, stranded_text,
     },
     snapshot::freshness::{VersionConflict, find_conflicts},
     statistics::CureRanking,
@@ -195,7 +195,17 @@ impl Narrator<'_> {
         let line = self.line(self.timeline.journal().facts().rev().find(is_answer)?)?;
         let mut lines = vec![read_text(&line.text, line.at.at)];
         if line.category == EventCategory::Read {
-            lines.push(FRESH_READ.to_owned());
+            let operation = self.timeline.history().operation(read);
+            let found_nothing = matches!(
+                operation.and_then(|operation| operation.answer.as_ref()),
+                Some(OperationOutcome::Found(found)) if found.shows_nothing()
+            );
+            let verdict = if found_nothing {
+                FRESH_EMPTY_READ
+            } else {
+                FRESH_READ
+            };
+            lines.push(verdict.to_owned());
         }
         Some(lines)
     }

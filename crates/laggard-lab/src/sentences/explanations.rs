@@ -227,6 +227,10 @@ pub fn read_text(event: &str, at: SimTime) -> String {
 
 /// The sentence that follows [`read_text`] if the read was fresh. Its replica may still be stale.
 pub const FRESH_READ: &str = "That read missed no write that was acknowledged before it began.";
+/// Takes the place of [`FRESH_READ`] for a read that found nothing, because such a read may have
+/// missed a delete.
+pub const FRESH_EMPTY_READ: &str =
+    "That read is not stale: it missed no acknowledged write that changes its result.";
 
 /// What it takes for a replica to receive the writes that it lacks.
 #[derive(Debug, Clone, PartialEq)]

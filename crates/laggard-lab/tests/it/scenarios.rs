@@ -3,6 +3,7 @@
 //! The tests are named by number, so `cargo test -p laggard-lab --test it scenario_05` runs those
 //! of scenario 5.
 
+mod agreeing_verdicts;
 mod anomalies;
 mod background;
 mod busy_clients;

@@ -250,6 +250,13 @@ impl KeyState {
                 .all(|version| version.id != write.id)
     }
 
+    /// Returns true if a reader finds no value, because the key is absent or deleted.
+    pub fn shows_nothing(&self) -> bool {
+        self.versions()
+            .iter()
+            .all(|version| version.value.is_tombstone())
+    }
+
     /// Returns the versions that lost against the shown winner, but are still stored.
     pub fn hidden_versions(&self) -> &[Arc<Version>] {
         &self.all_versions()[self.versions().len()..]

@@ -4,7 +4,7 @@
 use std::{cell::LazyCell, sync::Arc};
 
 use laggard_sim::{
-    SimTime, Simulation,
+    SimTime, Simulation, WriteId,
     data::{KeyState, Version},
 };
 
@@ -31,7 +31,26 @@ impl KeyHistory {
             self.fresh_digest = Some(held.digest());
             return None;
         }
-        self.measure(held, newer, acks, simulation).map(Arc::new)
+        let staleness = self.measure(held, newer, acks, simulation)?;
+        if held.shows_nothing() && self.ends_deleted(&staleness.missing) {
+            return None;
+        }
+        Some(Arc::new(staleness))
+    }
+
+    /// Returns true if each of the `missing` writes is a delete, or is older than a missing delete.
+    /// A read that had seen them all would then find nothing.
+    fn ends_deleted(&self, missing: &[WriteId]) -> bool {
+        let (deletes, values): (Vec<&WriteRecord>, Vec<&WriteRecord>) = missing
+            .iter()
+            .filter_map(|write| self.record(*write))
+            .partition(|record| record.version.value.is_tombstone());
+        let is_deleted = |value: &&WriteRecord| {
+            deletes.iter().any(|delete| {
+                self.is_newer(delete, &value.version) && !self.is_newer(value, &delete.version)
+            })
+        };
+        !deletes.is_empty() && values.iter().all(is_deleted)
     }
 
     /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
@@ -228,6 +247,11 @@ impl KeyHistory {
             | KeyState::VectorSiblings(_)
             | KeyState::Crdt(_) => return None,
         };
+        // A later delete may explain a read that found nothing.
+        let is_delete = |record: &WriteRecord| record.version.value.is_tombstone();
+        if held.shows_nothing() && self.writes[later..].iter().any(is_delete) {
+            return None;
+        }
         let is_missed = |record: &&WriteRecord| {
             record
                 .acked

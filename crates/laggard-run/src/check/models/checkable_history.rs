@@ -37,6 +37,8 @@ pub(super) struct CheckableHistory<'a> {
     pub(super) calls: Vec<RegisterOperation>,
     /// The run's operation for each entry of `calls`, or `None` for the write of an initial value.
     operations: Vec<Option<&'a RunOperation>>,
+    /// The indices of the deletes in `calls`, in ascending order.
+    pub(super) deletes: Vec<u32>,
     /// For each of `calls`: its number among all operations of the run.
     pub(super) numbers: Vec<u64>,
     /// The number of operations that cannot be judged. These are operations on counters and sets,
@@ -115,6 +117,7 @@ impl<'a> CheckableHistory<'a> {
             simulation,
             calls,
             operations,
+            deletes: Vec::new(),
             numbers,
             unjudged: 0,
             forgotten,
@@ -168,14 +171,37 @@ impl<'a> CheckableHistory<'a> {
             }
         }
         checkable.unjudged = keep.iter().filter(|keep| !**keep).count() as u64;
-        let calls = RegisterHistory::of(&checkable.calls, |index| {
-            keep[index as usize].then(|| checkable.calls[index as usize])
+        checkable.retain(&keep);
+        checkable
+    }
+
+    /// Keeps the calls for which `keep` is true, except writes of unknown outcome that can explain
+    /// no read.
+    fn retain(&mut self, keep: &[bool]) {
+        let is_delete = |operation: Option<&RunOperation>| {
+            let accepted = operation.and_then(|operation| operation.accepted.as_ref());
+            accepted.is_some_and(|accepted| accepted.version.value.is_tombstone())
+        };
+        // A delete may explain a read that names another delete, so it must pass as finished here.
+        let mut calls = RegisterHistory::of(&self.calls, |index| {
+            let mut call = self.calls[index as usize];
+            if is_delete(self.operations[index as usize]) {
+                call.returned = Some(u64::MAX);
+            }
+            keep[index as usize].then_some(call)
         });
         let kept = || calls.original_indices.iter().map(|index| *index as usize);
-        checkable.operations = kept().map(|index| checkable.operations[index]).collect();
-        checkable.numbers = kept().map(|index| checkable.numbers[index]).collect();
-        checkable.calls = calls.all;
-        checkable
+        for (call, original) in calls.all.iter_mut().zip(kept()) {
+            call.returned = self.calls[original].returned;
+        }
+        self.operations = kept().map(|index| self.operations[index]).collect();
+        self.numbers = kept().map(|index| self.numbers[index]).collect();
+        self.calls = calls.all;
+        self.deletes = (0..)
+            .zip(&self.operations)
+            .filter(|(_, operation)| is_delete(**operation))
+            .map(|(index, _)| index)
+            .collect();
     }
 
     /// Returns true if linearizable keys imply a linearizable history. That can fail if writes to
@@ -228,6 +254,12 @@ impl<'a> CheckableHistory<'a> {
         (start..start + WINDOW as u64)
             .contains(&number)
             .then(|| self.calls[index as usize])
+    }
+
+    /// Works like [`Self::in_window`], but leaves out the reads that several deletes may explain.
+    pub(super) fn certain_in_window(&self, start: u64, index: u32) -> Option<RegisterOperation> {
+        self.in_window(start, index)
+            .filter(|_| !self.is_ambiguous(index))
     }
 
     /// Returns a minimal set of operations on one key that shows that the key is not k-atomic, as

@@ -29,7 +29,7 @@ pub struct ConsistencyChecker {
     /// The last verdicts, with the generation and the revision of their history.
     cached: Option<((u64, u64), Vec<PropertyVerdict>)>,
     /// The cached results of each window, by the number of the window's first operation.
-    windows: BTreeMap<u64, Cached<[OrderSearchResult; 3]>>,
+    windows: BTreeMap<u64, CheckedWindow>,
     keys: BTreeMap<KeyId, Cached<SmallestK>>,
     /// Every violation found on this branch of the timeline. A violation remains valid at all later
     /// positions, even once its operations are forgotten.
@@ -38,6 +38,15 @@ pub struct ConsistencyChecker {
 
 /// The result for these operations, valid as long as they stay the same.
 type Cached<R> = (Vec<RegisterOperation>, R);
+
+/// The results of the three models for one window, valid as long as its operations stay the same.
+#[derive(Debug, Clone)]
+struct CheckedWindow {
+    /// All operations, in which each read has the write that the replica held.
+    all: Cached<[OrderSearchResult; 3]>,
+    /// The same without the reads that several deletes may explain. Only these prove a violation.
+    certain: Cached<[OrderSearchResult; 3]>,
+}
 
 /// A key that was read, with its k and its operations.
 type CheckedKey = (KeyId, SmallestK, RegisterHistory);
@@ -201,14 +210,27 @@ impl ConsistencyChecker {
             let calls =
                 RegisterHistory::of(&checkable.calls, |place| checkable.in_window(start, place))
                     .all;
+            let certain = RegisterHistory::of(&checkable.calls, |place| {
+                checkable.certain_in_window(start, place)
+            })
+            .all;
             let known = self
                 .windows
                 .remove(&start)
-                .filter(|(known, _)| *known == calls);
-            windows.insert(
-                start,
-                known.unwrap_or_else(|| (calls.clone(), Self::check_window(&calls))),
-            );
+                .filter(|known| known.all.0 == calls && known.certain.0 == certain);
+            let checked = known.unwrap_or_else(|| {
+                let results = Self::check_window(&calls);
+                let certain_results = if certain == calls {
+                    results
+                } else {
+                    Self::check_window(&certain)
+                };
+                CheckedWindow {
+                    all: (calls, results),
+                    certain: (certain, certain_results),
+                }
+            });
+            windows.insert(start, checked);
         }
         self.windows = windows;
         let mut evidence: Vec<u32> = Vec::new();
@@ -231,19 +253,26 @@ impl ConsistencyChecker {
         {
             return known;
         }
-        let results = || {
-            self.windows
-                .iter()
-                .map(|(start, (_, results))| (*start, results[model as usize]))
+        let is_broken = |(_, window): &(&u64, &CheckedWindow)| {
+            window.certain.1[model as usize] == OrderSearchResult::NoOrder
         };
-        let Some((start, _)) = results().find(|(_, result)| *result == OrderSearchResult::NoOrder)
-        else {
+        let Some((&start, _)) = self.windows.iter().find(is_broken) else {
+            let results = || {
+                self.windows
+                    .values()
+                    .map(|window| window.all.1[model as usize])
+            };
+            if results().any(|result| result == OrderSearchResult::NoOrder) {
+                let why =
+                    "it depends on which of several deletes explains a read that found nothing";
+                return PropertyVerdict::unknown(VerdictSubject::Model(model), why.to_owned());
+            }
             let given_up = results()
-                .filter(|(_, result)| *result != OrderSearchResult::Order)
+                .filter(|result| *result != OrderSearchResult::Order)
                 .count();
             return checkable.model_not_violated(model, given_up, self.windows.len());
         };
-        let in_window = |place: u32| checkable.in_window(start, place);
+        let in_window = |place: u32| checkable.certain_in_window(start, place);
         let narrow =
             !evidence.is_empty() && evidence.iter().all(|place| in_window(*place).is_some());
         let among = |place: u32| {
@@ -297,7 +326,13 @@ impl ConsistencyChecker {
                 .filter(|(known, _)| *known == calls.all);
             let known =
                 known.unwrap_or_else(|| (calls.all.clone(), smallest_k(&calls.all, MAX_K, STEPS)));
-            judged.push((key, known.1, calls));
+            let judge = |calls: &RegisterHistory| smallest_k(&calls.all, MAX_K, STEPS);
+            let revised = match known.1 {
+                Ok(1) => None,
+                _ => checkable.judge_with_other_deletes(key, STEPS, judge),
+            };
+            let (k, calls) = revised.unwrap_or((known.1, calls));
+            judged.push((key, k, calls));
             self.keys.insert(key, known);
         }
         let linearizable = self.check_linearizable(&judged, checkable);

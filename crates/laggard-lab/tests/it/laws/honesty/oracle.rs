@@ -53,6 +53,12 @@ pub(super) struct Staleness {
     pub(super) since: SimTime,
 }
 
+struct MissedWrites {
+    staleness: Staleness,
+    /// True if these writes leave the key deleted.
+    ends_deleted: bool,
+}
+
 pub(super) struct JudgedRead {
     pub(super) op: OperationId,
     /// `None` if the read was fresh.
@@ -430,7 +436,11 @@ impl Oracle {
         held: &KeyState,
         simulation: &Simulation,
     ) -> Option<Staleness> {
-        let stale = self.staleness(self.reads[&op].key, held, self.reads[&op].acks, simulation);
+        let Read { key, acks, .. } = self.reads[&op];
+        let stale = self
+            .missed_writes(key, held, acks, simulation)
+            .filter(|missed| !(held.shows_nothing() && missed.ends_deleted))
+            .map(|missed| missed.staleness);
         if stale.is_some() {
             self.stale_reads += 1;
         }
@@ -564,13 +574,13 @@ impl Oracle {
 
     /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
     /// fresh (`docs/verdicts.md#stale-lost-superseded`).
-    pub(super) fn staleness(
+    fn missed_writes(
         &self,
         key: KeyId,
         held: &KeyState,
         acks: usize,
         simulation: &Simulation,
-    ) -> Option<Staleness> {
+    ) -> Option<MissedWrites> {
         let held = &self.with_purged_tombstone(key, held);
         let conflicts = simulation.settings().conflict_resolution(key);
         let is_newer = |write: &Write, shown: &Version| {
@@ -624,6 +634,16 @@ impl Oracle {
             newer.first()?.acked?.at
         };
 
+        let ends_deleted = !newer.is_empty()
+            && newer.iter().all(|write| {
+                let deletes_it = |delete: &&Write| {
+                    delete.version.value.is_tombstone()
+                        && is_newer(delete, &write.version)
+                        && !is_newer(write, &delete.version)
+                };
+                write.version.value.is_tombstone() || newer.iter().any(deletes_it)
+            });
+
         // Concurrent writes count as one version. A write on top of one of them begins the next
         // version.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
@@ -639,7 +659,10 @@ impl Oracle {
         if misses_initial {
             versions += 1;
         }
-        Some(Staleness { versions, since })
+        Some(MissedWrites {
+            staleness: Staleness { versions, since },
+            ends_deleted,
+        })
     }
 
     /// Returns true if `held` lacks an initial value that could still arrive. That value counts as
