@@ -67,3 +67,23 @@ fn no_delete_explains_a_read_that_misses_a_later_value() {
         ));
     }
 }
+
+/// Both writes have the same timestamp, so the replicas will agree on the larger value.
+#[test]
+fn a_linearizable_history_says_why_it_has_a_stale_read() {
+    let writes = "  - write: {by: eva, key: note, value: apple}
+  - write: {by: max, key: note, value: pear}";
+    for report in runs(&format!("{writes}\n  - read: {{by: eva, key: note}}"), 1) {
+        let judged = linearizability(&report);
+        assert_eq!(judged.verdict, Verdict::Holds);
+        assert!(
+            judged
+                .says
+                .contains("stale: the missed write overlaps the returned one"),
+            "{judged:?}"
+        );
+    }
+    for report in runs(&format!("{writes}\n  - read: {{by: max, key: note}}"), 0) {
+        assert!(!linearizability(&report).says.contains("stale"));
+    }
+}

@@ -9,7 +9,7 @@ use laggard_history::models::{
     ConsistencyModel, OrderSearchResult, RegisterHistory, RegisterOperation, SmallestK,
     UnknownAtomicity, decide, smallest_k,
 };
-use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee};
+use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee, data::ValueKind};
 use strum::VariantArray;
 
 use super::checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK};
@@ -67,6 +67,48 @@ fn ruled_out(k: SmallestK) -> usize {
     }
 }
 
+/// Adds the reason to the verdict if a history is linearizable although it has stale reads.
+fn explain_stale_but_linearizable(
+    all: &mut [PropertyVerdict],
+    history: &RunHistory,
+    simulation: &Simulation,
+) {
+    let holds = |judged: &&mut PropertyVerdict| {
+        judged.subject == VerdictSubject::Linearizable && judged.verdict == Verdict::Holds
+    };
+    let Some(linearizable) = all.iter_mut().find(holds) else {
+        return;
+    };
+    let mut reasons = BTreeSet::new();
+    for read in history
+        .operations
+        .iter()
+        .filter(|read| read.staleness.is_some())
+    {
+        let is_register = matches!(
+            simulation.settings().kind(read.key),
+            ValueKind::Value | ValueKind::Register(_)
+        );
+        reasons.insert(match read.versions() {
+            [found] if is_register && found.value.is_tombstone() => {
+                "the missed write overlaps a delete, so linearizability may put the delete last"
+            }
+            [_] if is_register => {
+                "the missed write overlaps the returned one, so linearizability may put either last"
+            }
+            _ => "this check leaves out counters, sets, siblings and some empty reads",
+        });
+    }
+    if !reasons.is_empty() {
+        let reasons: Vec<&str> = reasons.into_iter().collect();
+        linearizable.says = format!(
+            "{}, although a read is stale: {}",
+            linearizable.says,
+            reasons.join("; ")
+        );
+    }
+}
+
 impl ConsistencyChecker {
     /// Returns the verdicts of the ledger and of the consistency models at the present instant.
     ///
@@ -97,6 +139,7 @@ impl ConsistencyChecker {
             all.insert(index, judged);
         }
         self.reconcile(&mut all, simulation.position());
+        explain_stale_but_linearizable(&mut all, history, simulation);
         all
     }
 
