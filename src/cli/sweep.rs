@@ -14,7 +14,7 @@ use laggard_lab::{
     statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount},
     sweep::{
         MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis,
-        SweepPlan, SweepRow, SweepVariant, VariantSettings,
+        SweepPlan, SweepRow, SweepVariant, VariantSettings, save_notes,
     },
 };
 use laggard_sim::{scenario::Scenario, units::group_digits};
@@ -193,18 +193,18 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     };
 
     let caveats = dropped_settings(&scenario, &plan.variants);
-    let is_table =
-        args.shard.is_none() && matches!(output.format, None | Some(SweepFormatArg::Table));
-    // The caveats of a table go to standard output, so that they are saved with it.
-    if is_table {
-        print(&caveats);
-    } else if !caveats.is_empty() {
-        print_error(&caveats);
+    // A whole sweep with `--out` ends with a merge, which prints the caveats.
+    if args.shard.is_some() {
+        print_caveats(&caveats, Some(SweepFormatArg::Jsonl));
+    } else if args.out.is_none() {
+        print_caveats(&caveats, output.format);
     }
 
     if let Some(folder) = &args.out {
         let file = folder.join(ShardName::of(&plan).to_string());
-        if let Err(source) = write_shard(&plan, &file, args.runs.threads) {
+        let written =
+            save_notes(&file, &caveats).and_then(|()| write_shard(&plan, &file, args.runs.threads));
+        if let Err(source) = written {
             let error = FileError::Write { path: file, source };
             CliError::from(SweepError::ShardNotWritten(error)).print();
             return Ok(EXIT_INCOMPLETE);
@@ -233,8 +233,19 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     Ok(0)
 }
 
+/// Prints the warnings about a sweep whose results have this `format`.
+fn print_caveats(caveats: &[String], format: Option<SweepFormatArg>) {
+    let text: String = caveats.iter().map(|caveat| paragraph(caveat)).collect();
+    // The caveats of a table go to standard output, so that they are saved with it.
+    if matches!(format, None | Some(SweepFormatArg::Table)) {
+        print(&text);
+    } else if !text.is_empty() {
+        print_error(&text);
+    }
+}
+
 /// Returns a warning for each system of the sweep that does not have all settings of the preset.
-fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
+fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> Vec<String> {
     let mut warnings = BTreeSet::new();
     for variant in variants {
         let Some((_, system)) = variant.settings.0.iter().find(|(path, _)| path == "system") else {
@@ -244,10 +255,10 @@ fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
         let mut dropped = cluster_settings(preset);
         dropped.retain(|key| !kept.contains(key));
         if !dropped.is_empty() {
-            warnings.insert(paragraph(&format!(
+            warnings.insert(format!(
                 "Not like for like: {system} plays without the preset's {}.",
                 dropped.join(", ")
-            )));
+            ));
         }
     }
     warnings.into_iter().collect()
@@ -334,6 +345,7 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
 pub(super) fn merge(args: &MergeArgs) -> CliResult {
     set_failed_write_status(EXIT_INCOMPLETE);
     let merged = ShardSet::find(&args.paths).and_then(|shards| {
+        print_caveats(&shards.notes, args.output.format);
         let mut printer = SweepPrinter::new(args.output, shards.variants.iter().cloned());
         let seeds = shards.seeds;
         shards.read(|row| printer.add(row))?;

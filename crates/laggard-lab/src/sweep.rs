@@ -7,11 +7,13 @@
 //! ```
 
 mod merge;
+mod notes;
 mod plan;
 mod row;
 mod shard_file;
 
 pub use merge::{MergeError, ShardSet};
+pub use notes::save_notes;
 pub use plan::{SeedRange, ShardIndex, SweepArgumentError, SweepAxis, SweepPlan, SweepVariant};
 pub use row::{RowFormat, SweepRow, VariantSettings, columns};
 pub use shard_file::{ShardName, ShardWriter};

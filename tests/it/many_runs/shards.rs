@@ -228,3 +228,44 @@ fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_
         Some(1)
     );
 }
+
+#[test]
+fn merge_repeats_the_warning_above_the_table() {
+    let preset = format!("{}/slow-standby.yaml", empty_folder("warning-preset"));
+    let text = "title: A slow standby
+system: postgres
+cluster: {replication: {postgres: {apply: 50ms}}}
+script: [{write: {key: x, value: 1}}]
+";
+    fs::write(&preset, text).expect("a file");
+    let sweep = [
+        "sweep",
+        &preset,
+        "--over",
+        "system=postgres,redis",
+        "--seeds",
+        "1..4",
+    ];
+    let whole = printed(&[&sweep]);
+    assert!(whole.starts_with("Not like for like"), "{whole}");
+
+    let folder = empty_folder("warning-whole");
+    assert_eq!(printed(&[&sweep, &["--out", &folder]]), whole);
+
+    let folder = empty_folder("warning-shards");
+    for shard in ["0/2", "1/2"] {
+        assert_eq!(
+            printed(&[&sweep, &["--shard", shard, "--out", &folder]]),
+            ""
+        );
+    }
+    assert_eq!(printed(&[&["merge", &folder]]), whole);
+    let all = [files(&folder, "jsonl"), files(&folder, "notes")].concat();
+    let all: Vec<&str> = all.iter().filter_map(|path| path.to_str()).collect();
+    assert_eq!(printed(&[&["merge"], &all]), whole);
+    let csv = ["--format", "csv"];
+    assert_eq!(
+        printed(&[&["merge", &folder], &csv]),
+        printed(&[&sweep, &csv])
+    );
+}

@@ -10,6 +10,7 @@ use std::{
 use thiserror::Error;
 
 use super::{
+    notes::{self, read_notes},
     plan::{SeedRange, SweepPlan},
     row::{SweepRow, VariantSettings, parse_row},
     shard_file::{MAX_LINE, ShardName},
@@ -59,6 +60,8 @@ pub struct ShardSet {
     pub seeds: SeedRange,
     /// The settings of each variant, in order.
     pub variants: Vec<VariantSettings>,
+    /// The warnings that the sweep has saved beside its shards.
+    pub notes: Vec<String>,
     /// One reader for each shard, in order of their indexes.
     readers: Vec<ShardReader>,
 }
@@ -121,6 +124,14 @@ impl ShardSet {
             });
         }
 
+        let mut notes = Vec::new();
+        for shard in files.values() {
+            if notes.is_empty() {
+                notes = read_notes(shard)
+                    .map_err(|error| MergeError::Unreadable(shard.clone(), error))?;
+            }
+        }
+
         let chunk = (ALL_BUFFERS / count).max(MIN_BUFFER);
         let reader = |path| ShardReader {
             path,
@@ -133,6 +144,7 @@ impl ShardSet {
         let mut set = Self {
             seeds,
             variants: Vec::new(),
+            notes,
             readers: files.into_values().map(reader).collect(),
         };
 
@@ -228,8 +240,11 @@ impl ShardReader {
 fn shards_at(path: &Path) -> Result<Vec<(ShardName, PathBuf)>, MergeError> {
     let named = |path: PathBuf| Some((ShardName::parse(path.file_name()?.to_str()?)?, path));
     let unreadable = |error| MergeError::Unreadable(path.into(), error);
-    // Skip part files, which a shell pattern such as `results/*` also matches.
-    if path.extension().is_some_and(|ending| ending == "part") {
+    // Skip part files and notes, which a shell pattern such as `results/*` also matches.
+    if path
+        .extension()
+        .is_some_and(|ending| ending == "part" || ending == notes::EXTENSION)
+    {
         Ok(Vec::new())
     } else if fs::metadata(path).map_err(unreadable)?.is_dir() {
         let entries = fs::read_dir(path).map_err(unreadable)?;
