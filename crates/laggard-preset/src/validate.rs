@@ -179,6 +179,13 @@ impl<'a> SchemaValidator<'a, '_> {
                 .help = Some(help.to_owned());
             return;
         }
+        if ["arbiter", "arbiterOnly", "arbiter_only"].contains(&key) {
+            let help = "with `system: mongodb`, list the arbiters by name in `cluster.replication.primary.arbiters`";
+            self.report
+                .add_at_key(path, format!("unknown setting {}", quoted(key)))
+                .help = Some(help.to_owned());
+            return;
+        }
         let corrections = for_unknown_key(key, &path.path(), form.schema, self.report.document);
         self.report
             .add_at_key(path, format!("unknown setting {}", quoted(key)))

@@ -167,7 +167,7 @@ impl ProtocolConfig for PrimaryConfig {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,
             Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
             Some(WriteConcern::Count(count)) => {
-                let replicas = resolver.count_up_to(count, copies - 1, "replicas", &at.key("acks"));
+                let replicas = resolver.count_besides_primary(count, copies - 1, "acks", at);
                 // A consistency level also counts the primary, so it is one more than the number of
                 // replicas.
                 ConsistencyLevel::Exactly(replicas + 1)
@@ -316,11 +316,11 @@ impl PrimaryConfig {
                 "a lag",
                 &at.key("max_lag"),
             ),
-            min_replicas: resolver.count_up_to(
+            min_replicas: resolver.count_besides_primary(
                 self.min_replicas,
                 others,
-                "replicas",
-                &at.key("min_replicas"),
+                "min_replicas",
+                at,
             ),
             cut_off: self.cut_off.unwrap_or(defaults.cut_off),
             sync_delay: resolver.span(

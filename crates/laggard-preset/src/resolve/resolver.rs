@@ -20,6 +20,7 @@ use crate::{
     document::{DocumentPath, PathRef},
     file::{Literal, SignedDuration, VersionVectorConfig},
     problem::{ErrorCollector, RelatedRange, quoted, suggestion},
+    suggest::unmodelled_settings::NEW_REPLICA_HELP,
 };
 
 /// The timeout of a client if the preset states none.
@@ -134,6 +135,18 @@ impl PresetResolver<'_> {
 
     /// Returns the replica called `name`. If there is none, reports an error and returns the first.
     pub(crate) fn node(&mut self, name: &str, at: PathRef) -> NodeId {
+        let has_joined = self
+            .client_name_paths
+            .get(name)
+            .is_some_and(|path| path.keys().any(|key| key == "join"));
+        if has_joined && self.replicas.find(name).is_none() {
+            let message = format!(
+                "{} is a client, because `join` adds no replica",
+                quoted(name)
+            );
+            self.add_error(at, message, NEW_REPLICA_HELP);
+            return NodeId(0);
+        }
         NodeId::at(
             self.replicas
                 .look_up(name, "no replica is called", &mut self.report, at),

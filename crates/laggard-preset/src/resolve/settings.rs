@@ -94,7 +94,7 @@ impl PresetResolver<'_> {
         let mut settings = Vec::new();
         if let Some(count) = step.min_replicas {
             let others = self.replica_count() - 1;
-            let count = self.count_up_to(count, others, "replicas", &at.key("min_replicas"));
+            let count = self.count_besides_primary(count, others, "min_replicas", at);
             settings.push(SettingChange::MinReplicas(count));
         }
         if let Some(lag) = step.max_lag {
@@ -414,6 +414,30 @@ impl PresetResolver<'_> {
         if count > u64::from(max) {
             let message = format!("{count} {what} are more than there are");
             self.add_error(at, message, format!("write a number up to {max}"));
+        }
+        u16::try_from(count).map_or(max, |count| count.min(max))
+    }
+
+    /// Works like [`Self::count_up_to`] for a `setting` that counts the replicas of a primary.
+    pub(crate) fn count_besides_primary(
+        &mut self,
+        count: u64,
+        max: u16,
+        setting: &str,
+        at: PathRef,
+    ) -> u16 {
+        if count > u64::from(max) {
+            let message = format!("{count} replicas are more than there are besides the primary");
+            let example = if setting == "acks" && count == u64::from(max) + 1 {
+                format!("; MongoDB's `w: {count}` is `acks: {max}`")
+            } else {
+                String::new()
+            };
+            self.add_error(
+                &at.key(setting),
+                message,
+                format!("write a number up to {max}{example}"),
+            );
         }
         u16::try_from(count).map_or(max, |count| count.min(max))
     }

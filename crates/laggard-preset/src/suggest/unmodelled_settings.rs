@@ -4,11 +4,26 @@
 
 use crate::problem::normalized;
 
+/// The help for a preset that tries to add a replica during a run.
+pub(crate) const NEW_REPLICA_HELP: &str = "the replicas are fixed: list the new one in `cluster.replicas`, and let `destroy` and `restart` start it empty";
+
 /// Each entry has a list of names, separated by spaces, and the help text for them.
 const UNMODELLED: &[(&str, &str)] = &[
     (
-        "ttl time_to_live expire expires expiry expiration evict eviction cache",
+        "ttl time_to_live expire expires expiry expiration evict eviction",
         "no value expires here: a later step can delete it",
+    ),
+    (
+        "cache caches caching cache_aside cdn memcached",
+        "clients read from the replicas themselves: a replica behind a slow link can stand for a cache",
+    ),
+    (
+        "add_replica add_replicas add_node add_nodes add_member add_server new_replica new_node scale_out bootstrap",
+        NEW_REPLICA_HELP,
+    ),
+    (
+        "remove_replica remove_node remove_member remove_server decommission scale_in",
+        "the replicas are fixed: `destroy` takes one away, but it still counts as a member",
     ),
     (
         "index indexes indices secondary_index gsi lsi view views materialized_view",

@@ -178,3 +178,48 @@ fn steps_and_expectations_quote_the_file() {
         (9, "settled")
     );
 }
+
+#[test]
+fn caches_new_replicas_and_acks_each_get_their_own_help() {
+    let new_replica = "list the new one in `cluster.replicas`";
+    for (preset, expected) in [
+        (
+            "cache: {ttl: 1min}",
+            ["`cache` is not modelled", "can stand for a cache"],
+        ),
+        (
+            "script: [{add_node: d}]",
+            ["`add_node` is not modelled", new_replica],
+        ),
+        (
+            "script: [{add_replica: d}]",
+            ["`add_replica` is not modelled", new_replica],
+        ),
+        (
+            "script: [{decommission: c}]",
+            ["is not modelled", "`destroy` takes one away"],
+        ),
+        (
+            "script: [{join: {name: d}}, {read: {key: x, at: d}}]",
+            ["`d` is a client", new_replica],
+        ),
+        (
+            "cluster: {replication: {primary: {acks: 3}}}",
+            ["besides the primary", "`w: 3` is `acks: 2`"],
+        ),
+        (
+            "cluster: {replication: {primary: {min_replicas: 3}}}",
+            ["besides the primary", "up to 2"],
+        ),
+        (
+            "cluster: {replicas: [a, b, {name: c, arbiter: true}]}",
+            ["`arbiter`", "`cluster.replication.primary.arbiters`"],
+        ),
+    ] {
+        let errors = check(format!("title: T\n{preset}\n").as_bytes());
+        assert!(
+            expected.iter().all(|part| errors.contains(part)),
+            "{errors}"
+        );
+    }
+}
