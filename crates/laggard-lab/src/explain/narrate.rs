@@ -168,9 +168,12 @@ impl Narrator<'_> {
             | Discarded { .. } => EventCategory::Dropped,
             // The line of the write itself covers the coordinator's own copy.
             Stored { node, write, .. } => {
-                let is_own = ledger
-                    .find(*write)
-                    .is_some_and(|record| record.coordinator == *node);
+                // Without a leader, a coordinator may get its copy much later, such as by a repair.
+                let is_leaderless = self.timeline.simulation().settings().leaderless().is_some();
+                let is_own = ledger.find(*write).is_some_and(|record| {
+                    let is_late = is_leaderless && record.accepted.at < fact.at.at;
+                    record.coordinator == *node && !is_late
+                });
                 if is_own {
                     return None;
                 }

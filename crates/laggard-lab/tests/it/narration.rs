@@ -119,6 +119,20 @@ fn at_once(commands: impl IntoIterator<Item = Command>) -> Vec<(u64, Command)> {
 }
 
 #[test]
+fn a_coordinator_that_receives_its_write_later_has_a_line() {
+    let commands = [
+        (0, write(A, "jam")),
+        (1_000, Command::Fault(NodeFault::Destroy, A)),
+        (0, Command::Fault(NodeFault::Restart, A)),
+    ];
+    let lines = narrate(gossiping(), commands, &[EventCategory::Stored]);
+    let own = lines
+        .iter()
+        .filter(|line| line.starts_with("ams has") && line.contains("jam"));
+    assert_eq!(own.count(), 1, "{lines:?}");
+}
+
+#[test]
 fn a_write_and_its_acknowledgement() {
     let [quorum, _] = level(ConsistencyLevel::Quorum);
     let lines = narrate(
