@@ -33,14 +33,14 @@ x-shared:
     '403': &403
       description: >-
         the request comes from a page of another site, or names an unknown host; or it has the code of the class, and only the
-        teacher may do this; or it writes a key of a running script, or of another participant
+        teacher may do this; or it writes a key of a running script, or of another participant; or it breaks the rules of a challenge
       content: *problem
     '404': &404 {description: 'nobody has written it, or the replica has not received it yet', content: *problem}
     '405': {description: 'the address takes another method: `Allow` names them'}
     '408': &408 {description: the body did not arrive in time, content: *problem}
     '409': &409
       description: >-
-        PATCH met versions that conflict; the key holds another kind of value; an undo went back to before the request; no session
+        PATCH met versions that conflict; the condition of a write fails under `conflicts: winner`; the key holds another kind of value; an undo went back to before the request; no session
         has that secret; or a name looks like that of another participant
       content: *problem
     '412': &412
@@ -54,7 +54,7 @@ x-shared:
       content: *problem
     '500': &500 {description: 'the disk failed while the journal took the write, which may have happened; or the program has a bug', content: *problem}
     '501': &501
-      description: 'the write has a condition, and no leader can check it: only presets with a primary or with regions have one'
+      description: 'the write has a condition, and no leader can check it: only presets with a primary, with regions or with `conflicts: winner` take conditions'
       content: *problem
     '503': &503
       description: >-

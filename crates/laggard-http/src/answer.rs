@@ -93,11 +93,11 @@ fn version(operation: &RunOperation) -> Option<String> {
     (!names.is_empty()).then(|| names.join("+"))
 }
 
-/// Returns the name of the replica that the client contacted last.
+/// Returns the name of the replica that answered, or else of the one that the client contacted last.
 pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> String {
     let view = operation
-        .contacts
-        .last()
+        .source
+        .or(operation.contacts.last().copied())
         .and_then(|node| snapshot.view.replicas.get(node.index()));
     view.map_or_else(String::new, |replica| replica.name.to_string())
 }
@@ -133,6 +133,7 @@ fn operation_error(
     let status = match outcome {
         OperationOutcome::ConditionFailed { .. } => StatusCode::PRECONDITION_FAILED,
         OperationOutcome::NotFound => StatusCode::NOT_FOUND,
+        OperationOutcome::RevisionConflict => StatusCode::CONFLICT,
         _ => return HttpError::temporary(detail, advice),
     };
     HttpError::new(status, detail, advice)
@@ -162,6 +163,7 @@ impl From<CallError> for HttpError {
                 StatusCode::GATEWAY_TIMEOUT
             }
             CallError::InvalidText => StatusCode::BAD_REQUEST,
+            CallError::Forbidden(_) | CallError::NoActionLeft => StatusCode::FORBIDDEN,
             CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
             CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,
             CallError::Reverted => StatusCode::CONFLICT,

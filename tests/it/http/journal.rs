@@ -83,3 +83,69 @@ fn resume_without_a_session_begins_the_named_preset_or_refuses() {
         404
     );
 }
+
+/// Returns the command that resumes the last session on a free port, without further options.
+fn resume() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    command.args(["serve", "--resume", "user-profile", "0"]);
+    command
+}
+
+#[test]
+fn a_resumed_server_keeps_its_host_name_and_its_clock() {
+    let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kept-options");
+    let _ = fs::remove_dir_all(&state);
+    let by_number = |server: &mut Server| {
+        server.address = server.address.replace("room.test", "127.0.0.1");
+    };
+    let mut first = Server::with_state(&["user-profile", "--host=room.test"], Some(&state));
+    by_number(&mut first);
+    assert_eq!(first.ask("PUT /kv/note", "tea").0, 200);
+    drop(first);
+
+    // The options also outlive a second resume.
+    for _ in 0..2 {
+        let mut resumed = Server::run(resume(), Some(&state));
+        assert!(
+            resumed.address.starts_with("room.test:"),
+            "{}",
+            resumed.address
+        );
+        by_number(&mut resumed);
+        assert_eq!(resumed.ask("POST /wait", "1s").0, 200);
+        assert!(
+            resumed
+                .ask("GET /state", "")
+                .1
+                .contains(r#""clock":"stopped""#)
+        );
+    }
+}
+
+#[test]
+fn a_journal_that_is_passed_over_is_named() {
+    let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("damaged-start");
+    let _ = fs::remove_dir_all(&state);
+    for value in ["older", "newer"] {
+        let server = Server::with_state(&["user-profile"], Some(&state));
+        assert_eq!(server.ask("PUT /kv/note?at=oslo", value).0, 200);
+    }
+    let newer = state.join("laggard/session-2.journal");
+    let mut bytes = fs::read(&newer).expect("a journal");
+    bytes[20] ^= 1;
+    fs::write(&newer, bytes).expect("a journal");
+
+    let errors = state.join("errors");
+    let mut command = resume();
+    command.stderr(fs::File::create(&errors).expect("a file"));
+    let resumed = Server::run(command, Some(&state));
+    assert_eq!(
+        resumed.ask("GET /kv/note?at=oslo", ""),
+        (200, "older".into())
+    );
+    let errors = fs::read_to_string(errors).expect("a file");
+    assert!(
+        errors.contains("session-2.journal cannot be resumed"),
+        "{errors}"
+    );
+}

@@ -6,8 +6,8 @@ use laggard_sim::{
     DisplayNames, OperationOutcome,
     OperationOutcome::{
         ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-        NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly,
-        Throttled, TimedOut, Unavailable, Waited, Written,
+        Loading, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable,
+        ReadOnly, RevisionConflict, Throttled, TimedOut, Unavailable, Waited, Written,
     },
     action::{
         OperationKind,
@@ -145,6 +145,11 @@ fn general_outcome_text(
             format!("{replica} has no value to delete"),
             "Write a value first.",
         ),
+        RevisionConflict => text(
+            "409 conflict",
+            format!("the write does not name a current revision at {replica}"),
+            "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
+        ),
         Throttled { region } => {
             let region = names
                 .scenario()
@@ -187,6 +192,11 @@ fn general_outcome_text(
             "MASTERDOWN",
             format!("{replica} has lost its primary, and does not answer from its own copy"),
             "Ask the primary, or let replicas answer all the same (cut_off: answer).",
+        ),
+        Loading => text(
+            "LOADING",
+            format!("{replica} is loading a full copy of its primary's data"),
+            "Ask again later, or ask another replica (?at=NAME).",
         ),
         NoCommitPoint { member } => text(
             "no majority",
@@ -303,6 +313,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         ReadOnly { .. } => "read_only",
         ConditionFailed { .. } => "condition_failed",
         NotFound => "not_found",
+        RevisionConflict => "revision_conflict",
         Throttled { .. } => "throttled",
         CoordinatorDown => "coordinator_down",
         NotFresh(_) => "not_fresh",
@@ -310,6 +321,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         CoordinatorCrashed => "coordinator_crashed",
         Disconnected => "disconnected",
         PrimaryUnreachable => "cut_off",
+        Loading => "loading",
         NoCommitPoint { .. } => "no_commit_point",
         ClientLeft => "client_left",
         OperationOutcome::Mongo(MongoError::NoUsableData(_)) => "not_primary_or_secondary",

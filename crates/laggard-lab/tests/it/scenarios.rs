@@ -3,14 +3,18 @@
 //! The tests are named by number, so `cargo test -p laggard-lab --test it scenario_05` runs those
 //! of scenario 5.
 
+mod agreeing_verdicts;
 mod anomalies;
 mod background;
 mod busy_clients;
 mod cases;
 mod clocks;
+mod committed_reads;
 mod conflicts;
 mod coordination;
+mod couchdb;
 mod elected_primary;
+mod initial_values;
 mod joining;
 mod level_any;
 mod level_changes;
@@ -19,11 +23,13 @@ mod mongodb;
 mod one_log;
 mod primary;
 mod real_systems;
+mod refused_reads;
 mod regions;
 mod relayed_reads;
 mod repair;
 mod routes;
 mod sessions;
+mod spreading;
 mod stories;
 mod support;
 mod token_stamps;

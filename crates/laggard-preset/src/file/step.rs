@@ -37,6 +37,9 @@ pub struct StepConfig {
     pub label: Option<String>,
     /// The step happens as soon as this condition is true.
     pub when: Option<ConditionConfig>,
+    /// The step also waits until the latest scripted operation of each of these clients has its
+    /// answer, but for at most 60s since that operation began. Default: only its own client.
+    pub after_answer_to: Option<Vec<String>>,
     /// How long a `when` or `until` may take before it is an error. Default: 60s.
     pub within: Option<SimDuration>,
     /// What must be true once the step is done. Otherwise the run fails.
@@ -209,10 +212,10 @@ pub struct WriteStep {
     /// Under a primary: how many replicas to wait for after the primary has accepted the write, and
     /// for how long.
     pub wait: Option<ReplicaWaitConfig>,
-    /// Under a primary: whether the write is refused if the key already has a value. Default:
+    /// Under a primary or `conflicts: winner`: whether the write is refused if the key already has a value. Default:
     /// false.
     pub if_absent: Option<bool>,
-    /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
+    /// Under a primary or `conflicts: winner`: it is refused unless the key still has this version: `last`, which the client read or wrote
     /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
 }
@@ -245,10 +248,10 @@ pub struct DeleteStep {
     pub level: Option<ConsistencyLevelConfig>,
     /// The versions that the client has read before, as for a write. Default: `last`.
     pub context: Option<WriteContext>,
-    /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
+    /// Under a primary or `conflicts: winner`: it is refused unless the key still has this version: `last`, which the client read or wrote
     /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
-    /// Under a primary: whether the delete is refused if the key has a value.
+    /// Under a primary or `conflicts: winner`: whether the delete is refused if the key has a value.
     pub if_absent: Option<bool>,
 }
 

@@ -55,12 +55,15 @@ pub struct PrimaryConfig {
     /// Which writes a read may return, unless the read or its client has a `level`. Default:
     /// `local`.
     pub read_concern: Option<ReadConcern>,
-    /// What a replica does with reads while it is not connected to its primary. Default: `answer`.
+    /// What a replica does with reads while it is not connected to its primary. In a partition, a
+    /// replica notices that after 60s, or with `election` after the election timeout. Default:
+    /// `answer`.
     pub cut_off: Option<DisconnectedReads>,
     /// How long the primary waits for more replicas before it sends its full data to the replicas
     /// that need a full resync. Default: 0s.
     pub sync_delay: Option<SimDuration>,
     /// How long a full resync takes once it has begun. The replica keeps its old data until the end.
+    /// Without `election`, it refuses reads meanwhile (Redis: `LOADING`).
     /// Default: 0s.
     pub sync_duration: Option<SimDuration>,
     /// What a replica does with a request that only the primary may serve. Default: `redirect`.
@@ -164,7 +167,7 @@ impl ProtocolConfig for PrimaryConfig {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,
             Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
             Some(WriteConcern::Count(count)) => {
-                let replicas = resolver.count_up_to(count, copies - 1, "replicas", &at.key("acks"));
+                let replicas = resolver.count_besides_primary(count, copies - 1, "acks", at);
                 // A consistency level also counts the primary, so it is one more than the number of
                 // replicas.
                 ConsistencyLevel::Exactly(replicas + 1)
@@ -313,11 +316,11 @@ impl PrimaryConfig {
                 "a lag",
                 &at.key("max_lag"),
             ),
-            min_replicas: resolver.count_up_to(
+            min_replicas: resolver.count_besides_primary(
                 self.min_replicas,
                 others,
-                "replicas",
-                &at.key("min_replicas"),
+                "min_replicas",
+                at,
             ),
             cut_off: self.cut_off.unwrap_or(defaults.cut_off),
             sync_delay: resolver.span(

@@ -4,7 +4,7 @@
 use std::{cmp::Ordering, fmt, sync::Arc};
 
 use super::{
-    revision::RevisionPath,
+    revision::{RevisionId, RevisionPath},
     value::Value,
     vector::{Dot, Timestamp, VersionVector},
 };
@@ -120,6 +120,16 @@ impl Version {
         }
     }
 
+    /// Returns the revision of this version, or `None` for a delete and under policies without
+    /// revisions.
+    #[inline]
+    pub fn live_revision(&self) -> Option<RevisionId> {
+        if self.value.is_tombstone() {
+            return None;
+        }
+        self.revisions.head()
+    }
+
     /// Returns the causal relation of this version to `other`.
     #[inline]
     pub fn relation(&self, other: &Self) -> CausalOrder {
@@ -137,17 +147,18 @@ impl Version {
     /// Returns true if this version was written on top of `other`, as far as the contexts can tell.
     /// If contexts are truncated, whole vector clocks are compared (Dynamo), and a descendant can
     /// look concurrent (`docs/rules.md#dynamo`). If two writes made the same revision, the later
-    /// write counts as a descendant of the earlier one.
+    /// write counts as a descendant of the earlier one. Between revisions only the path decides, so
+    /// an ancestor that was cut off the path looks concurrent too (`docs/rules.md#couchdb`).
     #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {
-        if self.context.covers(other.dot)
-            && (!self.context.is_dated() || self.includes_history_of(other))
-        {
-            return true;
+        if self.revisions.head().is_some() && other.revisions.head().is_some() {
+            return self
+                .revisions
+                .distance_from(&other.revisions)
+                .is_some_and(|edits| edits > 0 || self.id > other.id);
         }
-        self.revisions
-            .distance_from(&other.revisions)
-            .is_some_and(|edits| edits > 0 || self.id > other.id)
+        self.context.covers(other.dot)
+            && (!self.context.is_dated() || self.includes_history_of(other))
     }
 
     #[cold]

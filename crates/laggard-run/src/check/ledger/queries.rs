@@ -1,5 +1,7 @@
 //! The questions that the ledger answers.
 
+use std::cell::LazyCell;
+
 use laggard_sim::{
     ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, RunPosition, SimDuration, Simulation,
     WriteId,
@@ -202,8 +204,10 @@ impl Ledger {
     pub fn losses(&self, simulation: &Simulation) -> Vec<Loss> {
         let keys = self.keys.iter();
         keys.flat_map(|key| {
-            key.lost_records(simulation)
-                .map(|record| key.describe_loss(record, simulation))
+            let written = key
+                .lost_records(simulation)
+                .map(|record| key.describe_loss(record, simulation));
+            key.describe_initial_loss().into_iter().chain(written)
         })
         .collect()
     }
@@ -237,7 +241,16 @@ impl Ledger {
         let lost = |key: &KeyHistory| {
             key.forgotten.outcomes.losses() + key.lost_records(simulation).count() as u64
         };
-        self.keys.iter().map(lost).sum()
+        self.keys.iter().map(lost).sum::<u64>() + self.lost_initial_values()
+    }
+
+    /// Returns how many of the [lost writes](Self::lost_writes) are initial values, which no client
+    /// wrote.
+    pub fn lost_initial_values(&self) -> u64 {
+        self.keys
+            .iter()
+            .filter_map(KeyHistory::lost_initial)
+            .count() as u64
     }
 
     /// Returns the number of lost writes for each key that has any. Pass the result of
@@ -273,12 +286,23 @@ impl Ledger {
     /// The outcomes of all acknowledged writes until now.
     pub fn write_outcomes(&self, simulation: &Simulation) -> WriteOutcomeCounts {
         let mut counts = WriteOutcomeCounts::default();
+        let spreading = LazyCell::new(|| simulation.spreading_writes());
         for key in &self.keys {
+            let is_spreading = |version: &Version| {
+                if key.is_crdt {
+                    simulation.is_spreading(version)
+                } else {
+                    spreading.binary_search(&version.id).is_ok()
+                }
+            };
             counts.add(&key.forgotten.outcomes);
             let acked = key.writes.iter().filter(|record| record.acked.is_some());
-            acked.for_each(|record| counts.count(key.outcome_of(record, simulation)));
+            acked.for_each(|record| counts.count(key.outcome_of(record, simulation, is_spreading)));
         }
         let unfollowed = self.keys.iter().map(|key| key.acks.count).sum::<u64>() - counts.total();
+        for key in self.keys.iter().filter(|key| key.lost_initial().is_some()) {
+            counts.count(key.initial_loss.outcome());
+        }
         WriteOutcomeCounts {
             unfollowed,
             ..counts
@@ -295,7 +319,8 @@ impl Ledger {
         let record = self
             .record(key, write)
             .filter(|record| record.acked.is_some())?;
-        Some(self.keys[key.index()].outcome_of(record, simulation))
+        let is_spreading = |version: &Version| simulation.is_spreading(version);
+        Some(self.keys[key.index()].outcome_of(record, simulation, is_spreading))
     }
 
     /// Returns how long recent writes took to reach every replica, in the order of their

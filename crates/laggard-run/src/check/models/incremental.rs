@@ -9,7 +9,7 @@ use laggard_history::models::{
     ConsistencyModel, OrderSearchResult, RegisterHistory, RegisterOperation, SmallestK,
     UnknownAtomicity, decide, smallest_k,
 };
-use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee};
+use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee, data::ValueKind};
 use strum::VariantArray;
 
 use super::checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK};
@@ -29,7 +29,7 @@ pub struct ConsistencyChecker {
     /// The last verdicts, with the generation and the revision of their history.
     cached: Option<((u64, u64), Vec<PropertyVerdict>)>,
     /// The cached results of each window, by the number of the window's first operation.
-    windows: BTreeMap<u64, Cached<[OrderSearchResult; 3]>>,
+    windows: BTreeMap<u64, CheckedWindow>,
     keys: BTreeMap<KeyId, Cached<SmallestK>>,
     /// Every violation found on this branch of the timeline. A violation remains valid at all later
     /// positions, even once its operations are forgotten.
@@ -38,6 +38,15 @@ pub struct ConsistencyChecker {
 
 /// The result for these operations, valid as long as they stay the same.
 type Cached<R> = (Vec<RegisterOperation>, R);
+
+/// The results of the three models for one window, valid as long as its operations stay the same.
+#[derive(Debug, Clone)]
+struct CheckedWindow {
+    /// All operations, in which each read has the write that the replica held.
+    all: Cached<[OrderSearchResult; 3]>,
+    /// The same without the reads that several deletes may explain. Only these prove a violation.
+    certain: Cached<[OrderSearchResult; 3]>,
+}
 
 /// A key that was read, with its k and its operations.
 type CheckedKey = (KeyId, SmallestK, RegisterHistory);
@@ -55,6 +64,48 @@ fn ruled_out(k: SmallestK) -> usize {
     match k {
         Ok(k) | Err(UnknownAtomicity::Exhausted { on: k }) => k - 1,
         Err(UnknownAtomicity::Larger) => MAX_K,
+    }
+}
+
+/// Adds the reason to the verdict if a history is linearizable although it has stale reads.
+fn explain_stale_but_linearizable(
+    all: &mut [PropertyVerdict],
+    history: &RunHistory,
+    simulation: &Simulation,
+) {
+    let holds = |judged: &&mut PropertyVerdict| {
+        judged.subject == VerdictSubject::Linearizable && judged.verdict == Verdict::Holds
+    };
+    let Some(linearizable) = all.iter_mut().find(holds) else {
+        return;
+    };
+    let mut reasons = BTreeSet::new();
+    for read in history
+        .operations
+        .iter()
+        .filter(|read| read.staleness.is_some())
+    {
+        let is_register = matches!(
+            simulation.settings().kind(read.key),
+            ValueKind::Value | ValueKind::Register(_)
+        );
+        reasons.insert(match read.versions() {
+            [found] if is_register && found.value.is_tombstone() => {
+                "the missed write overlaps a delete, so linearizability may put the delete last"
+            }
+            [_] if is_register => {
+                "the missed write overlaps the returned one, so linearizability may put either last"
+            }
+            _ => "this check leaves out counters, sets, siblings and some empty reads",
+        });
+    }
+    if !reasons.is_empty() {
+        let reasons: Vec<&str> = reasons.into_iter().collect();
+        linearizable.says = format!(
+            "{}, although a read is stale: {}",
+            linearizable.says,
+            reasons.join("; ")
+        );
     }
 }
 
@@ -88,6 +139,7 @@ impl ConsistencyChecker {
             all.insert(index, judged);
         }
         self.reconcile(&mut all, simulation.position());
+        explain_stale_but_linearizable(&mut all, history, simulation);
         all
     }
 
@@ -201,14 +253,27 @@ impl ConsistencyChecker {
             let calls =
                 RegisterHistory::of(&checkable.calls, |place| checkable.in_window(start, place))
                     .all;
+            let certain = RegisterHistory::of(&checkable.calls, |place| {
+                checkable.certain_in_window(start, place)
+            })
+            .all;
             let known = self
                 .windows
                 .remove(&start)
-                .filter(|(known, _)| *known == calls);
-            windows.insert(
-                start,
-                known.unwrap_or_else(|| (calls.clone(), Self::check_window(&calls))),
-            );
+                .filter(|known| known.all.0 == calls && known.certain.0 == certain);
+            let checked = known.unwrap_or_else(|| {
+                let results = Self::check_window(&calls);
+                let certain_results = if certain == calls {
+                    results
+                } else {
+                    Self::check_window(&certain)
+                };
+                CheckedWindow {
+                    all: (calls, results),
+                    certain: (certain, certain_results),
+                }
+            });
+            windows.insert(start, checked);
         }
         self.windows = windows;
         let mut evidence: Vec<u32> = Vec::new();
@@ -231,19 +296,26 @@ impl ConsistencyChecker {
         {
             return known;
         }
-        let results = || {
-            self.windows
-                .iter()
-                .map(|(start, (_, results))| (*start, results[model as usize]))
+        let is_broken = |(_, window): &(&u64, &CheckedWindow)| {
+            window.certain.1[model as usize] == OrderSearchResult::NoOrder
         };
-        let Some((start, _)) = results().find(|(_, result)| *result == OrderSearchResult::NoOrder)
-        else {
+        let Some((&start, _)) = self.windows.iter().find(is_broken) else {
+            let results = || {
+                self.windows
+                    .values()
+                    .map(|window| window.all.1[model as usize])
+            };
+            if results().any(|result| result == OrderSearchResult::NoOrder) {
+                let why =
+                    "it depends on which of several deletes explains a read that found nothing";
+                return PropertyVerdict::unknown(VerdictSubject::Model(model), why.to_owned());
+            }
             let given_up = results()
-                .filter(|(_, result)| *result != OrderSearchResult::Order)
+                .filter(|result| *result != OrderSearchResult::Order)
                 .count();
             return checkable.model_not_violated(model, given_up, self.windows.len());
         };
-        let in_window = |place: u32| checkable.in_window(start, place);
+        let in_window = |place: u32| checkable.certain_in_window(start, place);
         let narrow =
             !evidence.is_empty() && evidence.iter().all(|place| in_window(*place).is_some());
         let among = |place: u32| {
@@ -297,7 +369,13 @@ impl ConsistencyChecker {
                 .filter(|(known, _)| *known == calls.all);
             let known =
                 known.unwrap_or_else(|| (calls.all.clone(), smallest_k(&calls.all, MAX_K, STEPS)));
-            judged.push((key, known.1, calls));
+            let judge = |calls: &RegisterHistory| smallest_k(&calls.all, MAX_K, STEPS);
+            let revised = match known.1 {
+                Ok(1) => None,
+                _ => checkable.judge_with_other_deletes(key, STEPS, judge),
+            };
+            let (k, calls) = revised.unwrap_or((known.1, calls));
+            judged.push((key, k, calls));
             self.keys.insert(key, known);
         }
         let linearizable = self.check_linearizable(&judged, checkable);

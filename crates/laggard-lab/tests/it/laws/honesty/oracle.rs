@@ -53,6 +53,12 @@ pub(super) struct Staleness {
     pub(super) since: SimTime,
 }
 
+struct MissedWrites {
+    staleness: Staleness,
+    /// True if these writes leave the key deleted.
+    ends_deleted: bool,
+}
+
 pub(super) struct JudgedRead {
     pub(super) op: OperationId,
     /// `None` if the read was fresh.
@@ -110,6 +116,7 @@ pub(super) struct Oracle {
     pub(super) writes: Vec<Write>,
     /// What the replicas held before the run began.
     pub(super) initial: BTreeMap<KeyId, Arc<Version>>,
+    lost_initial: BTreeSet<WriteId>,
     asked: BTreeMap<OperationId, Request>,
     pub(super) answered: BTreeSet<OperationId>,
     pub(super) reads: BTreeMap<OperationId, Read>,
@@ -288,7 +295,35 @@ impl Oracle {
         }
 
         self.update_spread(simulation);
+        self.note_lost_initial_values(simulation);
         judged
+    }
+
+    /// Records the initial values of which nothing is left, although no acknowledged write has
+    /// superseded them.
+    fn note_lost_initial_values(&mut self, simulation: &Simulation) {
+        for (key, initial) in &self.initial {
+            let is_superseded = !simulation.settings().is_crdt(*key)
+                && (self.acks.contains_key(key) || self.forgotten.contains_key(key));
+            let is_held = simulation.node_ids().any(|node| {
+                let held = simulation.held(node, *key);
+                held.as_crdt()
+                    .map_or(!held.is_empty(), |state| state.includes_initial_value())
+            });
+            if is_superseded || is_held {
+                continue;
+            }
+            let written = self.writes.iter().map(|write| &write.version);
+            let is_in_flight = written
+                .chain([initial])
+                .filter(|version| version.key == *key)
+                .any(|version| {
+                    simulation.may_still_spread(version) || simulation.is_hinted(version)
+                });
+            if !is_in_flight {
+                self.lost_initial.insert(initial.id);
+            }
+        }
     }
 
     /// Records an accepted write, and marks the earlier writes that it supersedes.
@@ -401,7 +436,11 @@ impl Oracle {
         held: &KeyState,
         simulation: &Simulation,
     ) -> Option<Staleness> {
-        let stale = self.staleness(self.reads[&op].key, held, self.reads[&op].acks, simulation);
+        let Read { key, acks, .. } = self.reads[&op];
+        let stale = self
+            .missed_writes(key, held, acks, simulation)
+            .filter(|missed| !(held.shows_nothing() && missed.ends_deleted))
+            .map(|missed| missed.staleness);
         if stale.is_some() {
             self.stale_reads += 1;
         }
@@ -535,13 +574,13 @@ impl Oracle {
 
     /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
     /// fresh (`docs/verdicts.md#stale-lost-superseded`).
-    pub(super) fn staleness(
+    fn missed_writes(
         &self,
         key: KeyId,
         held: &KeyState,
         acks: usize,
         simulation: &Simulation,
-    ) -> Option<Staleness> {
+    ) -> Option<MissedWrites> {
         let held = &self.with_purged_tombstone(key, held);
         let conflicts = simulation.settings().conflict_resolution(key);
         let is_newer = |write: &Write, shown: &Version| {
@@ -595,6 +634,16 @@ impl Oracle {
             newer.first()?.acked?.at
         };
 
+        let ends_deleted = !newer.is_empty()
+            && newer.iter().all(|write| {
+                let deletes_it = |delete: &&Write| {
+                    delete.version.value.is_tombstone()
+                        && is_newer(delete, &write.version)
+                        && !is_newer(write, &delete.version)
+                };
+                write.version.value.is_tombstone() || newer.iter().any(deletes_it)
+            });
+
         // Concurrent writes count as one version. A write on top of one of them begins the next
         // version.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
@@ -610,7 +659,10 @@ impl Oracle {
         if misses_initial {
             versions += 1;
         }
-        Some(Staleness { versions, since })
+        Some(MissedWrites {
+            staleness: Staleness { versions, since },
+            ends_deleted,
+        })
     }
 
     /// Returns true if `held` lacks an initial value that could still arrive. That value counts as
@@ -649,6 +701,7 @@ impl Oracle {
             .iter()
             .filter(lost)
             .map(|write| write.version.id)
+            .chain(self.lost_initial.iter().copied())
             .collect()
     }
 
