@@ -305,7 +305,7 @@ fn each_cure_without_a_rate_removes_the_anomaly_and_hides_no_error() {
     let mut checked = 0;
     for (index, profile) in (0..).zip(PROFILES.iter()) {
         let first = index * 100_000;
-        checked += check_presets(&profile.name, first..first + count);
+        checked += check_presets(profile.name, first..first + count);
     }
     assert!(checked > 50, "only {checked} cures were checked");
 }

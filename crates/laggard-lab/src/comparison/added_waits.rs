@@ -92,7 +92,7 @@ impl ScriptOrder {
     pub fn kept_under(&self, change: &PresetChange, changed: &Arc<Scenario>) -> PresetChange {
         let mut waits = AddedWaits::default();
         for (seed, commands) in &self.runs {
-            let mut replay = CommandReplay::new(Timeline::new(Arc::clone(changed), *seed));
+            let mut replay = CommandReplay::unwatched(Timeline::new(Arc::clone(changed), *seed));
             let mut steps = MAX_STEPS;
             for timed in commands {
                 let command = change.applied_to(&timed.original.command, &self.scenario);

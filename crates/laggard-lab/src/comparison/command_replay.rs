@@ -1,7 +1,7 @@
 //! Repeats the commands of the main run in another run, in order. Comparisons and experiments share
 //! this code, so a comparison shows exactly what an experiment found.
 
-use laggard_run::{LoggedCommand, Timeline, script::is_open};
+use laggard_run::{LoggedCommand, QuietTime, Timeline, script::is_open};
 use laggard_sim::{
     MessageId, MessageView, OperationId, RunPosition, SimTime, action::Command,
     scenario::ScriptStep,
@@ -88,6 +88,12 @@ impl CommandReplay {
             progress: WaitProgress::default(),
             added_waits: AddedWaits::default(),
         }
+    }
+
+    /// Like [`Self::new`], for a run that nobody watches. It passes over quiet time.
+    pub(crate) fn unwatched(mut run: Timeline) -> Self {
+        run.set_quiet_time(QuietTime::PassAll);
+        Self::new(run)
     }
 
     /// Starts a replay in a fork of the main run. The fork lies between the command that ended at
@@ -337,6 +343,10 @@ impl CommandReplay {
         };
         while self.run.position().at < deadline && !has_come(&self.run) {
             *steps = steps.checked_sub(1).ok_or(ReplayDelay::OutOfSteps)?;
+            if matches!(wait, ScriptWait::Pause(_)) && self.run.pass_quiet_time(deadline.min(limit))
+            {
+                continue;
+            }
             if !self.run.step_within(deadline.min(limit)) {
                 if limit < deadline {
                     return Err(ReplayDelay::Until(deadline));

@@ -4,7 +4,7 @@
 use std::{sync::Arc, task::Poll};
 
 use laggard_run::{
-    CommandSource, Timeline,
+    CommandSource, QuietTime, Timeline,
     script::{CHECK_INTERVAL, RunnerPoll, ScriptRunner, has_given, step_command},
 };
 use laggard_sim::{
@@ -40,8 +40,10 @@ pub(super) struct RunCompletion {
 
 impl RunCompletion {
     pub(super) fn new(timeline: &Timeline) -> Self {
+        let mut run = timeline.copy(None);
+        run.set_quiet_time(QuietTime::PassAll);
         Self {
-            run: timeline.copy(None),
+            run,
             stage: Stage::Recorded(timeline.end()),
         }
     }
@@ -49,7 +51,7 @@ impl RunCompletion {
     /// Continues the run. Returns `Ready(true)` at its end, and `Ready(false)` if it is too long.
     pub(super) fn advance(&mut self, left: &mut u64) -> Poll<bool> {
         while *left > 0 {
-            if self.run.end().step > MAX_STEPS {
+            if self.run.simulation().performed_steps() > MAX_STEPS {
                 return Poll::Ready(false);
             }
             *left -= 1;
@@ -64,7 +66,7 @@ impl RunCompletion {
                     *left = left.saturating_sub((allowed - steps) as u64);
                 }
                 Stage::Script { resumes, .. } if run.position().at < *resumes => {
-                    if !run.step_within(*resumes) {
+                    if !run.pass_quiet_time(*resumes) && !run.step_within(*resumes) {
                         run.rest_until(*resumes);
                     }
                 }

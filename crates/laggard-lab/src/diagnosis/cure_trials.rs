@@ -98,7 +98,7 @@ impl CureTrials {
             return self.ranking(target, judged);
         };
         variant.added_waits.extend(&added_waits);
-        let steps = run.position().step + SETUP_STEPS;
+        let steps = run.simulation().performed_steps() + SETUP_STEPS;
         self.steps += steps;
         *left = left.saturating_sub(steps);
 
@@ -158,7 +158,7 @@ fn replay(
     change: &PresetChange,
     run: Timeline,
 ) -> Option<CommandReplay> {
-    let mut replay = CommandReplay::new(run);
+    let mut replay = CommandReplay::unwatched(run);
     let mut steps = MAX_RUN_STEPS;
     for timed in &target.commands {
         let command = change.applied_to(&timed.original.command, &target.scenario);

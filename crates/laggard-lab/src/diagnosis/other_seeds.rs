@@ -62,7 +62,7 @@ impl OtherSeeds {
             self.targets.push(same);
         }
         self.tried += 1;
-        self.steps += replay.run().position().step;
+        self.steps += replay.run().simulation().performed_steps();
         self.replay = None;
     }
 }

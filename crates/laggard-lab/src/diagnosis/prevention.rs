@@ -66,7 +66,7 @@ impl ChangedReplay {
     ) -> Self {
         Self {
             change,
-            replay: CommandReplay::new(run),
+            replay: CommandReplay::unwatched(run),
             extent,
             ended: vec![None; target.watched().count()],
         }
@@ -89,9 +89,14 @@ impl ChangedReplay {
         left: &mut u64,
     ) -> Poll<Option<ChangeResult>> {
         while *left > 0 {
-            let before = self.replay.run.position().step;
+            let before = self.replay.run.simulation().performed_steps();
             let has_ended = self.play(target, RECORD_INTERVAL.min(*left));
-            let taken = self.replay.run.position().step.saturating_sub(before);
+            let taken = self
+                .replay
+                .run
+                .simulation()
+                .performed_steps()
+                .saturating_sub(before);
             *left = left.saturating_sub(taken.max(1));
 
             let ops = self.watched_operations(target);
@@ -101,7 +106,7 @@ impl ChangedReplay {
             let is_decided = matches!(target.kind, TargetKind::Anomaly(_))
                 && !target.needs_the_end()
                 && self.ended.iter().all(Option::is_some);
-            let is_too_long = self.replay.run.position().step > MAX_STEPS;
+            let is_too_long = self.replay.run.simulation().performed_steps() > MAX_STEPS;
             let may_stop = is_too_long || self.extent == ReplayExtent::UntilDecided;
             if has_ended || (is_decided && may_stop) {
                 return Poll::Ready(self.judge(target, has_ended));

@@ -1,13 +1,6 @@
 //! The interface that hides the differences between PostgreSQL and MariaDB.
 
-use std::{
-    env,
-    fmt::Debug,
-    io,
-    path::{Path, PathBuf},
-    process::Command,
-    time::Duration,
-};
+use std::{fmt::Debug, io, path::Path, process::Command, time::Duration};
 
 use laggard_sim::{
     KeyId, SimDuration,

@@ -18,6 +18,7 @@ use laggard_sim::{
     NodeId, SimDuration,
     protocol::sql::policy::{PatroniRules, PatroniSyncMode, SqlPolicy},
 };
+use rustix::process::Signal;
 
 use super::{
     database::{apply_delay, version_number},
