@@ -223,12 +223,12 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         Vec::new()
     };
     let script = format!("script=[{}{{{step_name}: {body}}}]", before.concat());
-    let mut changes = vec![script, "expect=[]".into()];
+    let mut settings = vec![script, "expect=[]".into()];
     if scenario.allowed_actions.is_some() {
         // A challenge may have no script. The laboratory applies its rules to the commands.
-        changes.insert(0, "play=~".into());
+        settings.insert(0, "play=~".into());
     }
-    let changed = scenario.with_changes(&changes).map_err(|error| {
+    let changed = scenario.with_changes(&settings).map_err(|error| {
         let why = error.headline();
         let in_script = why
             .strip_prefix("`script=")

@@ -75,7 +75,7 @@ impl ReplicaFinding<'_> {
                 )
             }
             Self::Conflict { here, other, there } => format!(
-                "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither saw the other.",
+                "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither is known to be based on the other.",
                 here.value,
                 names.version(here.name()),
                 names.node(*other),

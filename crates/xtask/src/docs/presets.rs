@@ -53,6 +53,7 @@ const SECTIONS: &[(&str, &str)] = &[
     ("MeasuredLatency", "Measured"),
     ("TypedInitialValue", "Typed data"),
     ("ClientConfig", "Client"),
+    ("RetryConfig", "Retry after a miss"),
     ("WorkloadConfig", "Workload"),
     ("StepConfig", "Step"),
     ("WriteStep", "Write"),
