@@ -207,7 +207,7 @@ pub(super) enum CliCommand {
         json: bool,
     },
 
-    /// Run a command beside a real replica that lags, and find stale reads
+    /// Find the stale reads of a command, with a real replica that lags
     ///
     /// Without a command, it shows the real servers on the screen. See docs/with-postgres.md.
     #[command(display_order = CommandGroup::Explore.order(), after_help = WITH_HELP)]

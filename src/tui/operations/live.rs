@@ -196,10 +196,10 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         TableColumn::new("asked", time, time, 0),
         TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
         TableColumn::new("key", key.min(6), key.min(20), 3),
-        TableColumn::new("operation", 14, 28, 0),
+        TableColumn::new("operation", 16, 28, 0),
         TableColumn::new("level", level.min(5), level, 5),
         TableColumn::new("heard", 5, 5, 4),
-        TableColumn::new("verdict", 26, 34, 0),
+        TableColumn::new("verdict", 24, 34, 0),
     ]
 }
 

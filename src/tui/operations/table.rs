@@ -247,11 +247,10 @@ fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
     }
 
     let mut free = room.saturating_sub(total_width(&widths));
-    // Each column grows by one cell in turn, so that short columns get all they need. The verdict
-    // in the last column matters most, so it begins.
+    // Each column grows by one cell in turn, so that short columns get all they need.
     loop {
         let before = free;
-        for (column, width) in columns.iter().zip(&mut widths).rev() {
+        for (column, width) in columns.iter().zip(&mut widths) {
             if free > 0 && *width > 0 && *width < column.max_width {
                 *width += 1;
                 free -= 1;

@@ -8,7 +8,7 @@ use laggard_sim::{
         ReadRepair, ReadTargets, SpeculationDelay, TombstoneRules, WritePropagation,
     },
     data::ClockKind,
-    scenario::{DatabaseSystem, PresetChange},
+    scenario::PresetChange,
 };
 use serde::{Deserialize, Serialize};
 
@@ -71,6 +71,10 @@ pub struct LeaderlessConfig {
     /// believed to be down. These substitutes count towards consistency levels, and keep hints.
     /// Default: false.
     pub sloppy: bool,
+    /// Whether each replica is a database of its own, as in CouchDB. It then answers alone, so there
+    /// is no level above `one`, and a replication job that fails waits before its next try.
+    /// Default: false.
+    pub separate_databases: bool,
 }
 
 or_off!(
@@ -273,7 +277,7 @@ impl LeaderlessConfig {
             failure_detector: self.failure_detector(resolver, &at.key("failure_detector")),
             tombstones: self.tombstones(resolver, &at.key("tombstones")),
             durability: resolver.durability(self.durability, &at.key("durability")),
-            has_separate_databases: resolver.system == Some(DatabaseSystem::Couchdb),
+            has_separate_databases: self.separate_databases,
         }
     }
 

@@ -54,7 +54,6 @@ fn with_tried_help(errors: DocumentErrors) -> DocumentErrors {
 fn resolve(preset: &Preset, document: &DocumentTree) -> Result<Scenario, DocumentErrors> {
     let mut resolver = PresetResolver {
         report: ErrorCollector::new(document),
-        system: preset.system,
         replicas: NameTable::default(),
         zones: BTreeMap::new(),
         clients: NameTable::default(),

@@ -9,10 +9,7 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration,
     action::{ClusterSettings, ErrorText, WritePropagation},
     data::Value,
-    scenario::{
-        DatabaseSystem,
-        limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
-    },
+    scenario::limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
     units::{group_digits, write_duration},
 };
 
@@ -32,8 +29,6 @@ const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(2);
 /// parameter `what` is the noun by which an error refers to that value.
 pub(crate) struct PresetResolver<'a> {
     pub(crate) report: ErrorCollector<'a>,
-    /// The system that the preset names.
-    pub(crate) system: Option<DatabaseSystem>,
     pub(crate) replicas: NameTable,
     pub(crate) zones: BTreeMap<Arc<str>, Vec<NodeId>>,
     /// All clients so far, including the clients that have left.

@@ -18,6 +18,7 @@ cluster:
       read_repair: off       # a read changes nothing
       coordinator: any       # chosen here: every database has every document
       sloppy: false          # chosen here: nobody stands in for another
+      separate_databases: true  # manual, Replication: each database answers alone, and jobs copy between them
       failure_detector: off  # chosen here: a replication that broke off is tried again
       tombstones: off        # manual, Deletion: what is deleted leaves a revision that says so
       anti_entropy:

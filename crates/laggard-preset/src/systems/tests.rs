@@ -74,6 +74,7 @@ fn another(path: &str, value: &str) -> &'static str {
         ("replication.leaderless.read_repair", _) => "off",
         ("replication.leaderless.coordinator", "any") => "replica",
         ("replication.leaderless.coordinator", _) => "any",
+        ("replication.leaderless.separate_databases", _) => "false",
         ("replication.leaderless.sloppy", "true") => "false",
         ("replication.leaderless.sloppy", _) => "true",
         (

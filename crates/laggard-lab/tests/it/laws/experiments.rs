@@ -358,7 +358,7 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
     let outcome = outcome(&replay, op).filter(OperationOutcome::is_ok)?;
     let same = |other: &Arc<Anomaly>| {
         other.kind == anomaly.kind
-            && if lost {
+            && if lost || anomaly.dependency.is_some() {
                 other.write == written(&outcome)
             } else {
                 other.op == Some(op)
@@ -436,9 +436,9 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                     step,
                     Move::Apply(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
                 ) {
-                    // `happens_with` applies each command after all events of its instant, so do
-                    // the same here.
-                    timeline.advance_to(timeline.position().at);
+                    // Each command gets an instant of its own. If it shared one with an event, a
+                    // replay with a changed setting might put the two in the other order.
+                    timeline.advance_to(timeline.position().at + SimDuration(1));
                     play_move(&mut timeline, &step);
                 }
             }
