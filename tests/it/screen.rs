@@ -101,12 +101,13 @@ fn in_a_shell(line: &str) -> Pty {
 
 /// Messages that the program can show on its own, in place of the response to a key: a failed
 /// script step, a goal, a stopped clock, or the end of a search.
-const UNASKED: [&str; 7] = [
+const UNASKED: [&str; 8] = [
     "! step ",
     "reached: ",
     "not reached in time: ",
     "stopped the clock",
     "the clock is paused for you",
+    "The clock waits.",
     "never by itself",
     "! nothing went wrong within",
 ];
