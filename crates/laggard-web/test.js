@@ -153,7 +153,7 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
     await other.picture(`${name}-link`);
     await other.press("g");
     await other.shows(/have converged/);
-    assert.match(native("run", link).toString(), /1 reads \(1 stale\)/);
+    assert.match(native("run", link).toString(), /1 read \(1 stale\)/);
   });
 }
 
