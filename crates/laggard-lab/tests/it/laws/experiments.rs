@@ -457,7 +457,16 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                     let is_right = match tried.result {
                         ChangeResult::Same => {
                             unchanged += 1;
-                            happens == Some(true)
+                            // The judge also looks at the value that is read, so it can reject a
+                            // change under which the checker finds no stale read.
+                            let is_judged_by_value = matches!(
+                                anomaly.kind,
+                                AnomalyKind::StaleRead
+                                    | AnomalyKind::Broken(
+                                        laggard_sim::action::SessionGuarantee::ReadYourWrites
+                                    )
+                            );
+                            happens == Some(true) || (is_judged_by_value && happens.is_some())
                         }
                         ChangeResult::Prevented(cost)
                         | ChangeResult::Sometimes {
