@@ -158,10 +158,10 @@ fn clock(terminal: &Terminal) -> f64 {
         .next()
         .and_then(|word| word.parse().ok())
         .unwrap_or(0.0);
-    if unit == Some("ms") {
-        number / 1000.0
-    } else {
-        number
+    match unit {
+        Some("µs") => number / 1e6,
+        Some("ms") => number / 1e3,
+        _ => number,
     }
 }
 
