@@ -216,8 +216,7 @@ impl CommandReplay {
         }
 
         let is_there = if due == timed.original.at.at {
-            self.advance_to(timed.original.at, self.repeated.len(), steps)
-                && (self.run.position() >= ready || self.run.seek_within(ready, steps))
+            self.advance_to_command(&timed.original, previous, ready, steps)
         } else if due == ready.at {
             self.run.seek_within(ready, steps)
         } else {
@@ -247,6 +246,43 @@ impl CommandReplay {
             result,
         });
         Ok(())
+    }
+
+    /// Moves to the place that `original` had among the events of its instant, but not before
+    /// `ready`. The previous command ended at `previous`. Returns true on arrival.
+    fn advance_to_command(
+        &mut self,
+        original: &LoggedCommand,
+        previous: RunPosition,
+        ready: RunPosition,
+        steps: &mut usize,
+    ) -> bool {
+        let instant = original.at.at;
+        let Some(events) = original.events_before else {
+            return self.run.seek_time_within(instant, steps);
+        };
+        let performed = |run: &Timeline| {
+            let since_previous = run.position().step.saturating_sub(previous.step);
+            since_previous.min(run.simulation().steps_of_this_instant())
+        };
+        let here = self.run.position();
+        let is_on_the_way = here.at == instant && here >= ready && performed(&self.run) <= events;
+        let has_begun = if is_on_the_way {
+            true
+        } else if ready.at == instant {
+            self.run.seek_within(ready, steps)
+        } else {
+            self.run.seek_time_within(SimTime(instant.0 - 1), steps)
+        };
+        if !has_begun {
+            return false;
+        }
+
+        self.run.rest_until(instant);
+        for _ in performed(&self.run)..events {
+            self.run.step_within(instant);
+        }
+        true
     }
 
     /// Waits for the answers to the writes that were acknowledged before this command in the main

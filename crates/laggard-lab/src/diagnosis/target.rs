@@ -204,6 +204,7 @@ impl PreventionTarget {
             command: Command::Submit(read),
             cause,
             overlaps: false,
+            events_before: timeline.events_before_command(),
         };
         target
             .commands

@@ -35,6 +35,11 @@ pub struct LoggedCommand {
     /// True for an operation whose client still waited for an earlier answer.
     #[serde(skip)]
     pub overlaps: bool,
+    /// The number of events of the command's instant that came between the previous command and
+    /// this one, or `None` if the command waited for the end of that instant. A run with other
+    /// settings has other step numbers, so it needs this to keep the order.
+    #[serde(skip)]
+    pub events_before: Option<u64>,
 }
 
 impl LoggedCommand {
@@ -388,6 +393,7 @@ impl Timeline {
         let op = self.live.simulation.next_op();
         let overlaps =
             matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
+        let events_before = self.events_before_command();
         self.live.simulation.apply(&command, &mut self.step_facts)?;
         if self.cursor < self.log.len() || self.end.step > at.step {
             self.branch_off(at);
@@ -400,6 +406,7 @@ impl Timeline {
             command,
             cause,
             overlaps,
+            events_before,
         });
         self.cursor = self.log.len();
         self.end_step();
@@ -407,6 +414,21 @@ impl Timeline {
             self.prune_log();
         }
         Ok(())
+    }
+
+    /// Returns [`LoggedCommand::events_before`] for a command that is given at the playhead.
+    pub fn events_before_command(&self) -> Option<u64> {
+        let simulation = &self.live.simulation;
+        let here = simulation.position();
+        let previous = self.log[..self.cursor].last();
+        let previous = previous.filter(|previous| previous.at.at == here.at);
+        let events = match previous {
+            Some(previous) => here.step - previous.at.step - 1,
+            None => simulation.steps_of_this_instant(),
+        };
+        let follows_at_once = events == 0 && (previous.is_some() || here.at == SimTime::ZERO);
+        let has_more_events = simulation.next_at().is_some_and(|next| next <= here.at);
+        (follows_at_once || has_more_events).then_some(events)
     }
 
     /// Forgets about the older half of the log, so that the timeline begins at a keyframe. Drops

@@ -57,6 +57,8 @@ pub struct Simulation {
     pub(super) step: u64,
     /// The steps that were counted in quiet time, but not performed.
     pub(super) passed_steps: u64,
+    /// The number of steps that were done before the clock reached `now`.
+    pub(super) steps_before_now: u64,
     pub(super) queue: EventQueue<ScheduledEvent>,
     pub(super) forecasts: ForecastCache,
 
@@ -173,6 +175,7 @@ impl Simulation {
             now: SimTime::ZERO,
             step: 0,
             passed_steps: 0,
+            steps_before_now: 0,
             queue: EventQueue::default(),
             message_index: LazyMessageIndex::default(),
             forecasts: ForecastCache::default(),
@@ -311,7 +314,7 @@ impl Simulation {
         event: &ScheduledEvent,
         facts: &mut Vec<Fact>,
     ) {
-        self.now = at;
+        self.set_clock(at);
         self.step += 1;
         self.recording(facts, |simulation| simulation.perform_event(event));
     }
@@ -357,7 +360,20 @@ impl Simulation {
             self.next_at().is_none_or(|at| at >= time),
             "an event would be skipped"
         );
-        self.now = self.now.max(time);
+        self.set_clock(time);
+    }
+
+    #[inline]
+    fn set_clock(&mut self, time: SimTime) {
+        if time > self.now {
+            self.now = time;
+            self.steps_before_now = self.step;
+        }
+    }
+
+    /// Returns the number of events and commands that have happened at the present instant.
+    pub fn steps_of_this_instant(&self) -> u64 {
+        self.step - self.steps_before_now
     }
 
     #[inline]

@@ -11,12 +11,12 @@ use std::{
 use laggard_lab::diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject, RepairPlan};
 use laggard_preset::WithChanges as _;
 use laggard_run::{
-    Timeline,
+    LoggedCommand, Timeline,
     check::{Anomaly, AnomalyKind, Ledger},
 };
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
-    SimDuration, Simulation, WriteId,
+    SimDuration, SimTime, Simulation, WriteId,
     action::{
         ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation, NodeFault,
         WorkloadSwitch,
@@ -279,27 +279,63 @@ fn outcome(timeline: &Timeline, op: OperationId) -> Option<OperationOutcome> {
         })
 }
 
-fn written(outcome: &OperationOutcome) -> Option<WriteId> {
-    match outcome {
-        OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => Some(*write),
-        _ => None,
-    }
+/// Returns the write that an operation made, whether or not its client heard of it.
+fn write_of(timeline: &Timeline, op: OperationId) -> Option<WriteId> {
+    timeline.history().operation(op)?.write()
 }
 
-/// Replays the run with `change` applied from the start, and returns whether the anomaly happens
-/// again. Returns `None` if the affected operation does not succeed in the replay.
-fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -> Option<bool> {
+/// Moves `replay` to the place that a command had among the events of its instant.
+fn advance_to_command(replay: &mut Timeline, logged: &LoggedCommand) {
+    let instant = logged.at.at;
+    let Some(events) = logged.events_before else {
+        replay.advance_to(instant);
+        return;
+    };
+    if replay.position().at < instant {
+        replay.advance_to(SimTime(instant.0 - 1));
+    }
+    for _ in 0..events {
+        replay.step_within(instant);
+    }
+    replay.rest_until(instant);
+}
+
+/// Returns true if `read` returned the version that `write` made.
+fn returns_version_of(replay: &Timeline, read: OperationId, write: OperationId) -> bool {
+    let Some(OperationOutcome::Found(found)) = outcome(replay, read) else {
+        return false;
+    };
+    let write = write_of(replay, write);
+    let mut versions = found.versions().iter();
+    versions.any(|version| Some(version.id) == write)
+}
+
+/// What a replay shows about an anomaly.
+#[derive(Debug, Clone, Copy)]
+struct ReplayFinding {
+    happens: bool,
+    /// For a read, whether it now returns the write that it had missed.
+    returns_missed_write: bool,
+}
+
+/// Replays the run with `change` applied from the start. Returns `None` if the affected operation
+/// does not succeed in the replay.
+fn replay_with(
+    change: &PresetChange,
+    timeline: &Timeline,
+    anomaly: &Anomaly,
+) -> Option<ReplayFinding> {
     let scenario = timeline.simulation().scenario().with_changes(&change.set);
     let mut replay = Timeline::new(
         Arc::new(scenario.expect("what was tried can be set")),
         timeline.seed(),
     );
-    let wrote = |op: &OperationId| {
-        outcome(timeline, *op).and_then(|outcome| written(&outcome)) == anomaly.write
-    };
+    let is_about_write = anomaly.kind == AnomalyKind::LostWrite || anomaly.dependency.is_some();
+    let wrote = |op: &OperationId| write_of(timeline, *op) == anomaly.write;
     let asked = || timeline.log().iter().map(|logged| logged.op);
     let affected_op = anomaly
         .op
+        .filter(|_| !is_about_write)
         .or_else(|| asked().find(wrote))
         .expect("nobody writes but us");
     let mut op = affected_op;
@@ -309,7 +345,7 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
         // The replay may be late because an earlier command had to wait. Then the next command
         // follows at once, before any other event.
         if replay.position().at <= logged.at.at {
-            replay.advance_to(logged.at.at);
+            advance_to_command(&mut replay, logged);
         }
         let ends_outage = matches!(
             logged.command,
@@ -351,20 +387,34 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
     }
 
     let until = timeline.position().at.max(replay.position().at) + SimDuration::secs(120);
-    let lost = anomaly.kind == AnomalyKind::LostWrite;
-    while (lost || outcome(&replay, op).is_none()) && replay.step_within(until) {}
+    while (is_about_write || outcome(&replay, op).is_none()) && replay.step_within(until) {}
 
     // An operation that failed can neither be stale nor be lost.
-    let outcome = outcome(&replay, op).filter(OperationOutcome::is_ok)?;
+    outcome(&replay, op).filter(OperationOutcome::is_ok)?;
+    let write = write_of(&replay, op);
     let same = |other: &Arc<Anomaly>| {
-        other.kind == anomaly.kind
-            && if lost {
-                other.write == written(&outcome)
-            } else {
-                other.op == Some(op)
-            }
+        let is_same_subject = if is_about_write {
+            other.write == write
+        } else {
+            other.op == Some(op)
+        };
+        other.kind == anomaly.kind && is_same_subject
     };
-    Some(replay.ledger().anomalies().iter().any(same))
+    let is_reported = replay.ledger().anomalies().iter().any(same);
+    // Several writes that are lost at once give one anomaly. A write that only a standby has taken
+    // gives none, although the primary never gets it.
+    let losses = replay.ledger().losses(replay.simulation());
+    let stranded = replay.ledger().stranded_writes(replay.simulation());
+    let mut gone = losses
+        .iter()
+        .map(|loss| loss.write)
+        .chain(stranded.iter().map(|version| version.id));
+    let is_lost = anomaly.kind == AnomalyKind::LostWrite && gone.any(|id| Some(id) == write);
+    let missed = writes.iter().find(|(first, _)| wrote(first));
+    Some(ReplayFinding {
+        happens: is_reported || is_lost,
+        returns_missed_write: missed.is_some_and(|(_, own)| returns_version_of(&replay, op, *own)),
+    })
 }
 
 fn submit_anywhere(dice: &mut Dice<'_>, scenario: &Scenario, action: KeyOperation) -> Command {
@@ -421,9 +471,7 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {
             continue;
         }
-        // With 25 draws, the judge and `happens_with` disagree about a write at a MariaDB replica.
-        // Raise the number again once it is known which of the two is right.
-        for_draws(4, 41, &draws, |(seed, moves)| {
+        for_draws(runs(4, 25), 41, &draws, |(seed, moves)| {
             let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(seed.into()));
             for draws in &moves {
                 let mut dice = Dice::new(draws);
@@ -438,23 +486,17 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                     step,
                     Move::Apply(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
                 ) {
-                    // Each command gets an instant of its own. If it shared one with an event, a
-                    // replay with a changed setting might put the two in the other order.
-                    timeline.advance_to(timeline.position().at + SimDuration(1));
                     play_move(&mut timeline, &step);
                 }
             }
 
             for anomaly in first_anomaly_of_each_kind(&timeline) {
-                // `happens_with` cannot follow the two guarantees on writes.
-                if anomaly.dependency.is_some() {
-                    continue;
-                }
                 let findings =
                     Diagnosis::new(&timeline, &DiagnosisSubject::Anomaly(Arc::clone(&anomaly)))
                         .finish();
                 for tried in &findings.tried {
-                    let happens = happens_with(&tried.change, &timeline, &anomaly);
+                    let finding = replay_with(&tried.change, &timeline, &anomaly);
+                    let happens = finding.map(|finding| finding.happens);
                     let is_loss = anomaly.kind == AnomalyKind::LostWrite;
                     let is_right = match tried.result {
                         ChangeResult::Same => {
@@ -468,7 +510,8 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                                         laggard_sim::action::SessionGuarantee::ReadYourWrites
                                     )
                             );
-                            happens == Some(true) || (is_judged_by_value && happens.is_some())
+                            let still_misses = finding.is_some_and(|it| !it.returns_missed_write);
+                            happens == Some(true) || (is_judged_by_value && still_misses)
                         }
                         ChangeResult::Prevented(cost)
                         | ChangeResult::Sometimes {

@@ -385,6 +385,7 @@ impl<'a> Cycle<'a> {
         }
         simulation.step += steps;
         simulation.passed_steps += steps;
+        simulation.steps_before_now += steps;
 
         // Timers of the same instant fire in the order in which they were set, so those that have
         // waited longest come first.
