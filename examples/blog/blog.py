@@ -1,4 +1,4 @@
-"""A tiny blog that writes to the primary and reads from a replica. It has one race."""
+"""A tiny blog that writes to the primary and reads from a replica. Its tests show one race."""
 
 import os
 
