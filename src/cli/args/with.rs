@@ -24,7 +24,7 @@ pub(crate) struct WithArgs {
     pub(crate) database: Database,
 
     /// The program to run, and its arguments
-    #[arg(last = true)]
+    #[arg(trailing_var_arg = true)]
     pub(crate) command: Vec<OsString>,
 
     /// Let the replica lag by a fixed time, such as 200ms [default: hold it until it is told to catch up; 3s on the screen]

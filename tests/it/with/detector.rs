@@ -220,3 +220,14 @@ fn the_command_gets_the_addresses_and_decides_the_status_if_it_fails() {
         .expect("the program starts");
     assert_eq!(output.status.code(), Some(42), "{output:?}");
 }
+
+#[test]
+fn a_command_needs_no_separator_and_keeps_its_own_options() {
+    if programs().is_none() {
+        return;
+    }
+    let folder = Folder::new();
+    let output = folder.laggard(&["echo", "--lag", "soon"]).output();
+    let output = output.expect("the program starts");
+    assert_eq!(String::from_utf8_lossy(&output.stdout), "--lag soon\n");
+}
