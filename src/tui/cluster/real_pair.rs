@@ -202,7 +202,8 @@ impl RealPair<'_> {
             return Vec::new();
         };
         let held = self.held_count();
-        let Some(lag) = status.lag.filter(|_| !status.is_paused) else {
+        let running_lag = if status.is_paused { None } else { status.lag };
+        let Some(lag) = running_lag else {
             let forms = [pluralize(held, "commit"), held.to_string()];
             let line =
                 |count| Line::from(styles.span(format!("{count} held"), ColourRole::Trouble));

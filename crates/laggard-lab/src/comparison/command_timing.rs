@@ -93,7 +93,11 @@ impl TimedCommand {
         let is_fixed = self
             .script_step
             .is_some_and(|step| matches!(script[step].timing, StepTiming::AtPosition(_)));
-        let awaited = self.awaited_client().filter(|_| !is_fixed);
+        let awaited = if is_fixed {
+            None
+        } else {
+            self.awaited_client()
+        };
 
         for write in std::mem::take(&mut self.open_writes) {
             let Some(operation) = main_run.history().operation(write.op) else {

@@ -379,7 +379,7 @@ impl WriteObserver {
         } else {
             findings.push(WriteFinding::Initial);
         }
-        let first_read = self.first_read.filter(|_| !is_merged);
+        let first_read = if is_merged { None } else { self.first_read };
         findings.extend(self.dated_findings(first_read));
 
         let mut subject = self.stale_replica(timeline);

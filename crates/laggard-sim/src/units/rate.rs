@@ -56,7 +56,9 @@ fn exact(decimal: &Decimal<'_>, per: u64) -> Option<Rate> {
 
 fn common_divisor(mut a: u128, mut b: u128) -> u128 {
     while b != 0 {
-        (a, b) = (b, a % b);
+        let remainder = a % b;
+        a = b;
+        b = remainder;
     }
     a
 }

@@ -333,11 +333,11 @@ fn replay_with(
     let is_about_write = anomaly.kind == AnomalyKind::LostWrite || anomaly.dependency.is_some();
     let wrote = |op: &OperationId| write_of(timeline, *op) == anomaly.write;
     let asked = || timeline.log().iter().map(|logged| logged.op);
-    let affected_op = anomaly
-        .op
-        .filter(|_| !is_about_write)
-        .or_else(|| asked().find(wrote))
-        .expect("nobody writes but us");
+    let affected_op = if is_about_write {
+        asked().find(wrote).expect("nobody writes but us")
+    } else {
+        anomaly.op.expect("the anomaly of a read")
+    };
     let mut op = affected_op;
     // Each write, with its id in the first run and in the replay.
     let mut writes: Vec<(OperationId, OperationId)> = Vec::new();

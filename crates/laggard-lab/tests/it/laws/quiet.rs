@@ -19,16 +19,33 @@ const THREE: &str = "replicas: [a, b, c]";
 const TWO_REGIONS: &str = "replicas: [{name: a, zone: us}, {name: b, zone: us}, \
     {name: c, zone: us}, {name: d, zone: eu}, {name: e, zone: eu}, {name: f, zone: eu}]";
 
-/// Every system, and the protocols that no system uses. Each has its line `system`, and the
-/// contents of `cluster`.
-fn clusters() -> Vec<(String, String)> {
+/// The parts of a preset that describe its cluster.
+#[derive(Debug)]
+struct ClusterText {
+    /// The line `system`, or nothing.
+    system: String,
+    /// The contents of `cluster`.
+    cluster: String,
+}
+
+impl ClusterText {
+    fn new(system: &str, cluster: &str) -> Self {
+        Self {
+            system: system.to_owned(),
+            cluster: cluster.to_owned(),
+        }
+    }
+}
+
+/// Every system, and the protocols that no system uses.
+fn clusters() -> Vec<ClusterText> {
     let mut clusters = Vec::new();
     let of_three = "cassandra couchdb dynamo dynamodb mariadb mongodb postgres redis riak";
     for system in of_three.split(' ') {
-        clusters.push((format!("system: {system}"), THREE.to_owned()));
+        clusters.push(ClusterText::new(&format!("system: {system}"), THREE));
     }
     for system in ["cosmos", "dynamodb-global"] {
-        clusters.push((format!("system: {system}"), TWO_REGIONS.to_owned()));
+        clusters.push(ClusterText::new(&format!("system: {system}"), TWO_REGIONS));
     }
     for (system, replication) in [
         ("system: postgres", "postgres: {failover: patroni}"),
@@ -44,12 +61,13 @@ fn clusters() -> Vec<(String, String)> {
         ("", "primary: {}"),
     ] {
         let cluster = format!("{THREE}, replication: {{{replication}}}");
-        clusters.push((system.to_owned(), cluster));
+        clusters.push(ClusterText::new(system, &cluster));
     }
     clusters
 }
 
-fn preset((system, cluster): &(String, String), latency: &str, script: &str) -> Arc<Scenario> {
+fn preset(cluster: &ClusterText, latency: &str, script: &str) -> Arc<Scenario> {
+    let ClusterText { system, cluster } = cluster;
     let text = format!(
         "title: Quiet\n{system}\ncluster: {{{cluster}}}\nnetwork: {{latency: {latency}}}\n\
          data: {{x: 0}}\nscript:\n{script}"
@@ -267,7 +285,7 @@ fn the_hours_of_cassandras_hint_window_are_passed_over() {
 #[test]
 fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
     // They come once a second, and later ones at longer and longer intervals.
-    let mariadb = ("system: mariadb".to_owned(), THREE.to_owned());
+    let mariadb = ClusterText::new("system: mariadb", THREE);
     let scenario = preset(&mariadb, "80ms", "  - isolate: a\n  - pause: 1s\n");
     let mut whole = run_with(&scenario, Seed(1), RunOptions::default(), |_, _| ())
         .timeline
@@ -290,7 +308,7 @@ fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
 #[test]
 fn timers_of_one_instant_keep_their_order() {
     // All snapshots are due after an hour. Only that of the crashed replica is not a chore.
-    let redis = ("system: redis".to_owned(), THREE.to_owned());
+    let redis = ClusterText::new("system: redis", THREE);
     let script = "  - write: {key: x, value: 1}\n  - crash: c\n  - pause: 10min\n  \
         - write: {key: x, value: 2}\n  - pause: 1h\n";
     assert!(assert_same_run(
@@ -312,7 +330,7 @@ fn a_long_wait_for_a_condition_ends_at_the_same_time() {
     let cluster = format!(
         "{THREE}, replication: {{leaderless: {{anti_entropy: {{every: 3h}}, hints: off}}}}"
     );
-    let cassandra = ("system: cassandra".to_owned(), cluster);
+    let cassandra = ClusterText::new("system: cassandra", &cluster);
     let script = "  - crash: c\n  - write: {key: x, value: 1}\n  - pause: 1s\n  - restart: c\n  \
         - until: converged\n    within: 12h\n";
     let scenario = preset(&cassandra, "20ms", script);

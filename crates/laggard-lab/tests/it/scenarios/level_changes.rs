@@ -1,6 +1,6 @@
 //! The change `levels=` sets the levels of the protocol that the preset runs.
 
-use laggard_preset::WithChanges as _;
+use laggard_preset::{ChangeError, WithChanges as _};
 use laggard_sim::{
     action::{ConsistencyLevel, SemiSyncMode},
     scenario::Scenario,
@@ -8,10 +8,8 @@ use laggard_sim::{
 
 use crate::scenarios::support::scenario;
 
-fn changed(preset: &str, change: &str) -> Result<Scenario, String> {
-    scenario(&format!("title: Levels\n{preset}"))
-        .with_changes(&[change.to_owned()])
-        .map_err(|error| error.to_string())
+fn changed(preset: &str, change: &str) -> Result<Scenario, ChangeError> {
+    scenario(&format!("title: Levels\n{preset}")).with_changes(&[change.to_owned()])
 }
 
 #[test]
@@ -70,7 +68,7 @@ fn a_level_that_the_protocol_lacks_is_refused_and_does_not_replace_the_protocol(
         ),
         ("system: riak", "levels={write: all}", "read: one"),
     ] {
-        let message = changed(preset, change).expect_err(change);
+        let message = changed(preset, change).expect_err(change).to_string();
         assert!(message.contains(words), "{preset} with {change}: {message}");
     }
 }

@@ -258,8 +258,11 @@ impl<'a> CheckableHistory<'a> {
 
     /// Works like [`Self::in_window`], but leaves out the reads that several deletes may explain.
     pub(super) fn certain_in_window(&self, start: u64, index: u32) -> Option<RegisterOperation> {
-        self.in_window(start, index)
-            .filter(|_| !self.is_ambiguous(index))
+        let operation = self.in_window(start, index)?;
+        if self.is_ambiguous(index) {
+            return None;
+        }
+        Some(operation)
     }
 
     /// Returns a minimal set of operations on one key that shows that the key is not k-atomic, as
