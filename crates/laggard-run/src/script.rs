@@ -259,7 +259,7 @@ impl RunTarget {
     }
 
     /// Returns true if quiet time before [`Self::limit`] cannot reach the target.
-    pub(crate) fn is_unmoved_by_quiet_time(&self) -> bool {
+    pub fn is_unmoved_by_quiet_time(&self) -> bool {
         match self {
             Self::Time(_) | Self::Moment(_) => true,
             Self::Condition { condition, .. } => depends_only_on_events(condition),

@@ -1,14 +1,16 @@
 //! A change is judged by what the user wanted: the new value is read, or the write is kept.
 
 use laggard_lab::{
-    diagnosis::{ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, WriteHistory},
+    diagnosis::{
+        ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, SuccessRate, WriteHistory,
+    },
     sentences::WriteFinding,
-    statistics::{CureEffect, CureRanking},
+    statistics::{CureEffect, CureRanking, FigureEstimates, PooledFigures},
 };
-use laggard_run::{Timeline, check::AnomalyKind};
-use laggard_sim::{NodeId, Seed, WriteId};
+use laggard_run::{QuietTime, Timeline, check::AnomalyKind};
+use laggard_sim::{NodeId, Seed, WriteId, scenario::PresetChange};
 
-use crate::why::support::{preventions, result_of, run_with, runs, scenario};
+use crate::why::support::{preventions, result_of, run_with, runs, scenario, seeds};
 
 /// Rewinds to the first anomaly of a kind, and prepares the experiments about it.
 fn diagnosis(kind: AnomalyKind, timeline: &mut Timeline) -> Diagnosis {
@@ -87,6 +89,19 @@ fn both_tables_keep_a_read_after_the_acknowledgement_that_it_followed() {
         assert_eq!(effect_of(&ranking, setting), effect);
         assert_eq!(heading_in_cures(INVOICE, setting), effect.name());
     }
+}
+
+#[test]
+fn the_options_that_cures_prints_keep_the_read_after_the_slower_acknowledgement() {
+    let output = super::laggard_command("cures", INVOICE, &["--seeds", "1..16"]);
+    let text = String::from_utf8(output.stdout).expect("UTF-8");
+    let mut lines = text.lines();
+    let options = lines.find(|line| line.contains("synchronous_commit=remote_apply"));
+    let options = options.expect(&text);
+    assert!(
+        options.contains("script.1.after_answer_to=[shop]"),
+        "{options}"
+    );
 }
 
 #[test]
@@ -270,4 +285,96 @@ workload: {rate: 5/s, stop: 3s}
         let result = result_of(&findings, "ANY 1 (*)");
         assert_eq!(result, Some(ChangeResult::Same), "{seed}");
     }
+}
+
+#[test]
+fn a_slower_commit_that_every_standby_has_applied_helps_a_read_of_the_workload() {
+    let preset = "
+title: Random clients and a standby that applies within the timeout
+system: postgres
+cluster: {replicas: [main, copy], replication: {postgres: {apply: 500ms}}}
+network: {latency: 300ms}
+clients: [{name: ann, route: round_robin}, {name: ben, route: round_robin}]
+data: {x: 0}
+workload: {rate: 5/s, stop: 3s}
+";
+    for mut timeline in runs(preset).take(5) {
+        let findings = findings(AnomalyKind::StaleRead, &mut timeline);
+        let result = result_of(&findings, "remote_apply").expect("it is tried");
+        let helps = matches!(
+            result,
+            ChangeResult::Prevented(_) | ChangeResult::Sometimes { .. }
+        );
+        assert!(helps, "{result:?}");
+    }
+}
+
+fn figures(preset: &str) -> FigureEstimates {
+    let scenario = scenario(preset);
+    let mut pooled = PooledFigures::default();
+    for seed in seeds() {
+        let (figures, _) = laggard_lab::measure(&scenario, seed);
+        pooled.add(seed, &figures);
+    }
+    pooled.estimates()
+}
+
+#[test]
+fn clean_figures_make_no_cure_of_a_change_that_the_judge_doubts() {
+    let cured = INVOICE.replace("apply: 250ms", "apply: 250ms, reads_from: primary");
+    let rate = SuccessRate { helped: 3, runs: 8 };
+    for (result, effect, description) in [
+        (None, CureEffect::Cures, "a fix"),
+        (Some(ChangeResult::Same), CureEffect::NoGain, "a fix"),
+        (
+            Some(ChangeResult::Sometimes { rate, cost: None }),
+            CureEffect::FewerAnomalies,
+            "a fix (helps in 3 of 8 runs)",
+        ),
+    ] {
+        let change = PresetChange::new("title=Cured", "a fix");
+        let played = std::iter::once((change, figures(&cured)));
+        let ranking = CureRanking::new(20, figures(INVOICE), played, |_| result);
+        assert_eq!(ranking.cures[0].effect, effect);
+        assert_eq!(ranking.cures[0].change.description, description);
+    }
+}
+
+#[test]
+fn a_change_is_judged_although_the_run_has_many_quiet_hours() {
+    let preset = format!("{LEASE}{RETURN}  - pause: 20h\n  - read: {{key: lease}}\n");
+    let mut timeline = runs(&preset).next().expect("a run");
+    // As on the screen, the hours are still to come, and the run itself performs every event.
+    let loss = timeline.ledger().anomalies().of(AnomalyKind::LostWrite);
+    let at = loss.expect("a loss").first.at;
+    timeline.seek(at);
+    timeline.truncate_future();
+    timeline.set_quiet_time(QuietTime::Perform);
+    let findings = findings(AnomalyKind::LostWrite, &mut timeline);
+    let result = result_of(&findings, "durability=journal");
+    assert_eq!(result, Some(ChangeResult::Postponed));
+}
+
+/// The change turns the failure of the second write into a loss, and makes the second read fail.
+#[test]
+fn the_price_names_a_new_error_behind_an_old_one_and_a_new_loss() {
+    let preset = "
+title: A cure with two side effects
+network: {latency: 20ms}
+script:
+  - write: {key: seat, value: taken, at: a}
+  - read: {key: seat, at: b}
+  - pause: 1s
+  - isolate: a
+  - write: {key: meal, value: fish, at: a, level: all}
+  - read: {key: seat, at: b}
+  - pause: 5s
+  - destroy: a
+";
+    let mut timeline = runs(preset).next().expect("a run");
+    let findings = findings(AnomalyKind::StaleRead, &mut timeline);
+    let cost = result_of(&findings, "{write: one, read: all}").and_then(ChangeResult::cost);
+    let cost = cost.expect("a cure");
+    assert_eq!(cost.failed, 1);
+    assert_eq!(cost.lost, 1);
 }

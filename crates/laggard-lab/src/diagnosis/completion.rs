@@ -72,7 +72,11 @@ impl RunCompletion {
                 }
                 Stage::Script { runner, .. } => match runner.poll(run) {
                     RunnerPoll::Pending(target) => {
-                        target.advance(run, run.position().at + CHECK_INTERVAL);
+                        let has_passed = target.is_unmoved_by_quiet_time()
+                            && run.pass_quiet_time(target.limit());
+                        if !has_passed {
+                            target.advance(run, run.position().at + CHECK_INTERVAL);
+                        }
                     }
                     RunnerPoll::StepDone(_) => {}
                     RunnerPoll::Finished => self.stage = begin_settling(run),
