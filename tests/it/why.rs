@@ -1,6 +1,7 @@
 //! Tests of `laggard run PRESET --why` and `--set`. Many cover mistakes that rule-based
 //! explanations once made.
 
+mod instants;
 mod judgement;
 mod law;
 mod names;
