@@ -40,8 +40,15 @@ impl RandomPreset {
         };
         let latency = ["1ms", "20ms", "150ms"][choose(3)];
         let route = ["round_robin", "random", "sticky"][choose(3)];
+        let needs_slow_follower = ["dynamodb", "dynamodb-global", "cosmos"].contains(&system);
+        let links = if needs_slow_follower {
+            let slow = ["500ms", "800ms"][choose(2)];
+            format!(", links: [{{between: [a, c], latency: {slow}}}]")
+        } else {
+            String::new()
+        };
         let mut text = format!(
-            "title: Random\nsystem: {system}\nnetwork: {{latency: {latency}}}\n\
+            "title: Random\nsystem: {system}\nnetwork: {{latency: {latency}{links}}}\n\
              clients: [{{name: ann}}, {{name: ben, route: {route}}}]\ndata: {{x: 0}}\n"
         );
         if let Some(replication) = weakened(system, ["0s", "300ms", "3s"][choose(3)]) {
@@ -77,6 +84,10 @@ impl RandomPreset {
                 _ => format!("pause: {}", ["5ms", "200ms", "3s", "45s"][choose(4)]),
             };
             let _ = writeln!(text, "  - {step}");
+            // A majority has each acknowledged write, so only a prompt read at `c` can miss it.
+            if needs_slow_follower && step.starts_with("write") {
+                let _ = writeln!(text, "  - read: {{by: {client}, key: x, at: c}}");
+            }
         }
         for replica in crashed {
             let _ = writeln!(text, "  - restart: {replica}");
@@ -228,7 +239,10 @@ fn listed_under(effect: CureEffect, output: &str) -> Vec<PresetChange> {
     let group = groups.find(|group| group.starts_with(effect.name()));
     let mut changes = Vec::new();
     for row in group.unwrap_or_default().lines().skip(1) {
-        let Some((number, _)) = row.split_once(". ").filter(|_| !row.starts_with(' ')) else {
+        if row.starts_with(' ') {
+            continue;
+        }
+        let Some((number, _)) = row.split_once(". ") else {
             continue;
         };
         let start = format!("{number}. --set ");
@@ -302,10 +316,12 @@ fn check_presets(system: &str, numbers: std::ops::Range<u64>) -> usize {
 #[ignore = "slow"]
 fn each_cure_without_a_rate_removes_the_anomaly_and_hides_no_error() {
     let count = u64::from(laggard_testkit::runs(12, 100));
-    let mut checked = 0;
+    let mut checked = BTreeMap::new();
     for (index, profile) in (0..).zip(PROFILES.iter()) {
         let first = index * 100_000;
-        checked += check_presets(profile.name, first..first + count);
+        let cures = check_presets(profile.name, first..first + count);
+        checked.insert(profile.name, cures);
     }
-    assert!(checked > 50, "only {checked} cures were checked");
+    assert!(checked.values().all(|cures| *cures > 0), "{checked:?}");
+    assert!(checked.values().sum::<usize>() > 50, "{checked:?}");
 }
