@@ -215,13 +215,18 @@ fn peak_bytes_of_run(text: &str, seed: Seed) -> u64 {
 
 #[test]
 fn looking_ahead_on_links_with_a_long_tail_takes_bounded_memory() {
-    for system in ["redis", "postgres"] {
+    // Only some seeds leave a message in flight for so long that the look ahead meets a flood.
+    for (system, median, seed) in [
+        ("redis", "100ms", 42),
+        ("postgres", "100ms", 42),
+        ("redis", "80ms", 0),
+    ] {
         let text = format!(
             "title: Costs\nsystem: {system}\n\
-             network: {{latency: {{lognormal: {{median: 100ms, sigma: 5}}}}}}\n\
-             script: [write: {{key: k, value: 1}}, until: converged]"
+             network: {{latency: {{lognormal: {{median: {median}, sigma: 5}}}}}}\n\
+             script: [write: {{key: x, value: 1}}, until: converged]"
         );
-        let bytes = peak_bytes_of_run(&text, Seed(42));
+        let bytes = peak_bytes_of_run(&text, Seed(seed));
         assert!(bytes < 60_000_000, "{system}: {bytes} bytes");
     }
 }

@@ -2,7 +2,7 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
-use laggard_run::{RunDetail, RunOptions, RunReport, run_with};
+use laggard_run::{RunDetail, RunOptions, RunReport, check::AnomalyKind, run_with};
 use laggard_sim::{
     EventKind, Fact, Probability, Seed, SimDuration, Simulation,
     action::{Command, WorkloadSwitch},
@@ -317,4 +317,48 @@ fn a_long_wait_for_a_condition_ends_at_the_same_time() {
         - until: converged\n    within: 12h\n";
     let scenario = preset(&cassandra, "20ms", script);
     assert!(assert_same_run(&scenario, Seed(1), "until"));
+}
+
+#[test]
+fn chores_with_different_intervals_keep_their_order() {
+    // The compaction that purges the tombstone is due at the same instant as a snapshot.
+    let cluster = format!(
+        "{THREE}, replication: {{leaderless: {{durability: {{snapshot: 2min}}, \
+         tombstones: {{gc_grace: 19min, compact_every: 10min}}}}}}"
+    );
+    let script = "  - delete: {key: x}\n  - pause: 1h\n";
+    let scenario = preset(&(String::new(), cluster), "20ms", script);
+    assert!(assert_same_run(&scenario, Seed(1), "chores"));
+}
+
+#[test]
+fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
+    let cluster = format!(
+        "{THREE}, replication: {{leaderless: {{replicate: gossip, anti_entropy: {{every: 1s}}}}}}"
+    );
+    let script = "  - write: {key: x, value: 1}\n  - pause: 2s\n  - destroy: a\n  \
+        - crash: b\n  - crash: c\n  - pause: 1h\n";
+    let scenario = preset(&(String::new(), cluster), "40s", script);
+    let found_at = |detail| {
+        let (report, _) = play(&scenario, Seed(1), detail);
+        let losses = report
+            .timeline
+            .ledger()
+            .anomalies()
+            .of(AnomalyKind::LostWrite);
+        losses.map(|losses| losses.first.at)
+    };
+    let expected = found_at(RunDetail::Trace).expect("a loss");
+    assert_eq!(found_at(RunDetail::Figures), Some(expected));
+}
+
+#[test]
+fn a_period_in_which_heartbeats_came_unevenly_is_not_taken_for_the_rule() {
+    // Counters that went on growing at that period's pace would make a healthy peer look dead.
+    let cassandra = ("system: cassandra".to_owned(), THREE.to_owned());
+    let script = "  - pause: 200s\n  - stop: a\n  - pause: 100s\n";
+    let scenario = preset(&cassandra, "{uniform: {min: 5ms, max: 3s}}", script);
+    for seed in 1..=20 {
+        assert_same_run(&scenario, Seed(seed), &format!("seed {seed}"));
+    }
 }
