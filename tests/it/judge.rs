@@ -416,3 +416,35 @@ fn the_help_states_the_budgets_and_the_exit_status() {
         assert!(help.contains(part), "the help lacks {part}");
     }
 }
+
+#[test]
+fn the_export_of_a_run_with_two_deletes_is_linearizable_like_the_run() {
+    let preset = "title: Two deletes
+network: {latency: 50ms}
+clients: [{name: eva, at: a}, {name: max, at: b}]
+data: {note: draft}
+script:
+  - delete: {by: eva, key: note}
+  - pause: 2s
+  - delete: {by: eva, key: note}
+  - pause: 5ms
+  - read: {by: max, key: note}
+expect: [{history: linearizable}]
+";
+    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("two-deletes.yaml");
+    fs::write(&file, preset).expect("a file");
+    let printed = |arguments: &[&str]| {
+        let mut program = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        let output = program
+            .args(arguments)
+            .arg(&file)
+            .output()
+            .expect("a program");
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).expect("UTF-8")
+    };
+    printed(&["check"]);
+    let history = printed(&["export", "--format", "edn"]);
+    let verdict = ends(0, &["-", "--model", "register"], &history);
+    assert!(verdict.contains("holds: linearizable"), "{verdict}");
+}

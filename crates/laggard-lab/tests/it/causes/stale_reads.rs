@@ -136,6 +136,28 @@ script:
 }
 
 #[test]
+fn a_coordinator_without_a_copy_is_not_taken_for_the_replica_that_lags() {
+    let preset = "cluster: {replicas: 5, replication: {leaderless: {n: 3}}}
+network:
+  latency: 1ms
+  links: [{between: [a, b], latency: 300ms}, {between: [a, e], latency: 300ms}, {between: [a, d], latency: 9ms}]
+script:
+  - write: {key: x, value: 1, at: a}
+  - read: {key: x, at: d}";
+    for Explained { cause, details } in stale_reads(preset) {
+        let lagging = ["b", "e"]
+            .into_iter()
+            .find(|name| cause.contains(&format!("waited for {name},")));
+        let lagging = lagging.expect(&cause);
+        assert!(cause.contains(&format!("will reach {lagging}.")), "{cause}");
+        assert!(
+            details.contains(&format!("{lagging} is STALE")),
+            "{details}"
+        );
+    }
+}
+
+#[test]
 fn a_copy_that_arrives_during_the_read_came_too_late() {
     let preset = "cluster: {replicas: 5, replication: {leaderless: {n: 5, read: two}}}
 network:

@@ -1,6 +1,8 @@
 //! Eventual reads under DynamoDB return committed writes, and only those.
 
-use crate::scenarios::support::play_with_many_seeds;
+use laggard_lab::Narrator;
+
+use crate::scenarios::support::{play, play_with_many_seeds};
 
 fn table(replicas: usize, script: &str) -> String {
     format!(
@@ -64,4 +66,25 @@ script:
     claim: {read: last, returns: 4}
 ",
     );
+}
+
+#[test]
+fn only_mongodb_rolls_a_write_back_into_a_file() {
+    let script = "  - isolate: a
+  - write: {by: writer, key: stock, value: 4, at: a}
+  - pause: 40s
+  - heal: all
+  - pause: 20s
+";
+    for (system, has_file) in [("dynamodb", false), ("mongodb", true)] {
+        let timeline = play(&table(3, script).replace("dynamodb", system)).timeline;
+        let narrator = Narrator {
+            timeline: &timeline,
+        };
+        let facts = timeline.journal().facts();
+        let mut lines = facts.filter_map(|fact| narrator.line(fact));
+        let rollback = lines.find(|line| line.text.contains("rolled back"));
+        let text = rollback.expect("a rollback").text;
+        assert_eq!(text.contains("into a file"), has_file, "{text}");
+    }
 }

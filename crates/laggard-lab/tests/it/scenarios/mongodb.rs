@@ -120,6 +120,19 @@ fn mongodb_04_a_primary_that_steps_down_answers_the_waiting_writes() {
 }
 
 #[test]
+fn mongodb_04_a_primary_that_steps_down_answers_the_waiting_reads() {
+    // With the arbiter's vote alone, the restarted primary finds no commit point.
+    let script = "
+  - crash: a
+  - crash: c
+  - restart: a
+  - until: {primary: a}
+  - isolate: a
+  - read: {key: order, at: a, level: majority}";
+    assert_last_label(&play("arbiters: [b]", script), "11602 stepped down");
+}
+
+#[test]
 fn mongodb_05_a_thawed_primary_first_serves_what_waited() {
     let scenario = Arc::new(scenario(&preset("acks: 0", "")));
     for seed in 0..20 {
@@ -179,6 +192,16 @@ fn mongodb_06_a_primary_that_is_stopped_waits_for_a_secondary() {
   - restart: a
   - {until: converged, claim: {replica: c, key: order, holds: paid}}";
     play("", script);
+}
+
+#[test]
+fn mongodb_06_a_primary_refuses_writes_while_it_waits_to_stop() {
+    let script = "
+  - isolate: a
+  - write: {key: order, value: paid, level: one}
+  - stop: a
+  - write: {key: order, value: sent, level: one, at: a}";
+    assert_last_label(&play("", script), "10107 not primary");
 }
 
 #[test]
@@ -440,6 +463,15 @@ fn mongodb_16_an_arbiter_keeps_the_primary_but_commits_nothing() {
         &play("arbiters: [b], reads_from: any", read),
         "13436 arbiter",
     );
+}
+
+#[test]
+fn mongodb_16_a_driver_sends_no_read_to_an_arbiter() {
+    let script = "\n  - read: {key: order}".repeat(3);
+    let preset = preset("arbiters: [b], reads_from: any", &script);
+    for report in play_with_many_seeds(&preset.replace("at: a}", "route: round_robin}")) {
+        assert_eq!(report.timeline.ledger().tally.reads, 3);
+    }
 }
 
 #[test]

@@ -39,3 +39,24 @@ fn a_write_beats_a_version_that_the_session_has_read_from_a_fast_clock() {
     assert_kept(TOKEN, steps, "aa");
     assert_kept("", steps, "zz");
 }
+
+#[test]
+fn a_write_beats_an_earlier_one_from_a_region_with_a_fast_clock() {
+    for (client, kept) in [(TOKEN, "aa"), ("", "zz")] {
+        let preset = format!(
+            "title: A second write in another region
+system: dynamodb-global
+cluster: {{replicas: [{{name: a, zone: us}}, {{name: b, zone: eu}}]}}
+clients: [{{name: eve, at: a{client}}}]
+script:
+  - skew: {{replica: a, by: 1min}}
+{OWN_WRITE}
+  - write: {{by: eve, key: name, value: aa, at: b}}
+  - pause: 5s
+"
+        );
+        for report in play_with_many_seeds(&preset) {
+            assert_eq!(everywhere(report.timeline.simulation(), "name"), [kept]);
+        }
+    }
+}
