@@ -333,9 +333,8 @@ fn replay_with(
     let is_about_write = anomaly.kind == AnomalyKind::LostWrite || anomaly.dependency.is_some();
     let wrote = |op: &OperationId| write_of(timeline, *op) == anomaly.write;
     let asked = || timeline.log().iter().map(|logged| logged.op);
-    let affected_op = anomaly
-        .op
-        .filter(|_| !is_about_write)
+    let read = if is_about_write { None } else { anomaly.op };
+    let affected_op = read
         .or_else(|| asked().find(wrote))
         .expect("nobody writes but us");
     let mut op = affected_op;
@@ -391,10 +390,10 @@ fn replay_with(
 
     // An operation that failed can neither be stale nor be lost.
     outcome(&replay, op).filter(OperationOutcome::is_ok)?;
-    let write = write_of(&replay, op);
+    let own_write = write_of(&replay, op);
     let same = |other: &Arc<Anomaly>| {
         let is_same_subject = if is_about_write {
-            other.write == write
+            other.write == own_write
         } else {
             other.op == Some(op)
         };
@@ -409,7 +408,7 @@ fn replay_with(
         .iter()
         .map(|loss| loss.write)
         .chain(stranded.iter().map(|version| version.id));
-    let is_lost = anomaly.kind == AnomalyKind::LostWrite && gone.any(|id| Some(id) == write);
+    let is_lost = anomaly.kind == AnomalyKind::LostWrite && gone.any(|id| Some(id) == own_write);
     let missed = writes.iter().find(|(first, _)| wrote(first));
     Some(ReplayFinding {
         happens: is_reported || is_lost,
