@@ -34,6 +34,12 @@ pub fn rules(course: &[String]) -> Vec<(String, String)> {
     rules
 }
 
+/// Returns how many minutes the lessons take together.
+pub fn minutes(lessons: &[String]) -> u32 {
+    let minutes_of = |preset: &String| Some(find_preset(preset).ok()?.lesson?.minutes);
+    lessons.iter().filter_map(minutes_of).sum()
+}
+
 /// Returns all sentences and questions of a lesson, and then its rule.
 pub fn sentences(lesson: &Scenario) -> Vec<&str> {
     let mut sentences: Vec<&str> = lesson

@@ -16,5 +16,5 @@ mod markdown;
 mod page;
 
 pub use content::{HandoutContent, PresetReference};
-pub use markdown::{answers, handout};
+pub use markdown::{answers, closing, handout};
 pub use page::page;

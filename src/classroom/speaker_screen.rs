@@ -18,9 +18,12 @@ use ratatui::{
     widgets::{Paragraph, Row, Table, Widget, Wrap},
 };
 
-use super::bookmark::{Bookmark, BookmarkError};
+use super::{
+    bookmark::{Bookmark, BookmarkError},
+    course,
+    parts::Part,
+};
 use crate::{
-    presets::find_preset,
     system::events::{KeyCode, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
@@ -74,10 +77,11 @@ impl NotesPage {
 
     fn of_lesson(scenario: &Scenario, bookmark: &Bookmark) -> Self {
         let mut rows = speaker_notes(scenario, bookmark.step);
-        let later = bookmark.later_lessons().iter();
-        let minutes: u32 = later
-            .filter_map(|lesson| Some(find_preset(lesson).ok()?.lesson?.minutes))
-            .sum();
+        let mut later = bookmark.later_lessons().to_vec();
+        if let Some(part) = Part::of(&bookmark.lesson, &bookmark.course) {
+            later.retain(|lesson| part.lessons.contains(lesson));
+        }
+        let minutes = course::minutes(&later);
         if minutes > 0 {
             rows.push(("then", format!("{minutes} minutes of lessons")));
         }

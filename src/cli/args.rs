@@ -215,10 +215,10 @@ pub(super) enum CliCommand {
 
     /// Take the course, from one write to real systems
     ///
-    /// The key n opens the next lesson, and N the previous one.
+    /// The course comes in parts of at most 45 minutes. The key n opens the next lesson, and N the previous one.
     #[command(display_order = CommandGroup::Teach.order())]
     Lesson {
-        /// The lesson to begin with, by name (quorum) or number. Several lessons or presets are played in the given order, and a .txt file may list them, one per line [default: where you left off]
+        /// The lesson to begin with, by name (quorum) or number, or a part of the course (part2). Several lessons or presets are played in the given order, and a .txt file may list them, one per line [default: where you left off, or part1]
         lessons: Vec<String>,
         #[command(flatten)]
         presentation: PresentationArgs,
@@ -403,7 +403,7 @@ pub(super) struct ExportArgs {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct HandoutArgs {
-    /// A lesson of the course by its name or number, a built-in preset, a YAML file, or - for standard input
+    /// A lesson of the course by its name or number, a part (part1), a built-in preset, a YAML file, or - for standard input
     pub(super) lesson: String,
 
     /// Write the answer sheet instead, with each answer and its reason

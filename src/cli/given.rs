@@ -21,7 +21,7 @@ use super::{
     output::print_error,
 };
 use crate::{
-    classroom::course::lesson_name,
+    classroom::{course::lesson_name, parts::Part},
     link::RunLink,
     presets::{LESSON_PREFIX, builtin_text, lesson_names},
 };
@@ -134,7 +134,8 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
     })
 }
 
-/// Replaces each `.txt` file among `lessons` by the lessons that it lists.
+/// Replaces each `.txt` file among `lessons` by the lessons that it lists, and each part of the
+/// course by its lessons.
 pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
     let mut expanded = Vec::new();
     for name in lessons {
@@ -147,7 +148,8 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
             expanded.push(name.clone());
         }
     }
-    expanded
+    let lessons_of = |name: String| Part::named(&name).map_or(vec![name], |part| part.lessons);
+    expanded.into_iter().flat_map(lessons_of).collect()
 }
 
 /// Parses a list with one lesson on each line. A `#` begins a comment.
@@ -177,6 +179,16 @@ pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
     }
     if !is_name(lesson) {
         return Ok(lesson.to_owned());
+    }
+
+    if lesson.starts_with("part") {
+        let parts: Vec<String> = Part::all().iter().map(Part::name).collect();
+        return Err(ArgumentError::UnknownName {
+            kind: "lesson",
+            name: lesson.to_owned(),
+            help: format!("the parts of the course are {}", parts.join(", ")),
+        }
+        .into());
     }
 
     let near = nearest(lesson_name(lesson), names.iter().copied());

@@ -18,6 +18,7 @@ use crate::{
     classroom::{
         handout,
         handout::{HandoutContent, PresetReference},
+        parts::Part,
     },
     link::RunLink,
     presets::lesson_names,
@@ -34,7 +35,18 @@ enum PageError {
     NotThePage(PathBuf),
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "a web page holds one lesson, and {} is a part of the course\n\
+     help: name one of its lessons, or leave out `--format html` and `--playable`",
+    quoted(.0)
+)]
+struct PartAsPage(String);
+
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
+    if let Some(part) = Part::named(&args.lesson) {
+        return write_output(&part_handout(&part, args)?, args.output.as_deref());
+    }
     let name = find_lesson(&args.lesson)?;
     let content = load_content(&name, args.seed, &args.page)?;
     let text = match (&args.playable, args.format) {
@@ -44,6 +56,27 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
         (None, HandoutFormatArg::Html) => handout::page(&content),
     };
     write_output(&text, args.output.as_deref())
+}
+
+/// Returns the sheets of all lessons of a part. The answers of the final part end with the closing
+/// words of the course.
+fn part_handout(part: &Part, args: &HandoutArgs) -> CliResult<String> {
+    if args.playable.is_some() || matches!(args.format, HandoutFormatArg::Html) {
+        return Err(PartAsPage(part.name()).into());
+    }
+    let mut sheets = Vec::new();
+    for lesson in &part.lessons {
+        let content = load_content(lesson, args.seed, &args.page)?;
+        sheets.push(if args.answers {
+            handout::answers(&content)
+        } else {
+            handout::handout(&content)
+        });
+    }
+    if args.answers && part.is_final() {
+        sheets.push(handout::closing());
+    }
+    Ok(sheets.join("\n"))
 }
 
 /// Returns a copy of the web page that opens `link` by default. A link in the page's URL takes

@@ -18,7 +18,7 @@ use super::{
     output::{failure, flush, print},
 };
 use crate::{
-    classroom::bookmark::Bookmark,
+    classroom::{bookmark::Bookmark, parts::Part},
     link::RunLink,
     presets::lesson_names,
     system::run_to_end,
@@ -95,7 +95,13 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
     let first = course.first().unwrap_or(&all[0]).clone();
     // If one lesson is given, the whole course starts at that lesson. If several lessons are given,
     // the course consists of only those lessons.
-    let course = if course.len() > 1 { course } else { all };
+    // A single part counts as its first lesson, so that the bookmark leads on to the next part.
+    let is_one_part = Part::all().iter().any(|part| part.lessons == course);
+    let course = if course.len() > 1 && !is_one_part {
+        course
+    } else {
+        all
+    };
     open_screen(
         LaunchOptions {
             preset: &first,

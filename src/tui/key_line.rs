@@ -231,6 +231,16 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 hints.add(Action::Inspect, "try it");
             }
         }
+        if matches!(ui.summary_page, SummaryPage::Course(_))
+            && let Some(part) = ui.finished_part()
+        {
+            let label = if part.is_final() {
+                "the conclusion"
+            } else {
+                "the next part"
+            };
+            hints.add(Action::TellOn, label);
+        }
         hints.add_all(&[Action::TellBack, Action::Close, Action::Quit], snapshot);
         return;
     }

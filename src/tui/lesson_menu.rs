@@ -7,7 +7,8 @@ use super::ui::{ListChoice, ListEntry, ListKind, Ui};
 use crate::{
     classroom::{
         bookmark::{Bookmark, BookmarkError},
-        course::lesson_name,
+        course::{lesson_name, minutes},
+        parts::Part,
     },
     presets::{builtin_presets, find_preset},
 };
@@ -18,6 +19,12 @@ impl Ui {
     pub(crate) fn with_lesson_menu(mut self, bookmark: &Bookmark) -> Self {
         let mut entries = vec![bookmark_entry(bookmark)];
         for (index, lesson) in bookmark.course.iter().enumerate() {
+            if let Some(part) = Part::of(lesson, &bookmark.course)
+                && part.lessons.first() == Some(lesson)
+            {
+                let heading = format!("{}, {} min", part.heading(), minutes(&part.lessons));
+                entries.push(ListEntry::heading(&heading));
+            }
             let label = format!("{} {}", index + 1, lesson_name(lesson));
             entries.push(ListEntry::new(
                 ListChoice::Name(lesson.clone()),

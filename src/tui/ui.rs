@@ -135,6 +135,8 @@ pub(crate) enum SummaryPage {
     Shown,
     /// The name and the rule of each lesson.
     Course(Vec<(String, String)>),
+    /// The closing words of the built-in course.
+    Closing,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,7 +3,10 @@
 
 use std::process::Command;
 
-use laggard::presets::lesson_names;
+use laggard::{
+    classroom::parts::{CLOSING_TITLE, Part},
+    presets::lesson_names,
+};
 use laggard_sim::scenario::StepAction;
 use regex_lite::Regex;
 
@@ -27,6 +30,16 @@ fn a_lesson_on_paper() {
 #[test]
 fn its_answers_apart() {
     insta::assert_snapshot!(laggard("handout lesson-quorum --answers"));
+}
+
+#[test]
+fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_course() {
+    let part = Part::all().pop().expect("a part");
+    let sheet = laggard(&format!("handout {}", part.name()));
+    let titles = sheet.lines().filter(|line| line.starts_with("# "));
+    assert_eq!(titles.count(), part.lessons.len());
+    let answers = laggard(&format!("handout {} --answers", part.name()));
+    assert!(answers.contains(CLOSING_TITLE));
 }
 
 /// The sentences after a question count as revealing its answer, except for a sentence that leads
@@ -245,6 +258,8 @@ fn an_unknown_lesson_or_a_wrong_option_is_refused() {
     assert!(refused(&["handout", "99"]).contains("the lessons are 1 to "));
     assert!(refused(&["handout", "lesson-qorum"]).contains("did you mean `quorum`?"));
     assert!(refused(&["lesson", "1", "qorum"]).contains("did you mean `quorum`?"));
+    assert!(refused(&["lesson", "part9"]).contains("the parts of the course are part1, "));
+    assert!(refused(&["handout", "part1", "--format", "html"]).contains("holds one lesson"));
     assert!(refused(&["lesson", "monday.txt"]).contains("there is no file `monday.txt`"));
     let empty = std::env::temp_dir().join(format!("laggard-{}-empty.txt", std::process::id()));
     std::fs::write(&empty, "# nothing yet\n").expect("a file");

@@ -7,7 +7,10 @@ use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::content::{HandoutContent, NarrationLine, PresetReference};
-use crate::tui::plate::Plates;
+use crate::{
+    classroom::parts::{CLOSING, CLOSING_TITLE},
+    tui::plate::Plates,
+};
 
 /// Returns the sheet for the class, which has each question with its picture and the sentences that
 /// lead to it. If the script has no questions, the sheet has all its sentences and pictures.
@@ -102,6 +105,15 @@ pub fn answers(content: &HandoutContent) -> String {
         text += "This lesson has no questions.\n\n";
     }
     text + &rule_section(content) + &rerun_section(content)
+}
+
+/// Returns the closing words of the course.
+pub fn closing() -> String {
+    let mut text = format!("# {CLOSING_TITLE}\n");
+    for (heading, paragraph) in CLOSING {
+        let _ = writeln!(text, "\n**{heading}:** {paragraph}");
+    }
+    text
 }
 
 fn rule_section(content: &HandoutContent) -> String {

@@ -12,7 +12,7 @@ use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Goal;
 
 use crate::{
-    classroom::course,
+    classroom::{course, parts::Part},
     tui::{
         registry,
         registry::{Action, ActionGroup},
@@ -43,9 +43,11 @@ impl Ui {
             {
                 Some(Ok(Vec::new()))
             }
-            (Action::TellOn | Action::Forward, _) if matches!(page, SummaryPage::Course(_)) => {
+            (Action::TellOn | Action::Forward, _)
+                if matches!(page, SummaryPage::Course(_) | SummaryPage::Closing) =>
+            {
                 self.summary_page = page;
-                Some(Err(Refusal::LastLesson))
+                Some(self.leave_rules())
             }
             (Action::Inspect, _) if on_page => {
                 let goal = snapshot.scenario.goal.as_ref()?;
@@ -98,9 +100,13 @@ impl Ui {
         snapshot.scenario.lesson.is_some() && is_at_end && !self.question.is_open()
     }
 
-    /// Opens the next lesson. After the last lesson of a course, shows the rules of all its lessons
-    /// instead.
+    /// Opens the next lesson. After the last lesson of a course or of a part, shows the rules of all
+    /// its lessons instead.
     fn open_next_lesson(&mut self) -> ActionResult {
+        if let Some(part) = self.finished_part() {
+            self.summary_page = SummaryPage::Course(course::rules(&part.lessons));
+            return Ok(Vec::new());
+        }
         if let Some(next) = self.next_lesson() {
             return Ok(vec![Effect::OpenPreset(next)]);
         }
@@ -109,6 +115,25 @@ impl Ui {
         }
         self.summary_page = SummaryPage::Course(course::rules(&self.options.course));
         Ok(Vec::new())
+    }
+
+    /// Goes from the rules of a part to the next part, or to the closing words of the course.
+    fn leave_rules(&mut self) -> ActionResult {
+        if self.summary_page == SummaryPage::Closing || self.finished_part().is_none() {
+            return Err(Refusal::LastLesson);
+        }
+        if let Some(next) = self.next_lesson() {
+            self.summary_page = SummaryPage::Hidden;
+            return Ok(vec![Effect::OpenPreset(next)]);
+        }
+        self.summary_page = SummaryPage::Closing;
+        Ok(Vec::new())
+    }
+
+    /// Returns the part of the built-in course that ends with the open lesson.
+    pub(crate) fn finished_part(&self) -> Option<Part> {
+        let lesson = self.preset.as_ref()?;
+        Part::of(lesson, &self.options.course).filter(|part| part.lessons.last() == Some(lesson))
     }
 
     /// Shows the next hint in place of the goal, and after the last one the goal again.
@@ -122,6 +147,9 @@ impl Ui {
 
     /// Returns what `n` leads to at the end of a lesson, or `None` if nothing follows.
     pub(crate) fn next_lesson_label(&self) -> Option<&'static str> {
+        if self.finished_part().is_some() {
+            return Some("all the rules");
+        }
         match (self.next_lesson(), self.course_position()) {
             (Some(_), _) => Some("the next lesson"),
             (None, Some(_)) => Some("all the rules"),

@@ -16,6 +16,7 @@ use ratatui::{
 
 use super::parts::{spaced, titled_rule, wrapped};
 use crate::{
+    classroom::parts::{CLOSING, CLOSING_TITLE},
     terminal::{
         paint::{cells, wrap},
         theme::{ColourRole, Styles},
@@ -99,13 +100,31 @@ impl<'a> SummaryWidget<'a> {
         if lines.len() > room {
             lines = lines_of(|rule| rule.split_inclusive(". ").next().unwrap_or(rule));
         }
+        let (title, end) = match self.ui.finished_part() {
+            Some(part) => (format!("The rules of part {}", part.number), part.title),
+            None => (
+                "The rules of the course".to_owned(),
+                "the end of the course",
+            ),
+        };
         let note = if lines.len() > room {
             "a larger window shows more"
         } else {
-            "the end of the course"
+            end
         };
-        titled_rule("The rules of the course", note, area.width, self.styles).render(area, buffer);
+        titled_rule(&title, note, area.width, self.styles).render(area, buffer);
         Paragraph::new(lines).render(page, buffer);
+    }
+
+    fn render_closing(&self, area: Rect, buffer: &mut Buffer) {
+        let note = "the end of the course";
+        titled_rule(CLOSING_TITLE, note, area.width, self.styles).render(area, buffer);
+        let page = text_area(area);
+        let widths = CLOSING.iter().map(|(heading, _)| heading.len() + 2);
+        let indent = widths.max().unwrap_or(0);
+        let paragraphs =
+            CLOSING.map(|(heading, text)| self.paragraph(heading, indent, text, page.width));
+        Paragraph::new(spaced(paragraphs.into(), page.height)).render(page, buffer);
     }
 
     /// Returns `text` indented by `indent` columns, with `heading` before its first line.
@@ -131,6 +150,7 @@ impl Widget for SummaryWidget<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         match (&self.ui.summary_page, &self.snapshot.scenario.lesson) {
             (SummaryPage::Course(rules), _) => self.render_course(rules, area, buffer),
+            (SummaryPage::Closing, _) => self.render_closing(area, buffer),
             (SummaryPage::Shown, Some(lesson)) => self.render_lesson(lesson, area, buffer),
             _ => {}
         }

@@ -11,14 +11,13 @@ use laggard_testkit::keys::GOAL_KEYS;
 
 use super::stage::Stage;
 use crate::{
+    classroom::parts::{CLOSING, Part},
     presets::lesson_names,
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
 
 /// The maximum number of key presses in a lesson. A lesson with more would not fit into a class.
 const MAX_PRESSES: usize = 12;
-/// The maximum length of the course, so that a lecture of 90 minutes also has time for questions.
-const MAX_MINUTES: u32 = 70;
 /// The longest time from a key press to the next sentence.
 const LONGEST_WAIT_MS: u64 = 5_000;
 
@@ -158,10 +157,8 @@ fn one_goes_back_through_a_lesson_and_forth_again() {
 /// A sentence must be short enough to be read from the back row while it is spoken.
 #[test]
 fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
-    let mut minutes = 0;
     for name in lesson_names() {
         let scenario = lesson(&name);
-        minutes += scenario.lesson.as_ref().expect("a lesson").minutes;
         for step in &scenario.script {
             if let StepAction::Say(text) = &step.action {
                 assert!(step.claim.is_some(), "{name}: nothing judges {text:?}");
@@ -173,7 +170,6 @@ fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
             }
         }
     }
-    assert!(minutes <= MAX_MINUTES, "{minutes} minutes");
 }
 
 /// Plays a lesson to its end, and starts the attempt at its goal.
@@ -198,7 +194,7 @@ fn progress(stage: &Stage) -> GoalProgress {
 #[test]
 fn each_goal_is_reached_by_keys_with_as_many_actions_as_it_says() {
     assert_eq!(
-        GOAL_KEYS.map(|(name, _)| name.to_owned()).to_vec(),
+        GOAL_KEYS.iter().map(|(name, _)| *name).collect::<Vec<_>>(),
         lesson_names().collect::<Vec<_>>()
     );
     let mut missed = Vec::new();
@@ -381,24 +377,19 @@ fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
     }
 }
 
-#[test]
-fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
-    let course: Vec<String> = lesson_names().collect();
-    let last = course.last().expect("a lesson");
+/// Plays the last of `lessons` as a lesson of `course`, and checks that the page after it has the
+/// rule of each of `lessons`.
+fn rules_page(lessons: &[String], course: &[String]) -> Stage {
+    let last = lessons.last().expect("a lesson");
     let mut stage = Stage::new(lesson(last));
     stage.ui.preset = Some(last.clone());
-    stage.ui.options.course = course.clone().into();
+    stage.ui.options.course = course.into();
     while !matches!(stage.ui.summary_page, SummaryPage::Course(_)) {
         go_on(&mut stage, "a");
     }
-    let small = stage.text(80, 24);
-    let small = small.split_whitespace().collect::<Vec<_>>().join(" ");
-    let large = stage
-        .text(120, 36)
-        .split_whitespace()
-        .collect::<Vec<_>>()
-        .join(" ");
-    for name in &course {
+    let small = in_one_line(&stage.text(80, 24));
+    let large = in_one_line(&stage.text(120, 36));
+    for name in lessons {
         let rule = lesson(name).lesson.expect("a lesson").rule.clone();
         assert!(
             small.contains(rule.split(". ").next().expect("a sentence")),
@@ -406,10 +397,43 @@ fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
         );
         assert!(large.contains(&rule), "{name}\n{large}");
     }
+    stage
+}
+
+fn in_one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn each_part_ends_with_its_rules_and_the_course_with_its_closing_words() {
+    let course: Vec<String> = lesson_names().collect();
+    for part in Part::all() {
+        let mut stage = rules_page(&part.lessons, &course);
+        let text = stage.text(80, 24);
+        assert!(text.contains(&format!("The rules of part {}", part.number)));
+        assert_eq!(text.contains("n the next part"), !part.is_final(), "{text}");
+        if !part.is_final() {
+            continue;
+        }
+        stage.keys("n");
+        let text = in_one_line(&stage.text(80, 24));
+        for (_, paragraph) in CLOSING {
+            assert!(text.contains(paragraph), "{text}");
+        }
+        stage.keys("n");
+        assert_eq!(stage.refusal(), Some(&Refusal::LastLesson));
+        stage.keys("⎋");
+        assert_eq!(stage.ui.summary_page, SummaryPage::Hidden);
+    }
+}
+
+#[test]
+fn a_selection_of_lessons_ends_with_the_rule_of_every_lesson() {
+    let course = ["lesson-cap", "lesson-conflicts"].map(str::to_owned);
+    let mut stage = rules_page(&course, &course);
+    assert!(stage.text(80, 24).contains("The rules of the course"));
     stage.keys("n");
     assert_eq!(stage.refusal(), Some(&Refusal::LastLesson));
-    stage.keys("⎋");
-    assert_eq!(stage.ui.summary_page, SummaryPage::Hidden);
 }
 
 #[test]

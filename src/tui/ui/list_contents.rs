@@ -8,7 +8,7 @@ use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
 use crate::{
-    classroom::course::lesson_name,
+    classroom::{course::lesson_name, parts::Part},
     presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
@@ -97,12 +97,17 @@ pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
 
 /// Returns the lessons of the course, each with what it teaches, and then all other presets.
 pub(crate) fn preset_entries() -> Vec<ListEntry> {
+    let parts = Part::all();
     let mut course = Vec::new();
     let mut others = Vec::new();
     for (name, title) in builtin_presets() {
         let lesson = find_preset(name).ok().and_then(|scenario| scenario.lesson);
         let entry = |text| ListEntry::new(ListChoice::Name(name.into()), lesson_name(name), text);
         if let Some(lesson) = lesson {
+            if let Some(part) = parts.iter().find(|part| part.lessons[0] == name) {
+                let heading = format!("The course, part {}: {}", part.number, part.title);
+                course.push(ListEntry::heading(&heading));
+            }
             let minutes = lesson.minutes;
             let predict = &lesson.predict;
             course.push(entry(format!(
@@ -112,11 +117,7 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
             others.push(entry(title));
         }
     }
-    [
-        with_heading("The course", course),
-        with_heading("More to explore", others),
-    ]
-    .concat()
+    [course, with_heading("More to explore", others)].concat()
 }
 
 /// Returns the entries of the palette: actions, views, themes, options and presets.

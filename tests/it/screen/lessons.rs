@@ -2,6 +2,7 @@
 
 use std::{fs, path::Path, time::Duration};
 
+use laggard::classroom::parts::Part;
 use laggard_testkit::keys::GOAL_KEYS;
 use portable_pty::CommandBuilder;
 
@@ -130,6 +131,18 @@ fn a_file_may_list_a_course() {
     quit(&mut pty);
 }
 
+#[test]
+fn a_part_begins_at_its_first_lesson_and_the_menu_lists_the_parts() {
+    let folder = folder("part");
+    let mut pty = start(in_folder(&folder, &["lesson", "part2"]), 80, 24);
+    pty.send("n");
+    pty.wait_text("That is the P of CAP.");
+    quit(&mut pty);
+    let mut pty = Pty::start(in_folder(&folder, &["lesson"]), 80, 24);
+    pty.wait_text("Part 1: The basics");
+    quit(&mut pty);
+}
+
 /// Returns the number of the current sentence, as the header shows it: `3/8`.
 fn sentence_number(screen: &str) -> Option<&str> {
     let mut words = screen.lines().next()?.split_whitespace();
@@ -243,11 +256,17 @@ fn walk_lesson(folder: &Path, number: usize, keys: &str) {
     reach(&mut pty, keys);
 
     pty.send("n");
-    if number == GOAL_KEYS.len() {
-        pty.wait_text("The rules of the course");
-    } else {
-        pty.wait_text("n begin");
+    let (name, _) = GOAL_KEYS[number - 1];
+    let ends_here = |part: &Part| part.lessons.last().is_some_and(|last| last == name);
+    let mut next = "n begin";
+    if let Some(part) = Part::all().into_iter().find(ends_here) {
+        pty.wait_text("The rules of part");
+        pty.send("n");
+        if part.is_final() {
+            next = "the end of the course";
+        }
     }
+    pty.wait_text(next);
     quit(&mut pty);
 }
 

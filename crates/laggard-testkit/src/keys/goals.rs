@@ -4,7 +4,7 @@
 ///
 /// An attempt starts with the clock paused. A `|` lets at least one second pass, and much more on a
 /// busy machine. So a key that must come before some event is pressed while the clock is paused.
-pub const GOAL_KEYS: [(&str, &str); 15] = [
+pub const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-replicas", "w2r"),
     ("lesson-lag", "4p1w ||||||P|||"),
     ("lesson-copies", "pw ||"),

@@ -32,10 +32,12 @@ fn each_question_is_answered_by_a_sentence_of_the_course() {
         lessons.insert(lesson);
     }
 
-    let questions = (1..100)
-        .take_while(|number| page.contains(&format!("\n{number}. ")))
-        .count();
-    assert_eq!(quotes.len(), questions, "each question has one quote");
+    let numbers: Vec<u32> = page
+        .lines()
+        .filter_map(|line| line.split_once(". ")?.0.parse().ok())
+        .collect();
+    assert!(numbers.is_sorted_by(|a, b| a < b), "{numbers:?}");
+    assert_eq!(quotes.len(), numbers.len(), "each question has one quote");
     assert_eq!(
         lessons.len(),
         presets::lesson_names().count(),
