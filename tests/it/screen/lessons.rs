@@ -138,9 +138,8 @@ fn a_part_begins_at_its_first_lesson_and_the_menu_lists_the_parts() {
     pty.send("n");
     pty.wait_text("That is the P of CAP.");
     quit(&mut pty);
-    let mut pty = Pty::start(in_folder(&folder, &["lesson"]), 80, 24);
+    let pty = Pty::start(in_folder(&folder, &["lesson"]), 80, 24);
     pty.wait_text("Part 1: The basics");
-    quit(&mut pty);
 }
 
 /// Returns the number of the current sentence, as the header shows it: `3/8`.
