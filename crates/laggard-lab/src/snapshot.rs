@@ -24,8 +24,8 @@ use std::{
 use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
     check::{
-        AnomalyKind, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict, Staleness, Tally,
-        WriteOutcome,
+        AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
+        Staleness, Tally, WriteOutcome,
         run_history::{RunHistory, RunOperation},
     },
     script::LessonPrompt,
@@ -86,6 +86,8 @@ pub struct Snapshot {
     pub tally: Tally,
     /// The newest operations and faults up to the playhead.
     pub operations: Arc<RunHistory>,
+    /// The latest events of the cache, for all keys, oldest first.
+    pub cache_steps: Vec<CacheStep>,
     /// The outcomes of the newest acknowledged writes.
     pub write_outcomes: LazyValue<BTreeMap<OperationId, WriteOutcome>>,
     /// The recently dropped messages, newest first.
@@ -356,6 +358,7 @@ impl Snapshot {
             delivery_previews: on_demand(&run, move |run| preview_deliveries(run, focus)),
             losses: on_demand(&run, |run| run.ledger().losses(run.simulation())),
             tally: run.ledger().tally,
+            cache_steps: timeline.ledger().cache_steps().cloned().collect(),
             operations: Arc::new(run.history().clone()),
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),

@@ -7,6 +7,7 @@
 //! its setting. The types use no serde tags and check no ranges, because serde's errors have no
 //! position.
 
+mod cache;
 mod client;
 mod cluster;
 mod condition;
@@ -22,6 +23,7 @@ mod value;
 
 use std::collections::BTreeMap;
 
+pub use cache::{CacheAction, CacheCapacity, CacheConfig, CacheSettings, CacheStep};
 pub use client::{
     AskPrimaryKeyword, ClientConfig, MissConfig, RetryConfig, WorkloadConfig, WorkloadEnd,
     WorkloadKeys,
@@ -94,6 +96,8 @@ pub struct Preset {
     /// How messages travel. Default: every link takes 80ms and loses nothing.
     #[serde(default)]
     pub network: NetworkConfig,
+    /// A cache in front of the replicas, which every read and write goes through. Default: `off`.
+    pub cache: Option<CacheConfig>,
     /// Who reads and writes. Default: one client named `you`, at the first replica.
     #[serde(default)]
     pub clients: Vec<ClientConfig>,

@@ -41,6 +41,7 @@
 //! |-|-|
 //! | [`scenario`] | the description of a cluster and of its script |
 //! | [`action`] | commands, settings, consistency levels and conditions |
+//! | [`cache`] | the settings, commands and events of a cache in front of the store |
 //! | [`data`] | values, versions, version vectors and their merging |
 //! | [`net`] | links, delays and partitions |
 //! | [`protocol`] | leaderless, primary-replica, chain and SQL replication |
@@ -58,6 +59,7 @@
 
 pub mod action;
 mod base;
+pub mod cache;
 pub mod data;
 pub mod net;
 pub mod protocol;

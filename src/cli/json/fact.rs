@@ -13,7 +13,8 @@ use laggard_lab::{
 use laggard_sim::{
     DisplayNames, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationOutcome, WriteId,
     action::{Command, KeyOperation, MessageFault, SessionGuarantee},
-    data::{CausalOrder, CrdtUpdate, Value},
+    cache::{CacheEvent, CacheEventKind, CacheMessageKind},
+    data::{CausalOrder, CrdtUpdate, KeyState, Value},
     protocol::{CoordinatorAction, Liveness, primary::DiscardReason},
 };
 use serde::Serialize;
@@ -266,6 +267,8 @@ enum FactJson<'a> {
         /// The change, in the words of the event list.
         command: String,
     },
+    /// Something happened at the cache, or to an operation that uses it.
+    Cache(CacheJson<'a>),
     /// A coordinator took an extra step, such as forwarding a request or performing a read repair.
     #[serde(untagged)]
     Coordinator {
@@ -543,20 +546,12 @@ impl<'a> FactJson<'a> {
                 from,
                 to,
                 fault,
-            } => {
-                let (fault, delay_ns) = match fault {
-                    MessageFault::Deliver => ("deliver", None),
-                    MessageFault::Drop => ("drop", None),
-                    MessageFault::Duplicate => ("duplicate", None),
-                    MessageFault::Delay(span) => ("delay", Some(span.0)),
-                    MessageFault::Hold => ("hold", None),
-                };
-                Self::MessageFault {
-                    route: route(message, from, to),
-                    fault,
-                    delay_ns,
-                }
-            }
+            } => Self::MessageFault {
+                route: route(message, from, to),
+                fault: fault_name(fault),
+                delay_ns: added_delay(fault),
+            },
+            EventKind::Cache(ref event) => Self::Cache(CacheJson::new(event, names)),
             EventKind::ConfigChanged(ref command) => match &**command {
                 Command::Join(client) => Self::Joined {
                     client: &client.name,
@@ -732,6 +727,96 @@ struct VersionJson {
     value: ValueJson,
 }
 
+impl VersionJson {
+    fn all_of(held: &KeyState) -> Vec<Self> {
+        let versions = held.versions().iter().map(|version| Self {
+            write: version.id.to_string(),
+            value: ValueJson::new(&version.value),
+        });
+        versions.collect()
+    }
+}
+
+#[derive(Serialize)]
+struct CacheJson<'a> {
+    /// What happened, such as `hit`, `miss`, `stored` or `deleted`.
+    event: &'static str,
+    /// The key; `null` for a failover.
+    key: Option<&'a str>,
+    /// The operation that caused the event, if any.
+    op: Option<u32>,
+    /// The client of that operation.
+    client: Option<&'a str>,
+    /// The kind of the message that the event is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kind: Option<&'static str>,
+    /// The replica that a load or a commit asked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at: Option<&'a str>,
+    /// The versions that were found, stored, refused or removed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    versions: Option<Vec<VersionJson>>,
+    /// Whether a miss got a lease, or a delete removed one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lease: Option<bool>,
+    /// The rule that refused a value, the reason for a drop, or the fault of a message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    why: Option<&'static str>,
+    /// The delay that was added to a message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    delay_ns: Option<u64>,
+}
+
+impl<'a> CacheJson<'a> {
+    fn new(event: &CacheEvent, names: &'a DisplayNames) -> Self {
+        let mut json = Self {
+            event: event.kind.name(),
+            key: event.key.map(|key| names.key(key)),
+            op: event.op.map(|op| op.0),
+            client: event.client.map(|client| names.client(client)),
+            kind: event.kind.message().map(CacheMessageKind::name),
+            at: event.kind.node().map(|node| names.node(node)),
+            versions: event.kind.value().map(VersionJson::all_of),
+            lease: None,
+            why: None,
+            delay_ns: None,
+        };
+        match event.kind {
+            CacheEventKind::Miss { has_lease: lease }
+            | CacheEventKind::Deleted {
+                had_lease: lease, ..
+            } => json.lease = Some(lease),
+            CacheEventKind::Refused { rule, .. } => json.why = Some(rule.name()),
+            CacheEventKind::Dropped { client_left, .. } => {
+                json.why = Some(if client_left { "client_left" } else { "drop" });
+            }
+            CacheEventKind::Faulted { fault, .. } => {
+                json.why = Some(fault_name(fault));
+                json.delay_ns = added_delay(fault);
+            }
+            _ => {}
+        }
+        json
+    }
+}
+
+fn fault_name(fault: MessageFault) -> &'static str {
+    match fault {
+        MessageFault::Deliver => "deliver",
+        MessageFault::Drop => "drop",
+        MessageFault::Duplicate => "duplicate",
+        MessageFault::Delay(_) => "delay",
+        MessageFault::Hold => "hold",
+    }
+}
+
+fn added_delay(fault: MessageFault) -> Option<u64> {
+    match fault {
+        MessageFault::Delay(span) => Some(span.0),
+        _ => None,
+    }
+}
+
 impl OutcomeJson {
     fn new(outcome: &OperationOutcome) -> Self {
         let mut json = Self {
@@ -744,13 +829,7 @@ impl OutcomeJson {
             OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
                 json.write = Some(write.to_string());
             }
-            OperationOutcome::Found(held) => {
-                let versions = held.versions().iter().map(|version| VersionJson {
-                    write: version.id.to_string(),
-                    value: ValueJson::new(&version.value),
-                });
-                json.versions = Some(versions.collect());
-            }
+            OperationOutcome::Found(held) => json.versions = Some(VersionJson::all_of(held)),
             _ => {}
         }
         json

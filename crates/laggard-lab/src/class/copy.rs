@@ -221,6 +221,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Leave(_)
         | Command::SetClient { .. }
         | Command::Workload(_)
+        | Command::Cache(_)
         | Command::Message { .. } => false,
     }
 }

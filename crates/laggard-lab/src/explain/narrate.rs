@@ -13,6 +13,7 @@ use laggard_sim::{
     },
     Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{Command, NodeStatus},
+    cache::CacheEventKind,
     data::{CausalOrder, Value},
     protocol::{CoordinatorAction, Liveness, primary::ReplicationEvent},
 };
@@ -232,6 +233,7 @@ impl Narrator<'_> {
             SessionMoved { .. } | EventKind::MessageFault { .. } | ConfigChanged(_) => {
                 EventCategory::Knob
             }
+            EventKind::Cache(event) => cache_category(&event.kind)?,
             Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => return None,
         })
     }
@@ -239,7 +241,10 @@ impl Narrator<'_> {
     /// Returns the replica at which an event happened, or the replica that gave an answer.
     fn place(self, event: &EventKind) -> Option<NodeId> {
         match event {
-            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.source),
+            Answered { op, .. } => {
+                let operation = self.timeline.ledger().answered(*op)?;
+                operation.cached.is_none().then_some(operation.source)
+            }
             _ => node_of(event),
         }
     }
@@ -248,6 +253,9 @@ impl Narrator<'_> {
     fn shown_value(self, event: &EventKind) -> Option<String> {
         match event {
             Accepted { version, .. } => Some(version.value.to_string()),
+            EventKind::Cache(event) => {
+                Some(event.kind.value()?.versions().first()?.value.to_string())
+            }
             Answered {
                 outcome: OperationOutcome::Found(held),
                 ..
@@ -360,6 +368,26 @@ impl Narrator<'_> {
     }
 }
 
+/// Returns the category of an event of the cache, or `None` if the lines of its operation cover it.
+fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
+    use CacheEventKind as Kind;
+    Some(match event {
+        Kind::Hit(_)
+        | Kind::SharedLoad(_)
+        | Kind::AskedStore { .. }
+        | Kind::Loaded { .. }
+        | Kind::Committed { .. } => return None,
+        Kind::Miss { .. } | Kind::Bypassed => EventCategory::Effort,
+        Kind::AwaitsLease | Kind::JoinedLoad => EventCategory::HeldBack,
+        Kind::Stored { .. } | Kind::Restored(_) => EventCategory::Stored,
+        Kind::Refused { .. } | Kind::Deleted { .. } | Kind::Expired(_) | Kind::Evicted(_) => {
+            EventCategory::Dropped
+        }
+        Kind::Dropped { .. } => EventCategory::Died,
+        Kind::Faulted { .. } | Kind::FailedOver => EventCategory::Knob,
+    })
+}
+
 fn number_read(event: &EventKind) -> Option<u32> {
     match event {
         Answered {
@@ -377,6 +405,7 @@ fn operation_of(event: &EventKind) -> Option<OperationId> {
         | Redirected { op, .. }
         | Deferred { op, .. }
         | ReadRepeated { op, .. } => Some(*op),
+        EventKind::Cache(event) => event.op,
         _ => None,
     }
 }

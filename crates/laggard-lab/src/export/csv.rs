@@ -22,6 +22,9 @@ const COLUMNS: [CsvColumn; 23] = [
     ("level", |operation, _| operation.level.to_string()),
     ("required", |operation, _| operation.required.to_string()),
     ("contacts", |operation, names| {
+        if operation.cached.is_some() {
+            return "cache".to_owned();
+        }
         names.nodes(&operation.contacts).join(" ")
     }),
     ("coordinator", |operation, names| {

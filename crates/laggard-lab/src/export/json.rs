@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use laggard_run::check::CacheRace;
 use laggard_run::check::run_history::{Fault, FaultKind, Point, RunHistory, RunOperation};
 use laggard_sim::{
     ClientId, DisplayNames, KeyId, OperationOutcome, Seed, Simulation, WriteId,
@@ -168,6 +169,9 @@ struct OperationJson<'a> {
     accepted: Option<AcceptedJson>,
     /// What a stale read missed.
     staleness: Option<StalenessJson>,
+    /// Only a read that the cache answered has this field. No replica took part in it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cache: Option<CachedReadJson>,
 }
 
 impl<'a> OperationJson<'a> {
@@ -206,7 +210,7 @@ impl<'a> OperationJson<'a> {
             value: operation.act.argument().as_ref().map(value_json),
             level: operation.level.to_string(),
             required: operation.required,
-            contacts: names.nodes(&operation.contacts),
+            contacts: names.nodes(operation.contacted()),
             coordinator: operation.coordinator.map(|node| names.node(node)),
             asked: names.nodes(&operation.asked),
             answered: names.nodes(&operation.answered),
@@ -218,8 +222,17 @@ impl<'a> OperationJson<'a> {
             versions,
             accepted,
             staleness,
+            cache: operation.cached.map(|cached| CachedReadJson {
+                race: cached.race.map(CacheRace::name),
+            }),
         }
     }
+}
+
+#[derive(Serialize)]
+struct CachedReadJson {
+    /// The race that made the answer stale, if one did.
+    race: Option<&'static str>,
 }
 
 #[derive(Serialize)]

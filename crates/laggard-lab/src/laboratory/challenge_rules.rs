@@ -61,6 +61,7 @@ fn action_name(command: &Command) -> &'static str {
         Command::Repair(_) => "repair",
         Command::Message { .. } => "message",
         Command::Admin(..) => "admin",
+        Command::Cache(_) => "cache",
     }
 }
 

@@ -1,5 +1,7 @@
 //! Converts commands back to the script steps that give them. Serde then writes the steps.
 
+mod cache;
+
 use std::sync::Arc;
 
 use laggard_preset::{
@@ -112,6 +114,7 @@ impl<'a> ScriptEncoder<'a> {
             Command::SetClient { client, change } => {
                 step.set = Some(self.client_change(client, change)?);
             }
+            Command::Cache(command) => step.cache = Some(self.cache_step(command)?),
             Command::Workload(switch) => step.workload = Some(switch),
             Command::Message { id, fault } => {
                 let (fault, by) = match fault {
@@ -370,6 +373,7 @@ impl<'a> ScriptEncoder<'a> {
             SettingChange::Hints(rules) => {
                 step.hints = Some(rules.map_or(HintsConfig::Off(OffKeyword::Off), HintsConfig::On));
             }
+            SettingChange::Cache(change) => step.cache = Some(self.cache_config(change.as_deref())),
             SettingChange::Protocol(option) => step.rules = option.into(),
         }
         step

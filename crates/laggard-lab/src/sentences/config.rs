@@ -15,7 +15,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::{protocols::option_text, text::guarantee_text};
+use super::{cache_events::cache_change_text, protocols::option_text, text::guarantee_text};
 
 /// Describes a command that changed the configuration of a run.
 pub fn config_text(command: &Command, names: &DisplayNames) -> String {
@@ -127,6 +127,7 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::StandbyNames(names) => {
             format!("synchronous_standby_names = '{}'", names.text(name))
         }
+        SettingChange::Cache(change) => cache_change_text(change.as_deref(), name),
         SettingChange::MinReplicas(count) => format!("min replicas {count}"),
         SettingChange::MaxLag(lag) => format!("max lag {lag}"),
         SettingChange::Hints(None) => "replicas store no more hints".into(),

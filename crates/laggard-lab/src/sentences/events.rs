@@ -30,6 +30,7 @@ use laggard_sim::{
 };
 
 use super::{
+    cache_events::cache_event_text,
     config::config_text,
     outcomes::{effect_text, outcome_text},
     partitions::partition_name,
@@ -419,6 +420,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             }
         }
         ConfigChanged(command) => config_text(command, names),
+        EventKind::Cache(event) => cache_event_text(event, names),
         Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => String::new(),
     }
 }
@@ -466,6 +468,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 )
             });
             let place = match ctx.operation {
+                Some(read) if read.cached.is_some() => "the cache".to_owned(),
                 Some(read) if read.source != read.node => {
                     format!("{} through {place}", names.node(read.source))
                 }

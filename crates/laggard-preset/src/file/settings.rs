@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{either::either, network::LatencyConfig};
+use super::{cache::CacheConfig, either::either, network::LatencyConfig};
 
 /// Settings that can change during a run. Settings that are left out keep their values.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
@@ -45,6 +45,9 @@ pub struct SettingsStep {
     /// Whether replicas store hints from now on, which are writes kept for unreachable replicas.
     /// Hints that are already stored are still delivered.
     pub hints: Option<HintsConfig>,
+    /// Changes the named settings of the cache, and turns it on if it was off. `off` turns it off
+    /// and empties it.
+    pub cache: Option<CacheConfig>,
     /// The client whose `guarantees`, `by`, `when_unable`, `route` or `at` changes.
     pub client: Option<String>,
     /// The client's session guarantees from now on; `[]` for none.

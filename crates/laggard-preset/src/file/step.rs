@@ -10,6 +10,7 @@ use laggard_sim::{
 use serde::{Deserialize, Serialize};
 
 use super::{
+    cache::CacheStep,
     client::ClientConfig,
     condition::ConditionConfig,
     either::either,
@@ -104,6 +105,9 @@ pub struct StepConfig {
     pub skew: Option<SkewStep>,
     /// Delivers, drops, duplicates, delays or holds one message in flight.
     pub message: Option<MessageStep>,
+    /// Holds, delivers, delays or drops a message of the cache, evicts a key, or lets the cache fail
+    /// over.
+    pub cache: Option<CacheStep>,
 
     /// Changes settings while everything runs.
     pub set: Option<SettingsStep>,

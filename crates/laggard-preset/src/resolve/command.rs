@@ -96,6 +96,8 @@ impl PresetResolver<'_> {
             self.skew_clock(skew, state, &at.key("skew"))
         } else if let Some(message) = &step.message {
             self.message(message, &at.key("message"))
+        } else if let Some(cache) = &step.cache {
+            self.cache_step(cache, &at.key("cache"))
         } else if let Some(promote) = &step.promote {
             self.promote(promote, &at.key("promote"))
         } else if let Some(admin) = &step.admin {

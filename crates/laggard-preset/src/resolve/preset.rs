@@ -97,6 +97,9 @@ impl PresetResolver<'_> {
         let replicas = self.replicas(preset.cluster.replicas.as_ref(), &top);
         self.cluster(&preset.cluster, &top.key("cluster"));
         let network = self.network(&preset.network, &top.key("network"));
+        if let Some(cache) = &preset.cache {
+            self.cache(cache, &top.key("cache"));
+        }
         self.declare_keys(preset);
         self.check_read_keys(preset);
         let clients = self.clients(&preset.clients, &top.key("clients"));

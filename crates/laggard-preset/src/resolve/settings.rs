@@ -78,6 +78,9 @@ impl PresetResolver<'_> {
             }
             settings.push(SettingChange::Copies(copies));
         }
+        if let Some(cache) = &step.cache {
+            settings.push(self.cache(cache, &at.key("cache")));
+        }
         if let Some(level) = step.write {
             let level = self.level(level, LevelUsage::Write, &at.key("write"));
             settings.push(SettingChange::WriteLevel(level));

@@ -14,10 +14,6 @@ const UNMODELLED: &[(&str, &str)] = &[
         "no value expires here: a later step can delete it",
     ),
     (
-        "cache caches caching cache_aside cdn memcached",
-        "clients read from the replicas themselves: a replica behind a slow link can stand for a cache",
-    ),
-    (
         "add_replica add_replicas add_node add_nodes add_member add_server new_replica new_node scale_out bootstrap",
         NEW_REPLICA_HELP,
     ),

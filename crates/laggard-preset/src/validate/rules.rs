@@ -282,6 +282,7 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "repair",
         "skew",
         "message",
+        "cache",
     ];
     let settings = ["set", "promote", "admin", "workload"];
     let faults = NodeFault::ALL.map(|fault| fault.info().name);

@@ -184,8 +184,8 @@ fn caches_new_replicas_and_acks_each_get_their_own_help() {
     let new_replica = "list the new one in `cluster.replicas`";
     for (preset, expected) in [
         (
-            "cache: {ttl: 1min}",
-            ["`cache` is not modelled", "can stand for a cache"],
+            "script: [{cache: {do: fail_over}}]",
+            ["there is no cache at this step", "add `cache: {}`"],
         ),
         (
             "script: [{add_node: d}]",

@@ -32,8 +32,8 @@ pub(super) enum AnomalyDetail {
     /// acknowledgement.
     StaleRead {
         asked: SimTime,
-        /// The replica that the client asked.
-        contact: NodeId,
+        /// The replica that the client asked, or `None` if the cache answered.
+        contact: Option<NodeId>,
         found: KeyState,
         staleness: Arc<Staleness>,
         missed: Option<(WriteOrigin, Option<SimTime>)>,
@@ -43,8 +43,8 @@ pub(super) enum AnomalyDetail {
     BrokenRead {
         guarantee: SessionGuarantee,
         asked: SimTime,
-        /// The replica that the client asked.
-        contact: NodeId,
+        /// The replica that the client asked, or `None` if the cache answered.
+        contact: Option<NodeId>,
         found: KeyState,
         missed: Arc<Version>,
         since: Option<RunPosition>,
@@ -234,18 +234,18 @@ impl AnomalyNote {
     fn read_text(
         &self,
         asked: SimTime,
-        contact: NodeId,
+        contact: Option<NodeId>,
         found: &KeyState,
         before: Option<&Evidence>,
         names: &DisplayNames,
     ) -> String {
         let client = names.client(self.client.unwrap_or_default());
-        let source = if contact == self.node {
+        let source = if contact.is_none_or(|contact| contact == self.node) {
             String::new()
         } else {
             sentence!(" from {}", names.node(self.node))
         };
-        let node = names.node(contact);
+        let node = contact.map_or("the cache", |contact| names.node(contact));
         let found = match found.versions() {
             [] => sentence!("nothing of {}", names.key(self.key)),
             versions => {

@@ -15,6 +15,7 @@
 //! ```
 
 mod atomicity;
+mod cache;
 mod client_history;
 mod forgetting;
 mod forgotten;

@@ -12,6 +12,7 @@ use super::{
 };
 use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
+    cache::CacheCommand,
     data::{CrdtUpdate, Timestamp, Value, ValueKind, VersionVector},
     net::{LinkChange, LinkSelector, PartitionShape},
 };
@@ -76,6 +77,8 @@ pub enum Command {
     },
     /// An administrator acts on a SQL server.
     Admin(NodeId, AdminOrder),
+    /// Acts on the cache or on one of its messages.
+    Cache(CacheCommand),
 }
 
 impl Command {
@@ -121,6 +124,9 @@ impl Command {
             Self::Promote(..) => "promote",
             Self::Workload(_) => "workload",
             Self::Admin(_, order) => order.task.name(),
+            Self::Cache(CacheCommand::Fault(_)) => "cache message fault",
+            Self::Cache(CacheCommand::Evict(_)) => "eviction",
+            Self::Cache(CacheCommand::FailOver) => "cache failover",
         }
     }
 

@@ -28,7 +28,9 @@ impl Protocol {
                 return false;
             }
             SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => SettingGroup::Standbys,
-            SettingChange::LatencyPercent(_) | SettingChange::Timeout(_) => return true,
+            SettingChange::LatencyPercent(_)
+            | SettingChange::Timeout(_)
+            | SettingChange::Cache(_) => return true,
             SettingChange::Copies(_) => SettingGroup::Copies,
             SettingChange::WriteLevel(_)
             | SettingChange::ReadLevel(_)

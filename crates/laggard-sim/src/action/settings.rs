@@ -10,6 +10,7 @@ use super::{
 };
 use crate::{
     base::{KeyId, NodeId, SimDuration, ZoneId},
+    cache::{CacheChange, CachePolicy},
     data::{ClockKind, ConflictResolution, ValueKind},
     net::LatencyDistribution,
 };
@@ -42,6 +43,8 @@ pub struct ClusterSettings {
     pub kinds: Arc<[ValueKind]>,
     /// The replication protocol and its own settings.
     pub protocol: Protocol,
+    /// The cache in front of the store, if there is one.
+    pub cache: Option<Arc<CachePolicy>>,
 }
 
 /// How a write reaches the replicas that hold its key.
@@ -83,6 +86,7 @@ impl ClusterSettings {
             truncate_at: None,
             kinds: [].into(),
             protocol: Protocol::default(),
+            cache: None,
         }
     }
 
@@ -117,6 +121,13 @@ impl ClusterSettings {
     pub fn has_separate_databases(&self) -> bool {
         self.leaderless()
             .is_some_and(|policy| policy.has_separate_databases)
+    }
+
+    /// Changes the settings of the cache, or turns it off. A cache that was off gets the default
+    /// for every setting that `change` leaves out.
+    pub fn set_cache(&mut self, change: Option<&CacheChange>) {
+        let before = self.cache.take().unwrap_or_default();
+        self.cache = change.map(|change| Arc::new(change.applied_to(&before)));
     }
 
     /// Sets N.
@@ -272,6 +283,8 @@ pub enum SettingChange {
     },
     /// PostgreSQL's `synchronous_standby_names`.
     StandbyNames(StandbyNames),
+    /// Turns the cache on and changes its settings, or turns it off.
+    Cache(Option<Box<CacheChange>>),
 }
 
 impl SettingChange {

@@ -72,6 +72,8 @@ pub enum RandomPurpose {
     PageBoundary,
     /// The trial runs of a prediction. The run itself never uses this stream.
     Prediction = 80,
+    /// The delay of a message of the cache.
+    CacheDelay = 110,
 }
 
 impl Seed {

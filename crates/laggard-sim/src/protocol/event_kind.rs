@@ -14,6 +14,7 @@ use crate::{
     base::{
         ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, SimDuration, SimTime, WriteId,
     },
+    cache::CacheEvent,
     data::{CausalOrder, Version},
 };
 
@@ -316,6 +317,8 @@ pub enum EventKind {
     },
     /// The user changed a setting, a clock, the keys, the clients or the workload.
     ConfigChanged(Arc<Command>),
+    /// Something happened at the cache, or to an operation that uses it.
+    Cache(Arc<CacheEvent>),
 }
 
 /// The reason why a message did not arrive.

@@ -10,11 +10,13 @@
 //! driver        finds the primary, and sends an operation again after a failover
 //! guarantees    checks whether that replica can provide the session guarantees
 //! misses        repeats a read that found no value
+//! cache         puts a cache between the clients and the store
 //! balancer      chooses the server for an operation on a SQL database
 //! health_check  decides whether the balancer offers a server
 //! ```
 
 pub(super) mod balancer;
+pub(super) mod cache;
 mod driver;
 mod guarantees;
 pub(super) mod health_check;
@@ -67,6 +69,7 @@ impl Simulation {
 
     /// Ends a client's operations without an answer. Replicas may still perform them.
     pub(super) fn leave(&mut self, client: ClientId) {
+        self.leave_cache(client);
         for op in self.open.ids(|open| open.client == client) {
             self.give_up(op, |_, _| OperationOutcome::ClientLeft);
         }
@@ -80,9 +83,27 @@ impl Simulation {
         source: OperationSource,
         seed_key: u64,
     ) {
-        let server = self.choose_coordinator(request);
+        if self.settings.cache.is_none() || !self.submit_to_cache(request, source, seed_key) {
+            self.submit_to_store(request, source, seed_key, None);
+        }
+    }
+
+    fn take_operation_id(&mut self) -> OperationId {
         let op = self.next_op;
         self.next_op.0 = op.0.wrapping_add(1);
+        op
+    }
+
+    /// Sends an operation to the store. `begun` is its id if it has been at the cache already.
+    fn submit_to_store(
+        &mut self,
+        request: &ClientOperation,
+        source: OperationSource,
+        seed_key: u64,
+        begun: Option<OperationId>,
+    ) {
+        let server = self.choose_coordinator(request);
+        let op = begun.unwrap_or_else(|| self.take_operation_id());
         let ClientOperation {
             client, key, wait, ..
         } = *request;
@@ -102,15 +123,22 @@ impl Simulation {
         let connect_timeout =
             Balancer::of(self).and_then(|balancer| balancer.connect_timeout(request, node));
         let action = SharedOperation::from(request.action.clone());
-        self.record(EventKind::Asked {
-            op,
-            client,
-            node,
-            key,
-            level,
-            required,
-            action: action.clone(),
-        });
+        if begun.is_some() {
+            self.record_store_contact(op, node, action.is_read());
+        } else {
+            self.record(EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                level,
+                required,
+                action: action.clone(),
+            });
+        }
+        if server.is_none() && begun.is_some() {
+            return self.end_cached_operation(op, OperationOutcome::Sql(SqlError::NoServer));
+        }
         if server.is_none() {
             return self.record(EventKind::Answered {
                 op,
@@ -460,6 +488,9 @@ impl Simulation {
                 }
             }
             _ => {}
+        }
+        if self.cache.is_some() {
+            return self.after_store(op, &open, outcome);
         }
         self.record(EventKind::Answered { op, outcome });
     }

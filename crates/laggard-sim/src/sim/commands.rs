@@ -112,6 +112,7 @@ impl Simulation {
                     ReplicaEvent::Admin(AdminCommand::Sql(*order)),
                 );
             }
+            Command::Cache(command) => self.apply_cache_command(*command),
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
         }
@@ -144,6 +145,7 @@ impl Simulation {
                 self.start_gossip();
             }
             SettingChange::Timeout(timeout) => self.settings.timeout = *timeout,
+            SettingChange::Cache(change) => return self.set_cache(change.as_deref()),
             SettingChange::MinReplicas(_)
             | SettingChange::MaxLag(_)
             | SettingChange::Hints(_)

@@ -37,7 +37,7 @@ impl Simulation {
         if let Some(node) = self.nodes.iter().find(|node| node.status != NodeStatus::Up) {
             return Some(ConvergenceBlocker::AbsentReplica(node.replica.id));
         }
-        if self.workload.running || !self.open.is_empty() {
+        if self.workload.running || self.open_operations() > 0 {
             return Some(ConvergenceBlocker::Clients);
         }
         None
@@ -65,6 +65,7 @@ impl Simulation {
                 .arrivals()
                 .any(|(_, message)| self.will_arrive(message) && self.carries_new_data(message))
             && !self.has_job_with_work()
+            && !self.has_cache_traffic()
             && !self.may_come(AwaitedChange::Data)
     }
 

@@ -111,7 +111,8 @@ impl Simulation {
             .map(|client| 3 + client.session.weight())
             .sum();
         let slots = self.nodes.len() * self.keys.len();
-        self.queue.len() + (self.held_messages.len() + slots + logs + clients) as u64
+        let cache = self.cache.as_ref().map_or(0, |cache| cache.weight());
+        self.queue.len() + (self.held_messages.len() + slots + logs + clients + cache) as u64
     }
 }
 
@@ -319,6 +320,9 @@ impl Simulation {
         self.open
             .iter()
             .any(|(_, open)| open.client == client && open.source == OperationSource::Command)
+            || self
+                .cache_waiters()
+                .any(|waiter| waiter == (client, OperationSource::Command))
     }
 
     /// Returns true if an open operation that a command submitted has a deadline.
@@ -326,6 +330,9 @@ impl Simulation {
         self.open
             .iter()
             .any(|(_, open)| open.source == OperationSource::Command && open.has_deadline())
+            || self
+                .cache_waiters()
+                .any(|(_, source)| source == OperationSource::Command)
     }
 
     /// Returns the id of the next operation.
@@ -335,7 +342,7 @@ impl Simulation {
 
     /// Returns the number of operations that clients still wait for.
     pub fn open_operations(&self) -> usize {
-        self.open.len()
+        self.open.len() + self.cache_waiters().count()
     }
 
     /// Returns the number of open operations that have a deadline. `WAIT` with a timeout of 0 has
@@ -345,6 +352,7 @@ impl Simulation {
             .iter()
             .filter(|(_, open)| open.has_deadline())
             .count()
+            + self.cache_waiters().count()
     }
 
     /// Returns the number of operations that coordinators still work on, even if their clients no

@@ -162,6 +162,9 @@ impl Simulation {
                 }
                 self.record(EventKind::Accepted { op, node, version });
             }
+            ReplicaOutput::Report(event) if self.cache.is_some() => {
+                self.record_watched(node, event)
+            }
             ReplicaOutput::Report(event) => self.record(event),
         }
     }

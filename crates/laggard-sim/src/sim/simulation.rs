@@ -8,6 +8,7 @@ use super::{
     DisplayNames, EventQueue, Fact, NetworkMessage,
     clients::{
         balancer,
+        cache::{CacheState, CacheTimer},
         health_check::HealthCheck,
         state::{ClientState, OpenOperation},
         workload::WorkloadGenerator,
@@ -91,6 +92,7 @@ pub struct Simulation {
     /// True while a [`ScheduledEvent::DriverCheck`] is in the queue.
     pub(super) has_driver_check: bool,
     pub(super) workload: WorkloadGenerator,
+    pub(super) cache: Option<Box<CacheState>>,
 
     // Services that only some protocols use.
     /// The process that decides the order of a chain.
@@ -137,6 +139,8 @@ pub(super) enum ScheduledEvent {
     DriverCheck,
     /// A replication job that broke off is tried again.
     JobTry(JobEnds),
+    /// A message of the cache arrives, or one of its timers fires.
+    Cache(CacheTimer),
 }
 
 impl Simulation {
@@ -168,6 +172,7 @@ impl Simulation {
             names: DisplayNames::new(&scenario),
             etcd: LockStore::new(scenario.settings.sql()),
             health_checks: Vec::new(),
+            cache: CacheState::new(scenario.settings.cache.as_ref()),
             scenario,
             seed,
             now: SimTime::ZERO,
@@ -334,6 +339,7 @@ impl Simulation {
             ScheduledEvent::HealthCheck => balancer::check_health(self),
             ScheduledEvent::DriverCheck => self.check_drivers(),
             ScheduledEvent::JobTry(ends) => self.try_job(ends),
+            ScheduledEvent::Cache(timer) => self.on_cache_timer(timer),
         }
     }
 

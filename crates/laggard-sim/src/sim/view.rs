@@ -12,6 +12,7 @@ use crate::{
         ClientId, KeyId, MessageId, NodeId, OperationId, Probability, RunPosition, SimDuration,
         SimTime, WriteId, ZoneId,
     },
+    cache::CacheView,
     data::{KeyState, Timestamp},
     net::{DeliveryOrder, LinkProfile, Network, Partition},
     protocol::{MessageKind, ReplicaRole},
@@ -49,6 +50,8 @@ pub struct ClusterView {
     pub next_write: WriteId,
     /// The clients, indexed by [`ClientId`].
     pub clients: Vec<ClientView>,
+    /// The cache, if the run has one now.
+    pub cache: Option<CacheView>,
 }
 
 impl ClusterView {
@@ -77,6 +80,7 @@ impl ClusterView {
             links: links_view(&simulation.network),
             open: open.collect(),
             next_write: simulation.next_write,
+            cache: simulation.cache_view(),
             clients: clients
                 .map(|(state, spec)| client_view(state, spec))
                 .collect(),

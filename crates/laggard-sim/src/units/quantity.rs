@@ -127,7 +127,8 @@ quantity!(
     DurationOrOff => "DurationOrOff" "duration-or-off"
     r"^(off|\+?([0-9]+(\.[0-9]+)? *(ns|us|µs|μs|ms|s|m|min|h|d)|0))$"
     "A span of time with its unit (ns, us, ms, s, min, h, d), such as 500ms; or `off`.",
-    |text| parse_duration_or_off(text).map(|span| Self(span.map(SimDuration)))
+    |text| parse_duration_or_off(text).map(|span| Self(span.map(SimDuration))),
+    |span| span.0.map_or_else(|| "off".to_owned(), |span| write_duration(span.0))
 );
 
 quantity!(

@@ -7,6 +7,7 @@ use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, PartitionId, Simulation,
     action::{CausalContext, Command, HealTarget, KeyOperation, SettingChange, WritePrecondition},
+    cache::CacheCommand,
     net::{LinkSelector, PartitionShape},
     scenario::ReplicaSpec,
 };
@@ -70,6 +71,15 @@ impl CommandTranslator {
             }
             Command::Leave(client) | Command::SetClient { client, .. } => {
                 *client = self.client(*client, new)?;
+            }
+            Command::Cache(CacheCommand::Evict(key)) => *key = self.key(*key, new)?,
+            Command::Cache(CacheCommand::Fault(fault)) => {
+                if let Some(client) = &mut fault.client {
+                    *client = self.client(*client, new)?;
+                }
+                if let Some(key) = &mut fault.key {
+                    *key = self.key(*key, new)?;
+                }
             }
             Command::Heal(HealTarget::One(id)) => {
                 *id = self
@@ -160,6 +170,7 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         Command::Set(SettingChange::StandbyNames(names)) => {
             names.standbys.iter_mut().flatten().collect()
         }
+        Command::Set(SettingChange::Cache(Some(change))) => change.nodes_mut(),
         Command::Join(client) => vec![&mut client.node],
         Command::SetClient { change, .. } => change.node.iter_mut().collect(),
         Command::Admin(node, order) => order.primary.iter_mut().chain([node]).collect(),
@@ -168,6 +179,7 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         | Command::Set(_)
         | Command::Leave(_)
         | Command::Workload(_)
+        | Command::Cache(_)
         | Command::Message { .. } => Vec::new(),
     }
 }

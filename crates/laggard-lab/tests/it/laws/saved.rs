@@ -137,6 +137,7 @@ fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
         | Command::Promote(..)
         | Command::Workload(_)
         | Command::Repair(_)
+        | Command::Cache(_)
         | Command::Message { .. } => true,
     }
 }

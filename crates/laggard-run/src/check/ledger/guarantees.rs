@@ -227,7 +227,7 @@ impl Ledger {
                 AnomalyDetail::BrokenRead {
                     guarantee,
                     asked,
-                    contact: request.node,
+                    contact: self.read_contact(request),
                     found,
                     missed,
                     since,

@@ -245,6 +245,7 @@ impl Ledger {
                     self.on_state(ReplicaState::new(node, key, 0, simulation), at);
                 }
             }
+            EventKind::Cache(ref event) => self.on_cache_event(event, at, simulation),
             EventKind::PartitionHealed { .. } => self.disturbed = at.at,
             EventKind::NodeFault { node, fault, count } => {
                 self.on_fault(node, fault, count, at, simulation);
@@ -261,7 +262,7 @@ impl Ledger {
         }
     }
 
-    fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
+    pub(super) fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
         if let Some(open) = self.open.get_mut(op) {
             open.request.node = contact;
             open.request.source = contact;

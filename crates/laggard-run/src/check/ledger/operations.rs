@@ -246,6 +246,7 @@ impl Ledger {
             failed_action,
             at: request.at.at,
             answered: at.at,
+            cached: self.cached_read(request.op, staleness.as_deref()),
             staleness,
         });
     }
@@ -318,7 +319,11 @@ impl Ledger {
             self.judge_new_read(request, known, found, at, simulation)
         };
         self.tally.reads += 1;
-        if simulation.settings().leaderless().is_none() && simulation.is_primary(node) {
+        let cached = self.cached_read(op, staleness.as_deref());
+        if cached.is_none()
+            && simulation.settings().leaderless().is_none()
+            && simulation.is_primary(node)
+        {
             self.tally.primary_reads += 1;
         }
         self.clients[client.index()].on_success(request.recent(
@@ -335,6 +340,7 @@ impl Ledger {
             key,
             found,
             staleness: staleness.clone(),
+            cached,
             at,
             age,
         });
@@ -382,7 +388,7 @@ impl Ledger {
             };
             let detail = AnomalyDetail::StaleRead {
                 asked,
-                contact: request.node,
+                contact: self.read_contact(request),
                 found: found.clone(),
                 staleness,
                 missed,
@@ -391,6 +397,16 @@ impl Ledger {
         }
         self.judge_and_remember_read(request, known, found, at, simulation);
         staleness
+    }
+}
+
+impl Ledger {
+    /// Returns the replica that a read asked, or `None` if the cache is answering it.
+    pub(super) fn read_contact(&self, request: &OperationRequest) -> Option<NodeId> {
+        match self.cached_read(request.op, None) {
+            Some(_) => None,
+            None => Some(request.node),
+        }
     }
 }
 

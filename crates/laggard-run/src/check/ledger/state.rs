@@ -13,11 +13,12 @@ use laggard_sim::{
 };
 
 use super::{
+    cache::CacheHistory,
     client_history::{ClientHistory, KnownVersions},
     key_history::{Acknowledgements, ConsistencyTimes, KeyHistory},
 };
 use crate::check::{
-    Anomalies, SideAvailability, Staleness, absence::Outage, anomaly_note::RivalWrite,
+    Anomalies, CachedRead, SideAvailability, Staleness, absence::Outage, anomaly_note::RivalWrite,
 };
 
 /// Follows the facts of a run and judges it: stale reads, lost writes, session guarantees and
@@ -52,6 +53,8 @@ pub struct Ledger {
     pub(super) outages: BTreeMap<NodeId, Outage>,
     pub(super) times_to_consistency: ConsistencyTimes,
     pub(super) sides: Vec<SideAvailability>,
+    /// `None` until the first event of a cache.
+    pub(super) cache: Option<Box<CacheHistory>>,
     /// The most versions by which a read was behind.
     pub(in crate::check) most_versions_behind: u64,
     /// The longest time by which a read was behind.
@@ -85,6 +88,10 @@ pub struct Tally {
     pub stale_reads: u64,
     /// Reads that a primary answered, also if another replica passed them on.
     pub primary_reads: u64,
+    /// Reads that the cache answered, or that shared the load of another read.
+    pub cache_hits: u64,
+    /// Reads that went past the cache to the store.
+    pub cache_loads: u64,
     /// Acknowledged writes.
     pub writes: u64,
     /// Operations that failed and certainly did nothing.
@@ -106,6 +113,8 @@ pub struct ReadRecord {
     pub found: KeyState,
     /// How far the result was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
+    /// Set if the cache answered the read, so that no replica did.
+    pub cached: Option<CachedRead>,
     /// When the client received the result.
     pub at: RunPosition,
     /// The time from the last acknowledgement of a write of the key to the read's beginning.
@@ -134,6 +143,8 @@ pub struct FinishedOperation {
     pub answered: SimTime,
     /// How far the result of a read was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
+    /// Set if the cache answered the read, so that no replica did.
+    pub cached: Option<CachedRead>,
 }
 
 /// An operation, with the state of the ledger when it began.
@@ -209,6 +220,7 @@ impl Ledger {
             outages: BTreeMap::new(),
             times_to_consistency: ChunkedList::of_newest(MAX_TIMES),
             sides: Vec::new(),
+            cache: None,
             most_versions_behind: 0,
             longest_time_behind: SimDuration::ZERO,
             tally: Tally::default(),
@@ -232,7 +244,8 @@ impl Ledger {
     pub fn weight(&self) -> u64 {
         let keys: usize = self.keys.iter().map(KeyHistory::weight).sum();
         let clients: usize = self.clients.iter().map(ClientHistory::weight).sum();
-        (keys + clients) as u64
+        let cache = self.cache.as_ref().map_or(0, |cache| cache.weight());
+        (keys + clients + cache) as u64
     }
 
     /// The key of a recent write.

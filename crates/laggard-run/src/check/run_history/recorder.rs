@@ -5,6 +5,7 @@ use std::sync::Arc;
 use laggard_sim::{
     ChunkedList, EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
     action::Command,
+    cache::CacheEventKind,
     data::Version,
     protocol::{CoordinatorAction, MessageKind},
 };
@@ -102,6 +103,7 @@ impl Recorder {
                     answered: Nodes::default(),
                     accepted: None,
                     staleness: None,
+                    cached: None,
                 });
                 self.history.revision += 1;
                 self.waiting += 1;
@@ -123,6 +125,13 @@ impl Recorder {
             EventKind::Redirected { op, to, .. } => {
                 if let Some(operation) = self.find(*op) {
                     operation.contacts.push(*to);
+                }
+            }
+            EventKind::Cache(event) => {
+                if let CacheEventKind::AskedStore { node, .. } = event.kind
+                    && let Some(operation) = event.op.and_then(|op| self.find(op))
+                {
+                    operation.contacts = Nodes::of(node);
                 }
             }
             EventKind::ReadRepeated { op, from, to, .. } => {
@@ -307,6 +316,7 @@ impl Recorder {
         };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
+        operation.cached = ledger.answered(op).and_then(|answered| answered.cached);
         operation.source = ledger.answered(op).map(|answered| answered.source);
         operation.staleness = ledger
             .answered(op)
@@ -314,6 +324,7 @@ impl Recorder {
         if is_leaderless
             && matches!(outcome, OperationOutcome::Found(_))
             && operation.asked.is_empty()
+            && operation.cached.is_none()
         {
             // The coordinator answered from its own data.
             let contact = operation.contacts.last().copied();

@@ -15,7 +15,7 @@ use laggard_sim::{
 };
 
 use super::nodes::Nodes;
-use crate::check::{Anomalies, Anomaly, AnomalyKind, Staleness};
+use crate::check::{Anomalies, Anomaly, AnomalyKind, CachedRead, Staleness};
 
 /// A point in a history. Several points can share one step of the simulation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,6 +64,8 @@ pub struct RunOperation {
     pub accepted: Option<Accepted>,
     /// How far the result of a read was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
+    /// Set if the cache answered the read, so that no replica did.
+    pub cached: Option<CachedRead>,
 }
 
 /// A write that a replica has accepted.
@@ -156,6 +158,15 @@ impl RunHistory {
 }
 
 impl RunOperation {
+    /// Returns the replicas that the client contacted, which are none if the cache answered.
+    pub fn contacted(&self) -> &[NodeId] {
+        if self.cached.is_some() {
+            &[]
+        } else {
+            &self.contacts
+        }
+    }
+
     /// Returns the outcome. It is `Fail` if the operation certainly had no effect. It is `Unknown`
     /// if no answer came in time, the coordinator crashed, or the run ended first.
     pub fn outcome(&self) -> HistoryOutcome {

@@ -121,6 +121,7 @@ pub fn step_key(setting: &SettingChange) -> &'static str {
         SettingChange::MinReplicas(_) => "min_replicas",
         SettingChange::MaxLag(_) => "max_lag",
         SettingChange::Hints(_) => "hints",
+        SettingChange::Cache(_) => "cache",
         SettingChange::Protocol(option) => option.key(),
         SettingChange::Apply { .. } => "apply",
         SettingChange::StandbyNames(_) => "synchronous_standby_names",

@@ -116,7 +116,7 @@ impl Simulation {
         true
     }
 
-    fn newest_running_primary(&self) -> Option<NodeId> {
+    pub(super) fn newest_running_primary(&self) -> Option<NodeId> {
         self.primaries()
             .find(|node| self.promoted_after(*node).is_none())
     }

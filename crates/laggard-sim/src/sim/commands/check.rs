@@ -11,7 +11,8 @@ use crate::{
         PromotionMethod, ReplicationFactor, SessionMechanism, SettingChange, WorkloadSwitch,
         WritePrecondition, WritePropagation,
     },
-    base::{ClientId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
+    base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
+    cache::{CacheChange, CacheCommand},
     net::{
         ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape,
     },
@@ -103,6 +104,7 @@ impl<'a> CommandChecker<'a> {
                 self.expect_up_if_named(*node)
             }
             Command::Message { id, fault } => self.check_message_fault(*id, *fault),
+            Command::Cache(command) => self.check_cache_command(*command),
             Command::Promote(node, how) => self.check_promotion(*node, *how),
             Command::Admin(node, order) => self.check_order(*node, *order),
             Command::Skew { node, .. } => self.check_node(*node),
@@ -277,6 +279,7 @@ impl<'a> CommandChecker<'a> {
             SettingChange::AntiEntropy(Some(AntiEntropy { every, .. })) => {
                 ensure(*every > SimDuration::ZERO, CommandError::ZeroPeriod)
             }
+            SettingChange::Cache(Some(change)) => self.check_cache_change(change),
             SettingChange::Apply { standby, .. } => self.check_nodes(*standby),
             SettingChange::StandbyNames(names) => {
                 self.check_nodes(names.standbys.iter().flatten().copied())
@@ -286,7 +289,43 @@ impl<'a> CommandChecker<'a> {
             | SettingChange::LatencyPercent(_)
             | SettingChange::Timeout(_)
             | SettingChange::Hints(_)
+            | SettingChange::Cache(None)
             | SettingChange::Protocol(_) => Ok(()),
+        }
+    }
+
+    fn check_cache_change(&self, change: &CacheChange) -> Result<(), CommandError> {
+        ensure(
+            !change.needs_primary() || self.simulation.settings.can_read_at_primary(),
+            CommandError::NoPrimaryToLoadFrom,
+        )?;
+        let mut change = change.clone();
+        self.check_nodes(change.nodes_mut().into_iter().map(|node| *node))
+    }
+
+    fn check_cache_command(&self, command: CacheCommand) -> Result<(), CommandError> {
+        ensure(
+            self.simulation.settings.cache.is_some(),
+            CommandError::NoCache,
+        )?;
+        let check_key = |key: KeyId| {
+            ensure(
+                key.index() < self.simulation.keys.len(),
+                CommandError::NoSuchKey,
+            )
+        };
+        match command {
+            CacheCommand::Fault(fault) => {
+                if let Some(client) = fault.client {
+                    self.expect_present(client)?;
+                }
+                if let Some(key) = fault.key {
+                    check_key(key)?;
+                }
+                self.simulation.check_cache_fault(&fault)
+            }
+            CacheCommand::Evict(key) => check_key(key),
+            CacheCommand::FailOver => Ok(()),
         }
     }
 

@@ -148,6 +148,18 @@ pub enum CommandError {
     /// The workload is already started, or already stopped.
     #[error("the workload does that already")]
     WorkloadUnchanged,
+    /// The command needs a cache.
+    #[error("this run has no cache: turn it on first")]
+    NoCache,
+    /// No message of the cache matches a delivery.
+    #[error("no such message of the cache is in flight: hold one first")]
+    NoCacheMessage,
+    /// The run has reached the limit of faults that wait for a message of the cache.
+    #[error("too many faults already wait for a message of the cache")]
+    TooManyCacheFaults,
+    /// A setting sends loads to the primary, but the protocol has none that serves single reads.
+    #[error("this cluster has no primary to load from")]
+    NoPrimaryToLoadFrom,
 }
 
 /// Returns advice on how to bring up a replica that has this status.

@@ -195,7 +195,8 @@ impl LookAhead {
                 self.copy.open.contains(*op)
             }
             ScheduledEvent::JobTry(ends) => self.copy.is_job_waiting(*ends),
-            ScheduledEvent::Gossip(_)
+            ScheduledEvent::Cache(_)
+            | ScheduledEvent::Gossip(_)
             | ScheduledEvent::WorkloadOperation { .. }
             | ScheduledEvent::DriverCheck
             | ScheduledEvent::HealthCheck => false,

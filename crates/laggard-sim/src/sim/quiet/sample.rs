@@ -422,6 +422,7 @@ impl ScheduledEvent {
                 era == other
             }
             (Self::JobTry(one), Self::JobTry(other)) => one == other,
+            (Self::Cache(one), Self::Cache(other)) => one == other,
             (Self::HealthCheck, Self::HealthCheck) => true,
             _ => false,
         }

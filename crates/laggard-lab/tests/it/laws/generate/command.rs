@@ -65,6 +65,7 @@ pub(crate) fn command_kind(command: &Command) -> usize {
         Command::Join(_) | Command::Leave(_) => {
             unreachable!("see `joining` and `saved`: who is there depends on the run")
         }
+        Command::Cache(_) => unreachable!("only some runs have a cache: see `caches`"),
         Command::Admin(..) => unreachable!("only SQL servers take orders: see `sql`"),
         Command::Promote(..) => unreachable!("only a replica set has a primary: see `replication`"),
     }
@@ -296,6 +297,7 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => {
             unreachable!("only a replica set has a primary: see `replication`")
         }
+        SettingChange::Cache(_) => unreachable!("see `caches`"),
         SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => unreachable!("see `sql`"),
     };
     assert_eq!(kind, generated, "every setting is generated");

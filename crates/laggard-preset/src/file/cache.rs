@@ -1,0 +1,107 @@
+//! The section `cache`, and the step that acts on the cache.
+
+use laggard_sim::{
+    SimDuration,
+    cache::{CacheMessageKind, FillRule, WriteRule},
+    units::DurationOrOff,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{either::either, network::LatencyConfig, settings::OffKeyword};
+
+either! {
+    /// `off`, or the settings of a cache that every read and write goes through.
+    #[derive(Debug, Clone, PartialEq, Serialize)]
+    #[serde(untagged)]
+    pub enum CacheConfig {
+        /// There is no cache.
+        Number | Text => Off(OffKeyword),
+        /// There is a cache with these settings.
+        List | Map => On(Box<CacheSettings>),
+    }
+}
+
+/// How the clients use the cache, and how the cache behaves. It starts empty.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct CacheSettings {
+    /// What a writer does at the cache. Default: `delete`.
+    pub on_write: Option<WriteRule>,
+    /// When the cache accepts the value that a reader has loaded after a miss. Default: `always`.
+    pub fill: Option<FillRule>,
+    /// How long an entry lives after it was stored. Default: `off`.
+    pub ttl: Option<DurationOrOff>,
+    /// How long after a write its writer deletes the key once more. Default: `off`.
+    pub delete_again_after: Option<DurationOrOff>,
+    /// Whether readers that miss the same key share one load. Default: false.
+    pub single_flight: Option<bool>,
+    /// Where a miss loads its value: the name of a replica, `primary`, or `route` for the replica
+    /// that the read would ask without a cache. Default: `route`.
+    pub load_from: Option<String>,
+    /// How long after a writer's delete or set the loads of that key go to the primary. Default:
+    /// `off`.
+    pub primary_after_write: Option<DurationOrOff>,
+    /// The replica whose log a watcher follows. The watcher deletes each key that changes there.
+    /// Default: `off`.
+    pub watch: Option<String>,
+    /// The most entries that the cache holds. Beyond it, the least recently used entry is evicted.
+    /// Default: `off`.
+    pub capacity: Option<CacheCapacity>,
+    /// How long each message of the cache takes, such as a lookup or a fill. Default: 5ms.
+    pub latency: Option<LatencyConfig>,
+    /// The additional time between an operation's step at the store and its step at the cache.
+    /// Default: 0s.
+    pub pause: Option<LatencyConfig>,
+    /// How far the cache's own replica is behind. A `fail_over` undoes the changes of this time.
+    /// Default: 100ms.
+    pub replica_lag: Option<SimDuration>,
+}
+
+either! {
+    /// A number of entries, or `off` for no limit.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum CacheCapacity {
+        /// At most this many entries.
+        Number => Entries(u64),
+        /// No limit.
+        Text | List | Map => Unlimited(OffKeyword),
+    }
+}
+
+/// An action on the cache or on one of its messages.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct CacheStep {
+    /// The action.
+    #[serde(rename = "do")]
+    pub action: CacheAction,
+    /// The message to hold, deliver, delay or drop. The action applies to the oldest such message
+    /// in flight, or else to the next one that is sent.
+    pub message: Option<CacheMessageKind>,
+    /// The client whose message is meant. Default: any client.
+    pub of: Option<String>,
+    /// The key to evict, or the key whose message is meant. Default for a message: any key.
+    pub key: Option<String>,
+    /// How much later the message arrives. Used together with `do: delay`. Default: 1s.
+    pub by: Option<SimDuration>,
+}
+
+/// What a step does to the cache.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum CacheAction {
+    /// The message stays in flight until it is delivered, delayed or dropped.
+    Hold,
+    /// The message arrives now.
+    Deliver,
+    /// The message arrives later by the time `by`.
+    Delay,
+    /// The message is lost.
+    Drop,
+    /// The cache removes the entry of `key`.
+    Evict,
+    /// The cache's replica takes over, without the changes of the last `replica_lag`.
+    FailOver,
+}

@@ -1,0 +1,65 @@
+//! The races that leave an old value in a cache (`docs/caches.md#the-six-races`).
+
+use std::sync::Arc;
+
+use laggard_sim::{RunPosition, cache::CacheEvent};
+
+/// The reason why a cache gave a stale answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CacheRace {
+    /// A reader loaded the old value before the commit, and stored it after the invalidation.
+    SlowFill,
+    /// A reader loaded the old value between the writer's delete and its commit.
+    DeleteBeforeCommit,
+    /// The sets of two writers reached the cache in the other order than they committed.
+    TwoWriters,
+    /// A reader loaded the old value after the commit, from a replica that lacked the write.
+    LaggingReplica,
+    /// The writer left between its commit and its invalidation.
+    WriterDied,
+    /// The cache's replica took over, and had missed the invalidation.
+    Failover,
+    /// Under single flight, the reader shared a load that was older than the write.
+    JoinedOldLoad,
+    /// The invalidation was dropped.
+    LostInvalidation,
+    /// The invalidation was still in flight, and its writer had stopped waiting for it.
+    LateInvalidation,
+    /// The writer sends no invalidation (`on_write: nothing`).
+    NoInvalidation,
+}
+
+impl CacheRace {
+    /// Returns the name of the race in a few words.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::SlowFill => "slow fill",
+            Self::DeleteBeforeCommit => "delete before the commit",
+            Self::TwoWriters => "two writers",
+            Self::LaggingReplica => "refill from a lagging replica",
+            Self::WriterDied => "the writer died",
+            Self::Failover => "cache failover",
+            Self::JoinedOldLoad => "shared old load",
+            Self::LostInvalidation => "lost invalidation",
+            Self::LateInvalidation => "late invalidation",
+            Self::NoInvalidation => "no invalidation",
+        }
+    }
+}
+
+/// Marks a read that the cache answered, so that no replica took part in it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CachedRead {
+    /// The race that made the answer stale. It is `None` for a fresh answer, and for a stale one
+    /// that has none of the known causes.
+    pub race: Option<CacheRace>,
+}
+
+/// An event of the cache with its position in the run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CacheStep {
+    /// When it happened.
+    pub at: RunPosition,
+    /// What happened.
+    pub event: Arc<CacheEvent>,
+}

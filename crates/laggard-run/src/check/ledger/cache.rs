@@ -1,0 +1,231 @@
+//! Follows the events of the cache, in order to name the race behind a stale hit.
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::Arc,
+};
+
+use laggard_sim::{
+    KeyId, OperationId, RunPosition, Simulation, WriteId,
+    cache::{CacheEvent, CacheEventKind, CacheMessageKind, WriteRule},
+};
+
+use super::state::Ledger;
+use crate::check::{CacheRace, CacheStep, CachedRead, Staleness};
+
+/// The number of recent events that are kept for display.
+const MAX_STEPS: usize = 256;
+/// The number of recent writes, and of recent loads, that are kept for each key.
+const MAX_REMEMBERED: usize = 32;
+
+/// What the ledger remembers of the cache.
+#[derive(Debug, Clone, Default)]
+pub(super) struct CacheHistory {
+    steps: VecDeque<CacheStep>,
+    keys: BTreeMap<KeyId, KeyCacheHistory>,
+}
+
+/// The recent operations on one key, and the origin of its entry. Times are counts of steps.
+#[derive(Debug, Clone, Default)]
+struct KeyCacheHistory {
+    loads: VecDeque<Load>,
+    writes: VecDeque<Write>,
+    origin: Option<Origin>,
+    /// The step of the last fill or set that the cache stored.
+    stored: u64,
+    /// The start of the load whose fill ended last. Readers that joined that load share its value.
+    last_load: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Load {
+    op: OperationId,
+    began: u64,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Write {
+    op: OperationId,
+    commit: Option<(WriteId, u64)>,
+    /// The step at which the invalidation arrived, or the race that its absence causes.
+    invalidation: Result<u64, CacheRace>,
+}
+
+/// What brought an entry into the cache.
+#[derive(Debug, Clone, Copy)]
+enum Origin {
+    /// A reader, whose load began at this step.
+    Fill(u64),
+    Set,
+    Failover,
+}
+
+impl CacheHistory {
+    pub(super) fn weight(&self) -> usize {
+        let keys = self.keys.values();
+        let remembered: usize = keys.map(|key| key.loads.len() + key.writes.len()).sum();
+        self.steps.len() + remembered
+    }
+
+    /// Judges the answer to `op` if the cache gave it, which is then the latest event.
+    fn judge(&self, op: OperationId, staleness: Option<&Staleness>) -> Option<CachedRead> {
+        let event = &self.steps.back()?.event;
+        let is_shared = matches!(event.kind, CacheEventKind::SharedLoad(_));
+        if event.op != Some(op) || !(is_shared || matches!(event.kind, CacheEventKind::Hit(_))) {
+            return None;
+        }
+        let history = self.keys.get(&event.key?);
+        let missed = staleness.and_then(|staleness| staleness.missing.last());
+        let race = history
+            .zip(missed)
+            .and_then(|(history, missed)| history.race(*missed, is_shared));
+        Some(CachedRead { race })
+    }
+}
+
+impl KeyCacheHistory {
+    fn write_mut(&mut self, op: OperationId) -> &mut Write {
+        let index = self.writes.iter().position(|write| write.op == op);
+        let index = index.unwrap_or_else(|| {
+            let write = Write {
+                op,
+                commit: None,
+                invalidation: Err(CacheRace::LateInvalidation),
+            };
+            push_bounded(&mut self.writes, write, MAX_REMEMBERED);
+            self.writes.len() - 1
+        });
+        &mut self.writes[index]
+    }
+
+    /// Follows an event of the operation `op`.
+    fn follow(&mut self, op: OperationId, kind: &CacheEventKind, step: u64, invalidates: bool) {
+        let is_stored = matches!(kind, CacheEventKind::Stored { .. });
+        match (kind, kind.message()) {
+            (CacheEventKind::AskedStore { is_read: true, .. }, _) => {
+                push_bounded(&mut self.loads, Load { op, began: step }, MAX_REMEMBERED);
+            }
+            (CacheEventKind::Committed { value, .. }, _) => {
+                let write = self.write_mut(op);
+                write.commit = value.newest().map(|id| (id, step));
+                if !invalidates && write.invalidation.is_err() {
+                    write.invalidation = Err(CacheRace::NoInvalidation);
+                }
+            }
+            (CacheEventKind::Faulted { .. }, _) => {}
+            (CacheEventKind::Dropped { client_left, .. }, Some(CacheMessageKind::Invalidation)) => {
+                self.write_mut(op).invalidation = Err(if *client_left {
+                    CacheRace::WriterDied
+                } else {
+                    CacheRace::LostInvalidation
+                });
+            }
+            (_, Some(CacheMessageKind::Invalidation)) => {
+                self.write_mut(op).invalidation = Ok(step);
+                if is_stored {
+                    self.origin = Some(Origin::Set);
+                    self.stored = step;
+                }
+            }
+            (_, Some(CacheMessageKind::Fill)) => {
+                let index = self.loads.iter().position(|load| load.op == op);
+                let load = index.and_then(|index| self.loads.remove(index));
+                self.last_load = load.map(|load| load.began);
+                if is_stored {
+                    self.origin = self.last_load.map(Origin::Fill);
+                    self.stored = step;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the race by which the entry, or a shared load, lacks the write `missed`.
+    fn race(&self, missed: WriteId, is_shared: bool) -> Option<CacheRace> {
+        let (write, committed) = self.writes.iter().find_map(|write| {
+            let (id, step) = write.commit?;
+            (id == missed).then_some((write, step))
+        })?;
+        if is_shared {
+            return Some(if self.last_load? > committed {
+                CacheRace::LaggingReplica
+            } else {
+                CacheRace::JoinedOldLoad
+            });
+        }
+        match (self.origin?, write.invalidation) {
+            (Origin::Fill(began), _) if began > committed => Some(CacheRace::LaggingReplica),
+            (_, Err(race)) => Some(race),
+            (Origin::Failover, Ok(_)) => Some(CacheRace::Failover),
+            // The entry is older than the invalidation, so the cache has refused the writer's set.
+            (_, Ok(invalidated)) if self.stored < invalidated => None,
+            (Origin::Set, Ok(_)) => Some(CacheRace::TwoWriters),
+            (Origin::Fill(began), Ok(invalidated)) if began > invalidated => {
+                Some(CacheRace::DeleteBeforeCommit)
+            }
+            (Origin::Fill(_), Ok(_)) => Some(CacheRace::SlowFill),
+        }
+    }
+}
+
+fn push_bounded<T>(list: &mut VecDeque<T>, item: T, max: usize) {
+    if list.len() == max {
+        list.pop_front();
+    }
+    list.push_back(item);
+}
+
+impl Ledger {
+    /// Returns the latest events of the cache, oldest first.
+    pub fn cache_steps(&self) -> impl DoubleEndedIterator<Item = &CacheStep> {
+        self.cache.iter().flat_map(|cache| &cache.steps)
+    }
+
+    pub(super) fn on_cache_event(
+        &mut self,
+        event: &Arc<CacheEvent>,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        match (&event.kind, event.op) {
+            (CacheEventKind::Hit(_) | CacheEventKind::SharedLoad(_), _) => {
+                self.tally.cache_hits += 1;
+            }
+            (&CacheEventKind::AskedStore { node, is_read }, Some(op)) => {
+                self.on_new_contact(op, node);
+                if is_read {
+                    self.tally.cache_loads += 1;
+                }
+            }
+            _ => {}
+        }
+
+        let cache = self.cache.get_or_insert_default();
+        let step = CacheStep {
+            at,
+            event: Arc::clone(event),
+        };
+        push_bounded(&mut cache.steps, step, MAX_STEPS);
+        let Some(key) = event.key else {
+            return;
+        };
+        let history = cache.keys.entry(key).or_default();
+        if let Some(op) = event.op {
+            let policy = simulation.settings().cache.as_ref();
+            let invalidates = policy.is_some_and(|policy| policy.on_write != WriteRule::Nothing);
+            history.follow(op, &event.kind, at.step, invalidates);
+        } else if matches!(event.kind, CacheEventKind::Restored(_)) {
+            history.origin = Some(Origin::Failover);
+        }
+    }
+
+    /// Returns the verdict on the read `op`, which is being answered, if the cache answers it.
+    #[inline]
+    pub(super) fn cached_read(
+        &self,
+        op: OperationId,
+        staleness: Option<&Staleness>,
+    ) -> Option<CachedRead> {
+        self.cache.as_ref()?.judge(op, staleness)
+    }
+}

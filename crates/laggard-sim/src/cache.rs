@@ -1,0 +1,24 @@
+//! A cache in front of the store, which the clients keep up to date themselves ("cache-aside";
+//! `docs/caches.md`).
+//!
+//! ```text
+//! read    lookup ──► hit
+//!               ╰──► miss ──► load ──► store ──► answer ──► fill
+//! write   store ──► invalidation ──► answer ──► second delete
+//! ```
+//!
+//! The cache is not a replica. It has no [`NodeId`](crate::NodeId), and no partition cuts it off.
+//! This module defines its settings, commands and events, and a
+//! [`Simulation`](crate::Simulation) runs it.
+
+mod command;
+mod event;
+mod policy;
+mod strategy;
+mod view;
+
+pub use command::{CacheCommand, CacheFault, CacheMessageKind};
+pub use event::{CacheEvent, CacheEventKind};
+pub use policy::{CacheChange, CachePolicy, FillRule, LoadSource, WriteRule};
+pub use strategy::CacheStrategy;
+pub use view::{CacheEntry, CacheMessage, CacheView};

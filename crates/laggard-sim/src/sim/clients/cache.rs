@@ -1,0 +1,436 @@
+//! Runs the cache (see [`crate::cache`]).
+//!
+//! An operation that waits for the cache is kept here and not among the open operations, so the
+//! store knows nothing of it. It becomes an open operation when its load or its commit arrives.
+//!
+//! ```text
+//! entries   what the cache holds: expiry, eviction and failover
+//! messages  messages in flight, and their faults
+//! reads     lookup, load and fill
+//! writes    invalidations, and the watcher
+//! ```
+
+mod entries;
+mod messages;
+mod reads;
+mod writes;
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use self::entries::CacheEntries;
+use super::state::{OpenOperation, OperationSource};
+use crate::{
+    action::{ClientOperation, SharedOperation},
+    base::{ClientId, KeyId, NodeId, OperationId, SimTime},
+    cache::{
+        CacheChange, CacheCommand, CacheEvent, CacheEventKind, CacheFault, CacheMessage,
+        CacheMessageKind, CachePolicy, CacheView, WriteRule,
+    },
+    data::KeyState,
+    protocol::{EventKind, OperationOutcome},
+    sim::{Simulation, simulation::ScheduledEvent},
+};
+
+/// The cache, its messages and the operations that use it. A run has none until it turns a cache
+/// on, and keeps it afterwards so that operations in progress can end.
+#[derive(Debug, Clone, Default)]
+pub(in crate::sim) struct CacheState {
+    /// The current settings, or the last ones if the cache is off.
+    policy: Arc<CachePolicy>,
+    entries: CacheEntries,
+    /// The reader that holds the lease of each key.
+    leases: BTreeMap<KeyId, Caller>,
+    /// Under single flight, the read whose load the other readers of each key share.
+    flights: BTreeMap<KeyId, OperationId>,
+    /// The time of the last invalidation of each key.
+    invalidated: BTreeMap<KeyId, SimTime>,
+    operations: BTreeMap<OperationId, CachedOperation>,
+    /// The messages in flight or on hold, by their numbers.
+    messages: BTreeMap<u64, SentMessage>,
+    next_message: u64,
+    /// The faults that wait for a message to be sent, oldest first.
+    awaiting_faults: Vec<CacheFault>,
+}
+
+/// An operation as the sender of messages, which may outlive it.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::sim) struct Caller {
+    op: OperationId,
+    client: ClientId,
+    key: KeyId,
+    source: OperationSource,
+    seed_key: u64,
+}
+
+#[derive(Debug, Clone)]
+struct SentMessage {
+    message: CacheMessage,
+    /// `None` for the watcher.
+    caller: Option<Caller>,
+}
+
+#[derive(Debug, Clone)]
+struct CachedOperation {
+    caller: Caller,
+    phase: Phase,
+    /// The time at which the client stops waiting for the cache.
+    deadline: SimTime,
+}
+
+/// What an operation waits for.
+#[derive(Debug, Clone)]
+enum Phase {
+    /// The operation has not reached the store.
+    BeforeStore {
+        request: ClientOperation,
+        /// The number of replicas that must answer it.
+        required: u16,
+        wait: Wait,
+    },
+    /// The store works on it, so it is an open operation.
+    AtStore { fills: bool },
+    /// The store has acknowledged the write with this outcome, and the invalidation is in flight.
+    Committed(OperationOutcome),
+}
+
+/// What an operation waits for before it reaches the store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Wait {
+    /// Its own lookup, or its delete before the commit.
+    Cache,
+    /// The end of another reader's lease.
+    Lease { since: SimTime },
+    /// The end of another reader's load.
+    Flight,
+    /// Its own load or commit.
+    Store { fills: bool },
+}
+
+/// A scheduled event of the cache. It does nothing if its subject has changed since it was set.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::sim) enum CacheTimer {
+    /// The message with this number arrives.
+    Arrival(u64),
+    /// The entry of a key reaches the end of its TTL.
+    Expiry(KeyId),
+    /// A client stops waiting for the cache.
+    Deadline(OperationId),
+    /// A reader stops waiting for another reader's lease.
+    LeasePatience(OperationId),
+}
+
+impl CacheState {
+    /// Returns the state of a cache that starts empty, if there is a `policy`.
+    pub(in crate::sim) fn new(policy: Option<&Arc<CachePolicy>>) -> Option<Box<Self>> {
+        Some(Box::new(Self {
+            policy: Arc::clone(policy?),
+            ..Self::default()
+        }))
+    }
+
+    /// Returns a rough size of a clone, in the units of [`Simulation::weight`].
+    pub(in crate::sim) fn weight(&self) -> usize {
+        self.entries.weight() + self.invalidated.len() + self.operations.len() + self.messages.len()
+    }
+}
+
+impl CachedOperation {
+    fn wait(&self) -> Option<Wait> {
+        match self.phase {
+            Phase::BeforeStore { wait, .. } => Some(wait),
+            Phase::AtStore { .. } | Phase::Committed(_) => None,
+        }
+    }
+
+    fn is_at_store(&self) -> bool {
+        matches!(self.phase, Phase::AtStore { .. })
+    }
+}
+
+/// Questions about the cache.
+impl Simulation {
+    /// Returns the cache as plain data, or `None` if the run has no cache now.
+    pub fn cache_view(&self) -> Option<CacheView> {
+        self.settings.cache.as_ref()?;
+        let cache = self.cache.as_ref()?;
+        let leases = cache.leases.iter();
+        let messages = cache.messages.values();
+        Some(CacheView {
+            entries: cache.entries.view(),
+            leases: leases.map(|(key, holder)| (*key, holder.client)).collect(),
+            messages: messages.map(|sent| sent.message.clone()).collect(),
+        })
+    }
+
+    /// Returns the value that the cache holds for `key`, if any.
+    pub fn cached(&self, key: KeyId) -> Option<&KeyState> {
+        Some(&self.cache.as_ref()?.entries.get(key)?.value)
+    }
+
+    /// Returns the client and the source of each operation that waits for the cache.
+    pub(in crate::sim) fn cache_waiters(
+        &self,
+    ) -> impl Iterator<Item = (ClientId, OperationSource)> {
+        self.cache
+            .iter()
+            .flat_map(|cache| cache.operations.values())
+            .filter(|operation| !operation.is_at_store())
+            .map(|operation| (operation.caller.client, operation.caller.source))
+    }
+
+    /// Returns true if a message of the cache will arrive without a command.
+    pub(in crate::sim) fn has_cache_traffic(&self) -> bool {
+        self.cache
+            .as_ref()
+            .is_some_and(|cache| cache.messages.values().any(|sent| !sent.message.is_held))
+    }
+}
+
+impl Simulation {
+    fn cache_mut(&mut self) -> &mut CacheState {
+        self.cache.get_or_insert_default()
+    }
+
+    fn cache_policy(&mut self) -> Arc<CachePolicy> {
+        Arc::clone(&self.cache_mut().policy)
+    }
+
+    fn record_cache(&mut self, key: KeyId, caller: Option<Caller>, kind: CacheEventKind) {
+        self.record(EventKind::Cache(Arc::new(CacheEvent {
+            key: Some(key),
+            op: caller.map(|caller| caller.op),
+            client: caller.map(|caller| caller.client),
+            kind,
+        })));
+    }
+
+    fn record_step(&mut self, caller: Caller, kind: CacheEventKind) {
+        self.record_cache(caller.key, Some(caller), kind);
+    }
+
+    fn set_cache_timer(&mut self, at: SimTime, timer: CacheTimer) {
+        self.queue.push(at, ScheduledEvent::Cache(timer));
+    }
+
+    /// Changes the settings of the cache, or turns it off. A cache that was off starts empty.
+    pub(in crate::sim) fn set_cache(&mut self, change: Option<&CacheChange>) {
+        let was_on = self.settings.cache.is_some();
+        self.settings.set_cache(change);
+        if !was_on || change.is_none() {
+            self.clear_cache();
+        }
+        if let Some(policy) = self.settings.cache.clone() {
+            self.cache_mut().policy = policy;
+            self.evict_excess();
+        }
+    }
+
+    pub(in crate::sim) fn apply_cache_command(&mut self, command: CacheCommand) {
+        match command {
+            CacheCommand::Fault(fault) => self.apply_cache_fault(fault),
+            CacheCommand::Evict(key) => self.evict(key),
+            CacheCommand::FailOver => self.fail_over_cache(),
+        }
+    }
+
+    #[inline(never)]
+    pub(in crate::sim) fn on_cache_timer(&mut self, timer: CacheTimer) {
+        match timer {
+            CacheTimer::Arrival(number) => self.on_cache_arrival(number),
+            CacheTimer::Expiry(key) => self.expire(key),
+            CacheTimer::Deadline(op) => self.on_cache_deadline(op),
+            CacheTimer::LeasePatience(op) => self.on_lease_patience(op),
+        }
+    }
+
+    /// Starts an operation whose first step is at the cache. Returns false, and does nothing, if
+    /// its first step is at the store.
+    #[inline(never)]
+    pub(super) fn submit_to_cache(
+        &mut self,
+        request: &ClientOperation,
+        source: OperationSource,
+        seed_key: u64,
+    ) -> bool {
+        let action = SharedOperation::from(request.action.clone());
+        let first_message = if action.is_read() {
+            CacheMessageKind::Lookup
+        } else if self.cache_policy().on_write == WriteRule::DeleteFirst {
+            CacheMessageKind::Invalidation
+        } else {
+            return false;
+        };
+        let caller = Caller {
+            op: self.take_operation_id(),
+            client: request.client,
+            key: request.key,
+            source,
+            seed_key,
+        };
+
+        // The replica is chosen only when the operation reaches the store.
+        let state = &self.clients[request.client.index()];
+        let node = request.node.unwrap_or(state.node);
+        let level = request
+            .level
+            .unwrap_or_else(|| state.level(request.action.kind(), &self.settings));
+        let count = self.block_for(level, node).count;
+        let required = self.settings.protocol.required(count, request, node);
+        self.record(EventKind::Asked {
+            op: caller.op,
+            client: caller.client,
+            node,
+            key: caller.key,
+            level,
+            required,
+            action,
+        });
+
+        let phase = Phase::BeforeStore {
+            request: request.clone(),
+            required,
+            wait: Wait::Cache,
+        };
+        self.await_cache(caller, phase);
+        self.send_cache_message(caller, first_message, None);
+        true
+    }
+
+    /// Lets an operation wait for the cache, for at most the timeout of its client.
+    fn await_cache(&mut self, caller: Caller, phase: Phase) {
+        let timeout = self.clients[caller.client.index()].timeout;
+        let deadline = self.now + timeout.unwrap_or(self.settings.timeout);
+        let operation = CachedOperation {
+            caller,
+            phase,
+            deadline,
+        };
+        self.cache_mut().operations.insert(caller.op, operation);
+        self.set_cache_timer(deadline, CacheTimer::Deadline(caller.op));
+    }
+
+    fn wait_of(&mut self, op: OperationId) -> Option<Wait> {
+        self.cache_mut().operations.get(&op)?.wait()
+    }
+
+    fn set_wait(&mut self, op: OperationId, next: Wait) {
+        if let Some(operation) = self.cache_mut().operations.get_mut(&op)
+            && let Phase::BeforeStore { wait, .. } = &mut operation.phase
+        {
+            *wait = next;
+        }
+    }
+
+    /// Hands an operation to the store, because its load or its commit has arrived.
+    fn reach_store(&mut self, caller: Caller) {
+        let Some(operation) = self.cache_mut().operations.get_mut(&caller.op) else {
+            return;
+        };
+        let Phase::BeforeStore {
+            request,
+            wait: Wait::Store { fills },
+            ..
+        } = &operation.phase
+        else {
+            return;
+        };
+        let mut request = request.clone();
+        operation.phase = Phase::AtStore { fills: *fills };
+        self.aim_load(&mut request);
+        self.submit_to_store(&request, caller.source, caller.seed_key, Some(caller.op));
+    }
+
+    /// Records the replica that the routing has chosen for a load or a commit.
+    #[inline(never)]
+    pub(super) fn record_store_contact(&mut self, op: OperationId, node: NodeId, is_read: bool) {
+        if let Some(operation) = self.cache_mut().operations.get(&op) {
+            let caller = operation.caller;
+            self.record_step(caller, CacheEventKind::AskedStore { node, is_read });
+        }
+    }
+
+    /// Continues an operation that the store has answered.
+    #[inline(never)]
+    pub(super) fn after_store(
+        &mut self,
+        op: OperationId,
+        open: &OpenOperation,
+        outcome: OperationOutcome,
+    ) {
+        if !outcome.is_ok() {
+            return self.end_cached_operation(op, outcome);
+        }
+        let caller = Caller {
+            op,
+            client: open.client,
+            key: open.key,
+            source: open.source,
+            seed_key: open.seed_key,
+        };
+        if let OperationOutcome::Found(value) = outcome {
+            self.after_load(caller, open.node, value);
+        } else {
+            self.after_commit(caller, open, outcome);
+        }
+    }
+
+    /// Answers an operation that will send no fill, and lets the readers go on that wait for it.
+    #[inline(never)]
+    pub(super) fn end_cached_operation(&mut self, op: OperationId, outcome: OperationOutcome) {
+        let operation = self.cache_mut().operations.remove(&op);
+        self.record(EventKind::Answered { op, outcome });
+        if let Some(operation) = operation {
+            self.end_load(operation.caller, None);
+        }
+    }
+
+    fn on_cache_deadline(&mut self, op: OperationId) {
+        let now = self.now;
+        let operations = &self.cache_mut().operations;
+        let Some(operation) = operations.get(&op).filter(|it| it.deadline <= now) else {
+            return;
+        };
+        let caller = operation.caller;
+        match operation.phase {
+            Phase::BeforeStore { required, .. } => {
+                self.discard_requests(op);
+                let outcome = OperationOutcome::TimedOut {
+                    received: 0,
+                    required,
+                };
+                self.end_cached_operation(op, outcome);
+            }
+            Phase::AtStore { .. } => {}
+            // The write has happened, whatever becomes of its invalidation.
+            Phase::Committed(_) => self.after_invalidation(caller),
+        }
+    }
+
+    /// Ends the work of a client that leaves. A write that the store has acknowledged stays
+    /// acknowledged, although its invalidation never arrives.
+    pub(super) fn leave_cache(&mut self, client: ClientId) {
+        let Some(cache) = &self.cache else {
+            return;
+        };
+        let waiting: Vec<CachedOperation> = cache
+            .operations
+            .values()
+            .filter(|operation| operation.caller.client == client && !operation.is_at_store())
+            .cloned()
+            .collect();
+        // The operations go first, so that none of them takes a further step.
+        for operation in &waiting {
+            self.cache_mut().operations.remove(&operation.caller.op);
+        }
+        self.drop_messages_of(client);
+        for CachedOperation { caller, phase, .. } in waiting {
+            let outcome = match phase {
+                Phase::Committed(outcome) => outcome,
+                Phase::BeforeStore { .. } | Phase::AtStore { .. } => OperationOutcome::ClientLeft,
+            };
+            let op = caller.op;
+            self.record(EventKind::Answered { op, outcome });
+            self.end_load(caller, None);
+        }
+    }
+}

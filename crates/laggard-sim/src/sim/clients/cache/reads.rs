@@ -1,0 +1,255 @@
+//! A read through the cache: its lookup, its load and its fill, with leases and single flight.
+
+use super::{CacheTimer, Caller, Phase, Wait};
+use crate::{
+    action::{ClientOperation, ConsistencyLevel, KeyOperation, ReadConsistency},
+    base::{KeyId, NodeId, OperationId, SimDuration},
+    cache::{CacheEventKind, CacheMessageKind, FillRule, LoadSource},
+    data::KeyState,
+    protocol::{EventKind, OperationOutcome, sql::ServerPool},
+    sim::Simulation,
+};
+
+/// How long a reader waits for another reader's lease before it takes the lease over.
+const LEASE_PATIENCE: SimDuration = SimDuration::secs(1);
+
+impl Simulation {
+    pub(super) fn on_lookup(&mut self, caller: Caller) {
+        let key = caller.key;
+        // The entry may expire at this very instant.
+        self.expire(key);
+        if let Some(value) = self.cache_mut().entries.look_up(key) {
+            return self.answer_from_cache(caller, value, CacheEventKind::Hit);
+        }
+
+        let policy = self.cache_policy();
+        let needs_lease = policy.fill == FillRule::Lease;
+        if policy.single_flight && self.cache_mut().flights.contains_key(&key) {
+            self.set_wait(caller.op, Wait::Flight);
+            return self.record_step(caller, CacheEventKind::JoinedLoad);
+        }
+        if needs_lease && self.cache_mut().leases.contains_key(&key) {
+            self.set_wait(caller.op, Wait::Lease { since: self.now });
+            let patience = CacheTimer::LeasePatience(caller.op);
+            self.set_cache_timer(self.now + LEASE_PATIENCE, patience);
+            return self.record_step(caller, CacheEventKind::AwaitsLease);
+        }
+
+        if needs_lease {
+            self.cache_mut().leases.insert(key, caller);
+        }
+        if policy.single_flight {
+            self.cache_mut().flights.insert(key, caller.op);
+        }
+        let miss = CacheEventKind::Miss {
+            has_lease: needs_lease,
+        };
+        self.record_step(caller, miss);
+        self.set_wait(caller.op, Wait::Store { fills: true });
+        self.send_cache_message(caller, CacheMessageKind::Load, None);
+    }
+
+    /// Answers a read with `value`, unless that would break a guarantee of its session token.
+    fn answer_from_cache(
+        &mut self,
+        caller: Caller,
+        value: KeyState,
+        event: fn(KeyState) -> CacheEventKind,
+    ) {
+        if self.breaks_token(caller, &value) {
+            self.record_step(caller, CacheEventKind::Bypassed);
+            self.set_wait(caller.op, Wait::Store { fills: false });
+            return self.send_cache_message(caller, CacheMessageKind::Load, None);
+        }
+        let conflicts = self.settings.conflict_resolution(caller.key);
+        self.clients[caller.client.index()]
+            .session
+            .record_read(caller.key, &value, conflicts);
+        self.record_step(caller, event(value.clone()));
+        self.end_cached_operation(caller.op, OperationOutcome::Found(value));
+    }
+
+    fn breaks_token(&self, caller: Caller, value: &KeyState) -> bool {
+        let client = &self.clients[caller.client.index()];
+        let Some(token) = client.read_token(&KeyOperation::Read, caller.key) else {
+            return false;
+        };
+        let conflicts = self.settings.conflict_resolution(caller.key);
+        let mut guarantees = client.policy.guarantees.iter();
+        guarantees.any(|guarantee| token.first_missing(*guarantee, value, conflicts).is_some())
+    }
+
+    /// Sends a load where the settings of the cache want it. A write stays as it is.
+    pub(super) fn aim_load(&mut self, request: &mut ClientOperation) {
+        if request.action != KeyOperation::Read {
+            return;
+        }
+        let policy = self.cache_policy();
+        let invalidated = self.cache_mut().invalidated.get(&request.key).copied();
+        let source = match (invalidated, policy.primary_after_write) {
+            (Some(at), Some(window)) if self.now < at + window => LoadSource::Primary,
+            _ => policy.load_from,
+        };
+        match source {
+            LoadSource::Route => {}
+            LoadSource::Replica(node) => request.node = Some(node),
+            // A client cannot address the leader of a region, but a strong read goes there.
+            LoadSource::Primary if self.settings.regions().is_some() => {
+                request.level = Some(ConsistencyLevel::Fresh(ReadConsistency::Strong));
+            }
+            LoadSource::Primary => request.node = self.primary_for_load().or(request.node),
+        }
+    }
+
+    fn primary_for_load(&self) -> Option<NodeId> {
+        if self.settings.sql().is_some() {
+            self.offered(ServerPool::Primary).first().copied()
+        } else {
+            self.newest_running_primary()
+        }
+    }
+
+    /// Answers a read that the store has served, and sends its fill.
+    pub(super) fn after_load(&mut self, caller: Caller, node: NodeId, value: KeyState) {
+        // A read that began before the cache was turned on has no record here.
+        if let Some(operation) = self.cache_mut().operations.remove(&caller.op) {
+            let loaded = CacheEventKind::Loaded {
+                node,
+                value: value.clone(),
+            };
+            self.record_step(caller, loaded);
+            if matches!(operation.phase, Phase::AtStore { fills: true }) {
+                let fill = Some(value.clone());
+                self.send_cache_message(operation.caller, CacheMessageKind::Fill, fill);
+            }
+        }
+        self.record(EventKind::Answered {
+            op: caller.op,
+            outcome: OperationOutcome::Found(value),
+        });
+    }
+
+    pub(super) fn on_fill(&mut self, caller: Caller, value: &KeyState) {
+        let rule = self.cache_policy().fill;
+        self.offer_to_cache(caller, CacheMessageKind::Fill, value, rule);
+        self.end_load(caller, Some(value));
+    }
+
+    /// Stores a fill or a set if `rule` allows it.
+    pub(super) fn offer_to_cache(
+        &mut self,
+        caller: Caller,
+        message: CacheMessageKind,
+        value: &KeyState,
+        rule: FillRule,
+    ) {
+        if self.settings.cache.is_none() {
+            return;
+        }
+        let value = value.clone();
+        let Some(accepted) = self.accepted_value(caller, &value, rule) else {
+            let refusal = CacheEventKind::Refused {
+                message,
+                value,
+                rule,
+            };
+            return self.record_step(caller, refusal);
+        };
+        self.store_entry(caller.key, accepted);
+        self.record_step(caller, CacheEventKind::Stored { message, value });
+        self.end_lease(caller.key);
+        self.evict_excess();
+    }
+
+    /// Returns the entry's value after `value` was offered, or `None` if `rule` refuses it.
+    fn accepted_value(
+        &mut self,
+        caller: Caller,
+        value: &KeyState,
+        rule: FillRule,
+    ) -> Option<KeyState> {
+        let has_lease = self.holds_lease(caller);
+        let conflicts = self.settings.conflict_resolution(caller.key);
+        let is_accepted = match (rule, self.cached(caller.key)) {
+            (FillRule::Lease, _) => has_lease,
+            (FillRule::Always, _) | (_, None) => true,
+            (FillRule::IfAbsent, Some(_)) => false,
+            (FillRule::IfNewer, Some(old)) if conflicts.uses_log_order() => {
+                value.newest() > old.newest()
+            }
+            // Without one order of writes, the cache compares versions as the replicas do.
+            (FillRule::IfNewer, Some(old)) => {
+                let mut merged = old.clone();
+                merged.merge(value, conflicts);
+                return (merged != *old).then_some(merged);
+            }
+        };
+        is_accepted.then(|| value.clone())
+    }
+
+    fn holds_lease(&mut self, caller: Caller) -> bool {
+        let holder = self.cache_mut().leases.get(&caller.key);
+        holder.is_some_and(|holder| holder.op == caller.op)
+    }
+
+    /// Ends the lease and the flight of a reader. The readers that have joined its flight get
+    /// `loaded`, or look the key up again if the load has failed.
+    pub(super) fn end_load(&mut self, caller: Caller, loaded: Option<&KeyState>) {
+        if self.holds_lease(caller) {
+            self.end_lease(caller.key);
+        }
+        if self.cache_mut().flights.get(&caller.key) != Some(&caller.op) {
+            return;
+        }
+        self.cache_mut().flights.remove(&caller.key);
+        for reader in self.waiting_readers(caller.key, |wait| wait == Wait::Flight) {
+            match loaded {
+                Some(value) => {
+                    self.answer_from_cache(reader, value.clone(), CacheEventKind::SharedLoad);
+                }
+                None => self.look_up_again(reader),
+            }
+        }
+    }
+
+    /// Removes the lease of `key`, if any. The readers that wait for it look the key up again.
+    pub(super) fn end_lease(&mut self, key: KeyId) {
+        if self.cache_mut().leases.remove(&key).is_none() {
+            return;
+        }
+        for reader in self.waiting_readers(key, |wait| matches!(wait, Wait::Lease { .. })) {
+            self.look_up_again(reader);
+        }
+    }
+
+    pub(super) fn end_all_leases(&mut self) {
+        let keys: Vec<KeyId> = self.cache_mut().leases.keys().copied().collect();
+        for key in keys {
+            self.end_lease(key);
+        }
+    }
+
+    pub(super) fn on_lease_patience(&mut self, op: OperationId) {
+        let now = self.now;
+        if let Some(operation) = self.cache_mut().operations.get(&op)
+            && let Some(Wait::Lease { since }) = operation.wait()
+            && since + LEASE_PATIENCE <= now
+        {
+            let key = operation.caller.key;
+            self.end_lease(key);
+        }
+    }
+
+    fn waiting_readers(&mut self, key: KeyId, is_wanted: impl Fn(Wait) -> bool) -> Vec<Caller> {
+        let operations = self.cache_mut().operations.values();
+        operations
+            .filter(|it| it.caller.key == key && it.wait().is_some_and(&is_wanted))
+            .map(|operation| operation.caller)
+            .collect()
+    }
+
+    fn look_up_again(&mut self, reader: Caller) {
+        self.set_wait(reader.op, Wait::Cache);
+        self.send_cache_message(reader, CacheMessageKind::Lookup, None);
+    }
+}

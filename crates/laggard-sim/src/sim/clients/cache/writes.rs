@@ -1,0 +1,116 @@
+//! A write past the cache: its invalidation and its second delete. Also the watcher of a log.
+
+use super::{Caller, Phase, Wait};
+use crate::{
+    action::KeyOperation,
+    base::{KeyId, NodeId},
+    cache::{CacheEventKind, CacheMessageKind, FillRule, WriteRule},
+    data::KeyState,
+    protocol::{EventKind, OperationOutcome},
+    sim::{Simulation, clients::state::OpenOperation},
+};
+
+impl Simulation {
+    /// Continues a write that the store has acknowledged.
+    pub(super) fn after_commit(
+        &mut self,
+        caller: Caller,
+        open: &OpenOperation,
+        outcome: OperationOutcome,
+    ) {
+        let has_deleted = self.cache_mut().operations.remove(&caller.op).is_some();
+        let Some(policy) = self.settings.cache.clone() else {
+            return self.end_cached_operation(caller.op, outcome);
+        };
+        let written = open.version.clone().map(KeyState::One);
+        let committed = CacheEventKind::Committed {
+            node: open.node,
+            value: written.clone().unwrap_or_default(),
+        };
+        self.record_step(caller, committed);
+        if has_deleted || policy.on_write == WriteRule::Nothing {
+            return self.end_write(caller, outcome);
+        }
+
+        // The client of an update does not know the whole counter or set, so it can only delete.
+        let knows_value = matches!(*open.action, KeyOperation::Write { .. });
+        let value = if policy.on_write == WriteRule::Set && knows_value {
+            written
+        } else {
+            None
+        };
+        self.await_cache(caller, Phase::Committed(outcome));
+        self.send_cache_message(caller, CacheMessageKind::Invalidation, value);
+    }
+
+    pub(super) fn on_invalidation(&mut self, caller: Caller, value: Option<KeyState>) {
+        let now = self.now;
+        self.cache_mut().invalidated.insert(caller.key, now);
+        let message = CacheMessageKind::Invalidation;
+        if let Some(value) = value {
+            let rule = match self.cache_policy().fill {
+                FillRule::IfNewer => FillRule::IfNewer,
+                FillRule::Always | FillRule::IfAbsent | FillRule::Lease => FillRule::Always,
+            };
+            self.offer_to_cache(caller, message, &value, rule);
+        } else {
+            self.delete_from_cache(caller.key, Some(caller), message);
+        }
+        self.after_invalidation(caller);
+    }
+
+    /// Lets a writer go on whose invalidation has arrived or failed.
+    pub(super) fn after_invalidation(&mut self, caller: Caller) {
+        let Some(operation) = self.cache_mut().operations.get(&caller.op) else {
+            return;
+        };
+        if let Phase::Committed(outcome) = &operation.phase {
+            let outcome = outcome.clone();
+            self.end_write(caller, outcome);
+        } else {
+            self.set_wait(caller.op, Wait::Store { fills: false });
+            self.send_cache_message(caller, CacheMessageKind::Commit, None);
+        }
+    }
+
+    fn end_write(&mut self, caller: Caller, outcome: OperationOutcome) {
+        self.end_cached_operation(caller.op, outcome);
+        if self.cache_policy().delete_again_after.is_some() {
+            self.send_cache_message(caller, CacheMessageKind::SecondDelete, None);
+        }
+    }
+
+    pub(super) fn delete_from_cache(
+        &mut self,
+        key: KeyId,
+        caller: Option<Caller>,
+        message: CacheMessageKind,
+    ) {
+        let deleted = CacheEventKind::Deleted {
+            message,
+            value: self.remove_entry(key),
+            had_lease: self.cache_mut().leases.contains_key(&key),
+        };
+        self.record_cache(key, caller, deleted);
+        self.end_lease(key);
+    }
+
+    /// Records an event of `node`. If the watcher follows that replica and its data has changed,
+    /// the watcher deletes the key.
+    #[inline(never)]
+    pub(in crate::sim) fn record_watched(&mut self, node: NodeId, event: EventKind) {
+        let change = match event {
+            EventKind::Stored { key, write, .. } | EventKind::Discarded { key, write, .. } => {
+                Some((key, write))
+            }
+            _ => None,
+        };
+        self.record(event);
+        let watched = self.settings.cache.as_ref().and_then(|policy| policy.watch);
+        if watched == Some(node)
+            && let Some((key, write)) = change
+        {
+            self.send_watcher_delete(key, u64::from(write.0));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# The slow fill. A reader that misses the cache loads the value and then stores it, and these are two steps. If a writer
+# commits and deletes the key between them, the reader stores the old value after the delete. Nothing removes it again.
+# `laggard cures cache-old-price` tries the known strategies against it.
+
+title: "Cache: the price that stays old for ever"
+about: A cache in front of PostgreSQL. The writer deletes the key after its commit, and the cache still serves the old price.
+seed: 1
+system: postgres
+
+cluster:
+  replicas: [db]
+
+cache:
+  on_write: delete
+  latency: 200ms
+
+clients:
+  - {name: ann}
+  - {name: ben}
+
+data: {price: 10}
+
+script:
+  - say: The price is 10. Readers ask the cache first. A writer commits, and then deletes the key from the cache.
+    claim: {replica: db, key: price, holds: 10}
+  - cache: {do: hold, message: fill}
+  - read: {by: ben, key: price}
+  - say: Ben misses the cache and loads 10 from the database. His fill of the cache is slow.
+    claim: {read: last, returns: 10}
+  - pause: 500ms
+  - write: {by: ann, key: price, value: 12}
+  - pause: 1s
+  - say: Ann commits 12 and deletes the key. Her delete finds nothing, because Ben's fill has not arrived.
+    claim: {all: [{write: last, outcome: ok}, {replica: db, key: price, holds: 12}]}
+  - cache: {do: deliver, message: fill}
+  - predict: Ben's fill arrives. What does Ann read a second later?
+    choices: {a: 10, b: 12}
+  - pause: 1s
+  - read: {by: ann, key: price}
+    answer: a
+  - say: The cache serves 10. The fill came after the delete, so the old price stays until the next write.
+    claim: {all: [{read: last, returns: 10}, {replica: db, key: price, holds: 12}]}
+  - pause: 5s
+  - read: {by: ben, key: price}
+
+expect:
+  - {read: last, returns: 10}
+  - stale_reads: 2
