@@ -47,8 +47,10 @@ pub use write_history::WriteHistory;
 
 pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan, SuccessRate};
 use crate::{
-    explain::lagging_replica::lagging_replica, sentences::LongerWaits,
-    snapshot::freshness::find_conflicts, statistics::CureRanking,
+    explain::{cache_cause::cached_read, lagging_replica::lagging_replica},
+    sentences::LongerWaits,
+    snapshot::freshness::find_conflicts,
+    statistics::CureRanking,
 };
 
 /// For each message in flight, a description of what it would do if it arrived now.
@@ -113,6 +115,9 @@ impl Diagnosis {
                     }),
                     None => missing(node, key),
                 }
+            }
+            DiagnosisSubject::Anomaly(ref anomaly) if cached_read(timeline, anomaly).is_some() => {
+                RepairGoal::fresh_cache(&here, anomaly.key)
             }
             DiagnosisSubject::Anomaly(ref anomaly) => {
                 missing(lagging_replica(timeline, anomaly), anomaly.lagging_key())

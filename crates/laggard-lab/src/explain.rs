@@ -1,5 +1,6 @@
 //! Says what happened in a run and why: the lines of the event list, the caption, and the cause of an anomaly.
 
+pub(crate) mod cache_cause;
 pub(crate) mod cause;
 pub(crate) mod explanation;
 pub(crate) mod lagging_replica;

@@ -7,6 +7,7 @@
 //!             latencies      16 batches        95 % interval
 //! ```
 
+mod cache_cures;
 mod client_cures;
 mod cures;
 mod figure;
@@ -16,6 +17,7 @@ mod pooled_figures;
 mod run_figures;
 mod table;
 
+pub(crate) use cache_cures::cache_changes;
 pub(crate) use client_cures::{miss_changes, token_settings, with_reads_routed};
 pub use cures::{
     CureEffect, CureRanking, RankedCure, cure_candidates, is_spread, own_settings, right_clocks,

@@ -268,7 +268,11 @@ fn shared_sql_settings(replication: &Value) -> Mapping {
 
 /// Replaces the value of `key` if `step` is a `set` step that has this key.
 fn override_setting(step: &mut Value, key: &str, value: &Value) {
-    if let Some(setting) = step.get_mut("set").and_then(|set| set.get_mut(key)) {
+    let mut setting = step.get_mut("set");
+    for part in key.split('.') {
+        setting = setting.and_then(|parent| parent.get_mut(part));
+    }
+    if let Some(setting) = setting {
         setting.clone_from(value);
     }
 }

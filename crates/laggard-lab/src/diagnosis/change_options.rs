@@ -3,7 +3,10 @@
 
 use std::collections::VecDeque;
 
-use laggard_run::{Timeline, check::AnomalyKind};
+use laggard_run::{
+    Timeline,
+    check::{AnomalyKind, CacheRace, run_history::RunOperation},
+};
 use laggard_sim::{
     EventKind, Fact, NodeId, OperationOutcome,
     action::{ClientChange, Command, NodeFault, SessionGuarantee},
@@ -15,7 +18,9 @@ use super::target::{PreventionTarget, TargetKind};
 use crate::{
     distinct::distinct,
     sentences::guarantee_text,
-    statistics::{is_spread, miss_changes, right_clocks, token_settings, with_reads_routed},
+    statistics::{
+        cache_changes, is_spread, miss_changes, right_clocks, token_settings, with_reads_routed,
+    },
 };
 
 /// Returns the changes to test, the most promising first.
@@ -63,6 +68,14 @@ pub(super) fn change_candidates(
     changes.extend(missing_guarantee(target));
     changes.extend(repeated_read(target, timeline));
     let all_commands: Vec<&Command> = commands().collect();
+    if let Some(read) = target_read(target, timeline) {
+        // If the cache alone is at fault, no setting of the store is worth a try.
+        let race = read.cached.and_then(|cached| cached.race);
+        if race.is_some_and(|race| race != CacheRace::LaggingReplica) {
+            changes.retain(|change| change.set.iter().all(|set| set.starts_with("clients.")));
+        }
+        changes.splice(..0, cache_changes(scenario, &all_commands));
+    }
     distinct(
         changes
             .into_iter()
@@ -70,6 +83,14 @@ pub(super) fn change_candidates(
             .map(|change| change.overriding(commands())),
     )
     .into()
+}
+
+/// Returns the operation of the target if it is a read that returned an old value.
+fn target_read<'a>(target: &PreventionTarget, timeline: &'a Timeline) -> Option<&'a RunOperation> {
+    let operation = timeline
+        .history()
+        .operation(target.operations.first()?.op)?;
+    matches!(operation.answer, Some(OperationOutcome::Found(_))).then_some(operation)
 }
 
 /// Returns the changes with which the client reads again, if the target is a read that found no

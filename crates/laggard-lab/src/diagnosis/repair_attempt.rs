@@ -133,6 +133,8 @@ pub(super) enum RepairGoal {
     },
     /// All replicas hold the same state of every key. `outlier` is a replica with the rarest state.
     Convergence { outlier: NodeId },
+    /// The cache has no entry of the key, or one that is not stale.
+    FreshCache(KeyId),
 }
 
 impl RepairGoal {
@@ -151,15 +153,31 @@ impl RepairGoal {
         })
     }
 
+    /// Returns the goal that the cache gives up its stale entry, or `None` if it has none.
+    pub(super) fn fresh_cache(here: &SimulationFork, key: KeyId) -> Option<Self> {
+        let goal = Self::FreshCache(key);
+        (!goal.is_reached(here)).then_some(goal)
+    }
+
     /// The replica that needs repair most.
     pub(super) fn node(&self) -> NodeId {
         match self {
             Self::Caught(missing) => missing.node,
+            // No replica needs repair, and the candidates for this goal name none.
+            Self::FreshCache(_) => NodeId(0),
             Self::ConflictEnded { node, .. } | Self::Convergence { outlier: node } => *node,
         }
     }
 
     fn is_unreachable(&self, simulation: &Simulation) -> bool {
+        if let Self::FreshCache(key) = self {
+            let cache = simulation.cache_view().unwrap_or_default();
+            let expires = cache
+                .entries
+                .get(key)
+                .is_some_and(|it| it.expires.is_some());
+            return !expires && simulation.settled();
+        }
         // Replicas can also come to agree by purging tombstones.
         let may_purge = matches!(self, Self::Convergence { .. }) && simulation.will_purge();
         simulation.settled() && !may_purge && !is_starting(simulation, self.node())
@@ -176,6 +194,11 @@ impl RepairGoal {
                     && conflicts_in(&copy.simulation, &copy.ledger, *key)[node.index()].is_none()
             }
             Self::Convergence { .. } => copy.simulation.converged(),
+            Self::FreshCache(key) => copy.simulation.cached(*key).is_none_or(|value| {
+                copy.ledger
+                    .staleness(*key, value, &copy.simulation)
+                    .is_none()
+            }),
         }
     }
 }
@@ -278,6 +301,7 @@ impl RepairAttempt {
             let is_change = |fact: &Fact| match fact.kind {
                 EventKind::Purged { .. }
                 | EventKind::Rejected { .. }
+                | EventKind::Cache(_)
                 | EventKind::Replication { .. } => true,
                 _ => fact.kind.changes_data(),
             };

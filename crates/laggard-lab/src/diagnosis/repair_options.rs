@@ -4,8 +4,10 @@ use std::collections::VecDeque;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    BlockedBy, DropReason, EventKind, MessageId, NodeId, Probability, SharedSort, Simulation,
+    BlockedBy, DropReason, EventKind, KeyId, MessageId, NodeId, Probability, SharedSort,
+    Simulation,
     action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
+    cache::{CacheCommand, CacheFault},
     net::{LinkChange, LinkSelector},
 };
 
@@ -26,6 +28,9 @@ pub(super) fn repair_candidates(
     simulation: &Simulation,
     goal: &RepairGoal,
 ) -> VecDeque<Vec<Command>> {
+    if let RepairGoal::FreshCache(key) = goal {
+        return cache_repairs(simulation, *key);
+    }
     let recovery = |node| {
         simulation
             .status(node)
@@ -100,6 +105,24 @@ pub(super) fn repair_candidates(
         candidates.extend(orders.iter().map(|orders| [&first[..], orders].concat()));
     }
     distinct(candidates).into()
+}
+
+/// Returns the ways to get rid of a stale entry: to wait, to deliver a held message, or to evict it.
+fn cache_repairs(simulation: &Simulation, key: KeyId) -> VecDeque<Vec<Command>> {
+    let mut candidates = VecDeque::from([Vec::new()]);
+    let messages = simulation.cache_view().unwrap_or_default().messages;
+    let held = messages.iter().filter(|it| it.is_held && it.key == key);
+    for message in held.take(MAX_SINGLE_REPAIRS) {
+        let delivery = CacheFault {
+            message: message.kind,
+            client: message.client,
+            key: Some(key),
+            fault: MessageFault::Deliver,
+        };
+        candidates.push_back(vec![Command::Cache(CacheCommand::Fault(delivery))]);
+    }
+    candidates.push_back(vec![Command::Cache(CacheCommand::Evict(key))]);
+    candidates
 }
 
 /// The running replica with the longest log, if no primary runs.
@@ -241,7 +264,7 @@ fn observed_effects(
 mod tests {
     use std::sync::Arc;
 
-    use laggard_sim::{KeyId, SimTime};
+    use laggard_sim::SimTime;
 
     use super::*;
 

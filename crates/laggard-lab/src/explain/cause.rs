@@ -13,6 +13,7 @@ use laggard_sim::{
 };
 
 use super::{
+    cache_cause::cached_read,
     lagging_replica::late_copy,
     write_facts::{short_value, written_version},
 };
@@ -31,11 +32,11 @@ const MAX_STEPS: usize = 3;
 const MAX_CHIPS: usize = 2;
 
 /// A write that a replica or a read misses.
-struct MissedVersion<'a> {
+pub(super) struct MissedVersion<'a> {
     version: &'a Version,
     words: WriteWords,
     /// The step that says where the write came from.
-    origin: CauseStep,
+    pub(super) origin: CauseStep,
 }
 
 impl Snapshot {
@@ -74,6 +75,8 @@ impl Snapshot {
             self.lost_write_cause(anomaly)
         } else if anomaly.dependency.is_some() {
             self.broken_order_cause(anomaly)
+        } else if cached_read(&self.run, anomaly).is_some() {
+            self.cache_cause(anomaly)
         } else {
             self.stale_read_cause(anomaly)
         };
@@ -154,7 +157,7 @@ impl Snapshot {
     }
 
     /// Returns a write of `key` or its initial value, or `None` if the run has forgotten the write.
-    fn missed_version(&self, key: KeyId, write: WriteId) -> Option<MissedVersion<'_>> {
+    pub(super) fn missed_version(&self, key: KeyId, write: WriteId) -> Option<MissedVersion<'_>> {
         let initial = self.run.ledger().initial_version(key);
         if let Some(version) = initial.filter(|initial| initial.id == write) {
             let value = version.value.to_string();
@@ -357,7 +360,7 @@ impl Snapshot {
     }
 
     /// Returns a chip for each version of a state.
-    fn chips(&self, key: KeyId, held: &KeyState) -> Vec<StepPart> {
+    pub(super) fn chips(&self, key: KeyId, held: &KeyState) -> Vec<StepPart> {
         if held.versions().is_empty() {
             return vec![StepPart::Text("nothing.".into())];
         }

@@ -13,6 +13,7 @@ use laggard_sim::{
 };
 
 use super::{
+    cache_cause::cached_read,
     lagging_replica::{lagging_replica, late_copy},
     narrate::{EventCategory, Narrator},
 };
@@ -24,8 +25,8 @@ use crate::{
     saved::as_step,
     sentences::{
         FRESH_EMPTY_READ, FRESH_READ, ReplicaFinding, commands_text, delivery_text,
-        endless_wait_text, late_copy_text, missing_write_text, prevention_lines, read_text,
-        repair_text, standby_lines, stranded_text,
+        endless_wait_text, late_copy_text, missing_write_text, prevention_lines, race_rule_text,
+        read_text, repair_text, standby_lines, stranded_text,
     },
     snapshot::freshness::{VersionConflict, find_conflicts},
     statistics::CureRanking,
@@ -107,6 +108,11 @@ impl Narrator<'_> {
         match subject {
             DiagnosisSubject::Replica(node, key) => {
                 lines.extend(self.staleness_lines(&report(*node, *key)));
+            }
+            DiagnosisSubject::Anomaly(anomaly) if cached_read(self.timeline, anomaly).is_some() => {
+                lines.push(format!("{}.", anomaly.told()));
+                let race = cached_read(self.timeline, anomaly).and_then(|read| read.cached?.race);
+                lines.extend(race.map(race_rule_text));
             }
             DiagnosisSubject::Anomaly(anomaly) => {
                 lines.push(format!("{}.", anomaly.told()));

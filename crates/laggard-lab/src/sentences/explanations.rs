@@ -8,11 +8,13 @@ use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, plu
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
     action::{Command, MessageFault, NodeStatus},
+    cache::CacheCommand,
     data::Version,
 };
 
 use super::{
     absence::{absence_clause, absence_time},
+    cache_events::cache_message_text,
     partitions::partition_name,
     sql::order_text,
     write_words::CopyState,
@@ -268,6 +270,15 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
             fault: MessageFault::Deliver,
             ..
         } => "deliver the message that you hold".into(),
+        Command::Cache(CacheCommand::Fault(fault)) if fault.fault == MessageFault::Deliver => {
+            format!(
+                "deliver the {} that you hold",
+                cache_message_text(fault.message)
+            )
+        }
+        Command::Cache(CacheCommand::Evict(key)) => {
+            format!("evict {} from the cache", names.key(*key))
+        }
         Command::SetLink { .. } => "stop the links from losing messages".into(),
         Command::Admin(node, order) => order_text(names.node(*node), *order, names).0,
         other => other.name().to_owned(),

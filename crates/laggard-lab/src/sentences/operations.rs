@@ -26,7 +26,10 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let argument = act
         .argument()
         .map_or_else(String::new, |value| format!(" {}", brief(&value)));
-    let first = contacts.first().map_or("?", |node| names.node(*node));
+    let first = match operation.cached {
+        Some(_) => "the cache",
+        None => contacts.first().map_or("?", |node| names.node(*node)),
+    };
     let onward = match contacts.get(1..) {
         Some([]) | None => String::new(),
         Some(onward) => format!("; redirected to {}", names.nodes(onward).join(" ")),
@@ -77,6 +80,9 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
             returned.at.at.since(operation.invoked.at.at)
         )
     });
+    if operation.cached.is_some() {
+        return format!("no replica was asked; {result}{when}.");
+    }
     format!(
         "{coordinator}; asked: {}; answered {by}: {}; {result}{when}.",
         list(asked),

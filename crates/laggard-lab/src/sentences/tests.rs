@@ -148,6 +148,7 @@ fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperatio
     let answered = SimTime(1);
     let staleness = staleness.map(Arc::new);
     FinishedOperation {
+        cached: None,
         op: OP,
         client: ALICE,
         node: AMS,

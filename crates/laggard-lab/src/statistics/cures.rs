@@ -9,6 +9,7 @@ use laggard_sim::{
 use strum::IntoStaticStr;
 
 use super::{
+    cache_cures::cache_changes,
     client_cures::{clients_that_can_miss, miss_changes, tokens_for_all, with_reads_routed},
     figure::Figure,
     pooled_figures::FigureEstimates,
@@ -234,6 +235,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
         changes.extend(tokens_for_all(scenario, guarantees, token));
     }
     let all_commands: Vec<&Command> = commands().collect();
+    changes.extend(cache_changes(scenario, &all_commands));
     let readers = clients_that_can_miss(scenario, &all_commands);
     changes.extend(miss_changes(scenario, &readers));
     changes
@@ -290,8 +292,10 @@ fn for_clients(
 /// 1`. Returns `None` if the preset names no system, or the system has no such setting.
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
     let profile = profile_of(scenario.system?);
-    let is_outside_the_server =
-        |set: &String| set.starts_with("clients.") || set.starts_with("script.");
+    let is_outside_the_server = |set: &String| {
+        let sections = ["clients.", "script.", "cache.", "set.cache."];
+        sections.iter().any(|section| set.starts_with(section))
+    };
     if change.set.iter().all(is_outside_the_server) {
         return Some("in your application or its driver".into());
     }

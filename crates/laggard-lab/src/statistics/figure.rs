@@ -4,8 +4,9 @@ use FigureFormula::{Latency, Ratio, Share, ShareOfRuns};
 use laggard_sim::{SimDuration, action::OperationKind};
 
 use super::run_figures::RunCount::{
-    self, BrokenGuarantees, CutOff, Diverged, FailedSteps, LostWrites, Messages, PrimaryReads,
-    Reads, Refused, SplitBrain, StaleReads, StrandedWrites, TimedOut, Writes,
+    self, BrokenGuarantees, CacheHits, CacheLoads, CutOff, Diverged, FailedSteps, LostWrites,
+    Messages, PrimaryReads, Reads, Refused, SplitBrain, StaleReads, StrandedWrites, TimedOut,
+    Writes,
 };
 
 /// A value with its 95 % confidence interval. Shares are fractions of 1; times are in nanoseconds.
@@ -130,10 +131,21 @@ impl Figure {
         Share(PrimaryReads, &[Reads]),
     );
 
+    /// The hit rate of a cache, and the load that the cache leaves to the store.
+    const CACHE: [Self; 2] = [
+        figure("cache_hits", ["cache", "hits"], Share(CacheHits, &[Reads])),
+        figure(
+            "cache_loads",
+            ["reads at", "store"],
+            Share(CacheLoads, &[Reads]),
+        ),
+    ];
+
     /// All figures, in the order of a table.
     pub fn all() -> impl Iterator<Item = Self> {
         let prices = Self::LATENCIES
             .into_iter()
+            .chain(Self::CACHE)
             .chain([Self::PRIMARY_READS, Self::MESSAGES]);
         Self::ANOMALIES
             .into_iter()

@@ -44,6 +44,18 @@ run_counts! {
     CutOff "cut_off" "1 if the run was too long and ended early, else 0",
     FailedExpectations "failed_expectations" "Claims, expectations and steps that failed",
     UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged",
+    CacheHits "cache_hits" "Reads that found their key in the cache",
+    CacheLoads "cache_loads" "Reads that went past the cache to the store",
+}
+
+impl RunCount {
+    /// Returns the counts that the rows of a sweep have as columns. Those of a cache appear only in
+    /// tables, so that the rows have the same columns for every preset.
+    pub fn in_rows() -> impl Iterator<Item = Self> {
+        Self::ALL
+            .into_iter()
+            .filter(|count| !matches!(count, Self::CacheHits | Self::CacheLoads))
+    }
 }
 
 /// The counts and latencies of one run. Index it by a [`RunCount`] to get a count.
@@ -179,6 +191,8 @@ impl LatencyRecorder {
         figures[RunCount::SplitBrain] = anomalies(AnomalyKind::SplitBrain).min(1);
         figures[RunCount::Diverged] = u64::from(!simulation.converged());
         figures[RunCount::Messages] = ledger.tally.sent;
+        figures[RunCount::CacheHits] = ledger.tally.cache_hits;
+        figures[RunCount::CacheLoads] = ledger.tally.cache_loads;
         figures
     }
 }

@@ -63,8 +63,7 @@ const LATENCY_COLUMNS: [[(&str, &str); 3]; 2] = [
 
 /// The columns after the seed and the settings, each with its meaning.
 pub fn columns() -> impl Iterator<Item = (&'static str, &'static str)> {
-    RunCount::ALL
-        .into_iter()
+    RunCount::in_rows()
         .map(RunCount::column)
         .chain(LATENCY_COLUMNS.into_iter().flatten())
 }
@@ -106,7 +105,7 @@ impl RowFormat {
         for (path, value) in &settings.0 {
             self.write_setting(text, path, value);
         }
-        for count in RunCount::ALL {
+        for count in RunCount::in_rows() {
             let (name, _) = count.column();
             self.begin_field(text, name);
             let _ = write!(text, "{}", row.figures[count]);
@@ -195,7 +194,7 @@ pub(super) fn parse_row(line: &[u8]) -> Option<(SweepRow, VariantSettings)> {
         .split(',')
         .filter_map(|field| Some(field.split_once(':')?.1));
     let mut figures = RunFigures::default();
-    for count in RunCount::ALL {
+    for count in RunCount::in_rows() {
         figures[count] = values.next()?.parse().ok()?;
     }
     figures.reads = parse_latencies(values.nth(2)?)?;

@@ -10,7 +10,7 @@ pub(crate) const NEW_REPLICA_HELP: &str = "the replicas are fixed: list the new 
 /// Each entry has a list of names, separated by spaces, and the help text for them.
 const UNMODELLED: &[(&str, &str)] = &[
     (
-        "ttl time_to_live expire expires expiry expiration evict eviction",
+        "ttl time_to_live expire expires expiry expiration",
         "no value expires here: a later step can delete it",
     ),
     (

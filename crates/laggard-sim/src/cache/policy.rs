@@ -195,6 +195,23 @@ impl CacheChange {
         }
     }
 
+    /// Returns this change without the settings of a strategy for whose keys in presets
+    /// `is_removed` returns true.
+    pub(crate) fn without(&self, is_removed: impl Fn(&str) -> bool) -> Self {
+        let mut rest = self.clone();
+        rest.on_write.take_if(|_| is_removed("on_write"));
+        rest.fill.take_if(|_| is_removed("fill"));
+        rest.ttl.take_if(|_| is_removed("ttl"));
+        rest.delete_again_after
+            .take_if(|_| is_removed("delete_again_after"));
+        rest.single_flight.take_if(|_| is_removed("single_flight"));
+        rest.load_from.take_if(|_| is_removed("load_from"));
+        rest.primary_after_write
+            .take_if(|_| is_removed("primary_after_write"));
+        rest.watch.take_if(|_| is_removed("watch"));
+        rest
+    }
+
     /// Returns true if the change sends loads to the primary.
     pub fn needs_primary(&self) -> bool {
         self.load_from == Some(LoadSource::Primary) || self.primary_after_write.flatten().is_some()

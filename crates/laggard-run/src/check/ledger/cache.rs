@@ -188,9 +188,7 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         match (&event.kind, event.op) {
-            (CacheEventKind::Hit(_) | CacheEventKind::SharedLoad(_), _) => {
-                self.tally.cache_hits += 1;
-            }
+            (CacheEventKind::Hit(_), _) => self.tally.cache_hits += 1,
             (&CacheEventKind::AskedStore { node, is_read }, Some(op)) => {
                 self.on_new_contact(op, node);
                 if is_read {

@@ -88,7 +88,7 @@ pub struct Tally {
     pub stale_reads: u64,
     /// Reads that a primary answered, also if another replica passed them on.
     pub primary_reads: u64,
-    /// Reads that the cache answered, or that shared the load of another read.
+    /// Reads that found their key in the cache.
     pub cache_hits: u64,
     /// Reads that went past the cache to the store.
     pub cache_loads: u64,

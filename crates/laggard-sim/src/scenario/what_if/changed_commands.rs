@@ -7,6 +7,7 @@ use crate::{
         SettingChange, WritePrecondition,
     },
     base::NodeId,
+    cache::CacheChange,
     scenario::{PresetChange, Scenario},
 };
 
@@ -26,6 +27,12 @@ impl PresetChange {
             Command::Fault(NodeFault::Restart, node) => self
                 .promoted_instead_of(*node, scenario)
                 .map(|other| Command::Promote(other, PromotionMethod::Hand)),
+            Command::Set(SettingChange::Cache(Some(change))) => {
+                let is_overridden =
+                    |key: &str| self.value_of(&format!("set.cache.{key}")).is_some();
+                let rest = change.without(is_overridden);
+                Some(Command::Set(SettingChange::Cache(Some(Box::new(rest)))))
+            }
             _ => None,
         };
         Some(replacement.unwrap_or_else(|| command.clone()))
@@ -62,6 +69,10 @@ impl PresetChange {
             let Command::Set(setting) = command else {
                 continue;
             };
+            if let SettingChange::Cache(Some(change)) = setting {
+                self.override_cache_change(change);
+                continue;
+            }
             let key = step_key(setting);
             let Some(value) = self.set.iter().find_map(|set| step_value(set, key)) else {
                 continue;
@@ -72,6 +83,20 @@ impl PresetChange {
             }
         }
         self
+    }
+
+    /// Adds an assignment for each setting of the cache that both this change and `change` have.
+    fn override_cache_change(&mut self, change: &CacheChange) {
+        for set in self.set.clone() {
+            let Some((key, _)) = set.strip_prefix("cache.").and_then(|it| it.split_once('='))
+            else {
+                continue;
+            };
+            let assignment = format!("set.{set}");
+            if change.without(|other| other == key) != *change && !self.set.contains(&assignment) {
+                self.set.push(assignment);
+            }
+        }
     }
 
     fn value_of(&self, path: &str) -> Option<&str> {
