@@ -102,12 +102,21 @@
 //! it holds             quiet::passing_over_quiet_time_…
 //! ```
 //!
+//! **Caches.** A lease, or a versioned set, keeps every read fresh.
+//!
+//! ```text
+//! it holds             caches::a_lease_…
+//!                      caches::a_versioned_set_…
+//! any premise dropped  caches::without_any_one_premise_…
+//! ```
+//!
 //! The other modules check further properties, which their first lines describe. Two modules hold
 //! the helpers: `generate` makes random runs, and `schedule` is for runs that are written by hand.
 
 mod alarms;
 mod anomalies;
 mod bounded;
+mod caches;
 mod chain;
 mod convergence;
 mod crdt;

@@ -2,6 +2,7 @@
 //! that it builds on.
 
 mod actor;
+mod caches;
 mod candidates;
 mod causes;
 mod cost;

@@ -21,7 +21,7 @@ const TWO_REGIONS: &str = "replicas: [{name: a, zone: us}, {name: b, zone: us}, 
 
 /// Every system, and the protocols that no system uses. Each has its line `system`, and the
 /// contents of `cluster`.
-fn clusters() -> Vec<(String, String)> {
+pub(super) fn clusters() -> Vec<(String, String)> {
     let mut clusters = Vec::new();
     let of_three = "cassandra couchdb dynamo dynamodb mariadb mongodb postgres redis riak";
     for system in of_three.split(' ') {
@@ -80,7 +80,7 @@ fn is_background(fact: &Fact) -> bool {
 
 /// Plays a scenario with and without passing over quiet time, and asserts that the runs are the
 /// same. Returns true if time was passed over.
-fn assert_same_run(scenario: &Arc<Scenario>, seed: Seed, name: &str) -> bool {
+pub(super) fn assert_same_run(scenario: &Arc<Scenario>, seed: Seed, name: &str) -> bool {
     let (whole, all_facts) = play(scenario, seed, RunDetail::Trace);
     let (short, facts) = play(scenario, seed, RunDetail::Story);
 
@@ -126,7 +126,7 @@ fn assert_same_run(scenario: &Arc<Scenario>, seed: Seed, name: &str) -> bool {
     simulation.performed_steps() < simulation.position().step
 }
 
-fn any_script(dice: &mut Dice<'_>) -> String {
+pub(super) fn any_script(dice: &mut Dice<'_>) -> String {
     let mut script = String::new();
     for value in 1..=8 {
         let node = dice.pick(&["a", "b", "c"]);

@@ -81,7 +81,7 @@ fn any_special_command(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
 }
 
 /// Returns true if the screen can issue this command. Other commands need not fit into a preset.
-fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
+pub(super) fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
     let settings = timeline.simulation().settings();
 
     // A preset rejects W > 1 if writes spread only by gossip, because such a write could never
@@ -191,7 +191,7 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
     timeline.journal().facts().cloned().collect()
 }
 
-fn visible_state(timeline: &Timeline) -> String {
+pub(super) fn visible_state(timeline: &Timeline) -> String {
     format!(
         "{:?}\n{:?}\n{:?}",
         timeline.simulation().view(),
@@ -201,7 +201,7 @@ fn visible_state(timeline: &Timeline) -> String {
 }
 
 /// Runs a saved session. Returns its timeline at `end`, and all facts up to there.
-fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
+pub(super) fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
     let scenario =
         laggard_preset::parse("saved", text.as_bytes()).expect("what was saved can be read");
     assert_eq!(scenario.seed, seed);

@@ -1,0 +1,141 @@
+//! `e` names the race of a stale hit, and experiments find and price its cures.
+
+use std::sync::Arc;
+
+use laggard_lab::{
+    Narrator, Snapshot,
+    diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject},
+    sentences::CauseStep,
+    statistics::{Figure, PooledFigures, cure_candidates},
+};
+use laggard_preset::WithChanges as _;
+use laggard_sim::{Seed, scenario::Scenario};
+
+use super::support::{DELIVER_FILL, HOLD_FILL, READ, SETTLE, WRITE, play, scenario, shop};
+use crate::support::built_in_preset;
+
+/// The explanation of the last anomaly of a run.
+struct Explained {
+    steps: Vec<String>,
+    details: String,
+    preventions: Vec<String>,
+}
+
+fn explain(scenario: Scenario) -> Explained {
+    let mut timeline = play(scenario);
+    let anomaly = timeline.ledger().anomalies().iter().next_back();
+    let anomaly = Arc::clone(anomaly.expect("an anomaly"));
+    timeline.seek(anomaly.at);
+    let subject = DiagnosisSubject::Anomaly(anomaly);
+    let findings = Diagnosis::new(&timeline, &subject).finish();
+    let narrator = Narrator {
+        timeline: &timeline,
+    };
+    let explanation = narrator.explanation(&subject, None, &findings);
+    let cause = Snapshot::plain_cause(&timeline, &explanation).expect("a cause");
+    let tried = findings.tried.into_iter();
+    Explained {
+        steps: cause.steps.iter().map(CauseStep::text).collect(),
+        details: explanation.lines.join("\n"),
+        preventions: tried
+            .filter(|tried| matches!(tried.result, ChangeResult::Prevented(_)))
+            .map(|tried| tried.change.description)
+            .collect(),
+    }
+}
+
+impl Explained {
+    fn is_prevented_by(&self, change: &str) -> bool {
+        self.preventions.iter().any(|it| it == change)
+    }
+}
+
+#[test]
+fn a_slow_fill_is_named_and_a_lease_prevents_it() {
+    let explained = explain(built_in_preset("cache-old-price"));
+    assert_eq!(
+        explained.steps[1..],
+        [
+            "Slow fill: Ben stored an older load after the invalidation.",
+            "Ben asked the cache, and got 10 v1"
+        ]
+    );
+    let details = &explained.details;
+    assert!(details.contains("ben asked the cache at"), "{details}");
+    assert!(
+        details.contains("What will fix it: evict price from the cache."),
+        "{details}"
+    );
+    assert!(explained.is_prevented_by("a lease"));
+    assert!(explained.is_prevented_by("a versioned set"));
+    assert!(!explained.is_prevented_by("commit, then set"));
+}
+
+#[test]
+fn a_lagging_standby_is_named_and_the_primary_prevents_it() {
+    let explained = explain(built_in_preset("cache-lagging-standby"));
+    assert_eq!(
+        explained.steps[1],
+        "Refill from a lagging replica: Ben stored what db2 still had."
+    );
+    assert!(explained.is_prevented_by("fill from the primary"));
+    assert!(explained.is_prevented_by("a lease, and a watcher of the log"));
+    assert!(!explained.is_prevented_by("commit, then delete"));
+}
+
+#[test]
+fn an_entry_with_a_ttl_is_fixed_by_waiting() {
+    let steps = [HOLD_FILL, READ, WRITE, SETTLE, DELIVER_FILL, SETTLE, READ];
+    let details = explain(shop("1ms", "ttl: 5s", &steps)).details;
+    assert!(
+        details.contains("What will fix it: waiting for 4.97s"),
+        "{details}"
+    );
+}
+
+#[test]
+fn a_strategy_is_tried_for_the_whole_run_although_a_step_chose_another() {
+    let always = "set: {cache: {fill: always}}";
+    let steps = [
+        always,
+        HOLD_FILL,
+        READ,
+        WRITE,
+        SETTLE,
+        DELIVER_FILL,
+        SETTLE,
+        READ,
+    ];
+    let preset = shop("1ms", "fill: lease", &steps);
+    assert!(explain(preset.clone()).is_prevented_by("a lease"));
+
+    let mut candidates = cure_candidates(&preset).into_iter();
+    let lease = candidates
+        .find(|it| it.description == "a lease")
+        .expect("a lease");
+    let run = play(preset.with_changes(&lease.set).expect("a preset"));
+    assert_eq!(run.ledger().tally.stale_reads, 0);
+}
+
+#[test]
+fn the_figures_of_a_run_have_the_hit_rate_and_the_load_on_the_store() {
+    let preset = Arc::new(shop("1ms", "ttl: off", &[READ, SETTLE, READ, READ, READ]));
+    let (figures, _) = laggard_lab::measure(&preset, Seed(1));
+    let mut pooled = PooledFigures::default();
+    pooled.add(Seed(1), &figures);
+    let text = |name: &str| {
+        let figure = Figure::all().find(|it| it.name == name).expect("a figure");
+        figure.text(pooled.estimates().get(figure).expect("a value"))
+    };
+    assert_eq!([text("cache_hits"), text("cache_loads")], ["75 %", "25 %"]);
+}
+
+#[test]
+fn the_preset_in_the_book_has_at_most_15_lines_and_serves_the_old_price() {
+    let page = include_str!("../../../../../docs/caches.md");
+    let (_, rest) = page.split_once("```yaml\n").expect("a preset");
+    let (preset, _) = rest.split_once("```").expect("its end");
+    assert!(preset.lines().count() <= 15);
+    let explained = explain(scenario(preset));
+    assert!(explained.steps[1].starts_with("Slow fill"));
+}
