@@ -36,6 +36,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
             SettingChange::Protocol(rule) => setting_of_option(*rule),
             SettingChange::Apply { .. } => &[SettingId::Apply],
             SettingChange::StandbyNames(_) => &[SettingId::StandbyNames],
+            SettingChange::Cache(_) => &[],
             SettingChange::Hints(_) => &[SettingId::Hints, SettingId::HintHolder],
         },
         Command::SetLink { change, .. } => match change {
@@ -57,6 +58,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
         | Command::SetClient { .. }
         | Command::Promote(..)
         | Command::Admin(..)
+        | Command::Cache(_)
         | Command::Workload(_) => &[],
     }
 }
