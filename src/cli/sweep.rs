@@ -432,6 +432,7 @@ fn findings_text(pooled: &PooledFigures) -> String {
         (RunCount::LostWrites, "A write is lost"),
         (RunCount::StrandedWrites, "A write is stranded"),
         (RunCount::SplitBrain, "Two primaries take writes"),
+        (RunCount::CountedTwice, "An update is counted twice"),
         (RunCount::Diverged, "Replicas differ at the end"),
         (RunCount::Refused, "An operation is refused"),
         (RunCount::TimedOut, "An operation times out"),

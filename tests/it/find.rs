@@ -105,6 +105,8 @@ fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
         }
         AnomalyKind::LostWrite => &[("cassandra", 2), ("redis", 3)],
         AnomalyKind::SplitBrain => &[("postgres", 3)],
+        // No search has this goal.
+        AnomalyKind::CountedTwice => &[],
         AnomalyKind::Unavailable => &[("mongodb", 2), ("riak", 2)],
     }
 }

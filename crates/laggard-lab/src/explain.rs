@@ -8,5 +8,6 @@ pub(crate) mod narrate;
 pub(crate) mod news;
 pub(crate) mod question_outcome;
 pub(crate) mod quiescence;
+mod retry_news;
 pub(crate) mod told_read;
 pub(crate) mod write_facts;

@@ -49,6 +49,7 @@ mod recurrence;
 mod refusals;
 mod reload;
 mod requests;
+mod retries;
 mod settings;
 mod sql;
 mod status;
@@ -90,6 +91,7 @@ pub use recurrence::{RECURRENCE_OFFER, RecurrenceFinding, recurrence_heading, re
 pub use refusals::{Refusal, command_error_text};
 pub use reload::{ReloadProblem, SkipReason};
 pub use requests::CallError;
+pub use retries::{RetryNews, RetryStage, timeout_handling_text};
 pub use settings::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION,
     Setting, level_error_text, level_names, overlap_text, setting_meaning,

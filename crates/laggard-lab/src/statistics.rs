@@ -18,7 +18,7 @@ mod run_figures;
 mod table;
 
 pub(crate) use cache_cures::cache_changes;
-pub(crate) use client_cures::{miss_changes, token_settings, with_reads_routed};
+pub(crate) use client_cures::{idempotency_keys, miss_changes, token_settings, with_reads_routed};
 pub use cures::{
     CureEffect, CureRanking, RankedCure, cure_candidates, is_spread, own_settings, right_clocks,
 };

@@ -1,6 +1,7 @@
 //! Changes a preset by `PATH=VALUE`, as `laggard run --set` does.
 
 mod levels;
+mod retries;
 
 use std::sync::Arc;
 
@@ -36,6 +37,7 @@ pub trait WithChanges: Sized {
     /// levels={write: 3, read: 1} sets one level for writes and another for reads
     /// clocks=right               corrects every clock
     /// reads=routed               lets the client's route choose the replica of every read
+    /// retries=with_key           gives an idempotency key to every write that is sent again
     /// set.n=3                    gives this value to every `set` step that changes `n`
     /// if_version.ann=last        makes every write of ann conditional
     /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
@@ -89,6 +91,11 @@ pub enum ChangeProblem {
     /// The short form `reads` has a value other than `routed`.
     #[error("`reads` can only be set to `routed`; workload.reads is the share of reads")]
     UnknownReadsValue,
+    /// The short form `retries` has a value other than `with_key`.
+    #[error(
+        "`retries` can only be set to `with_key`; clients.NAME.on_timeout makes a client retry"
+    )]
+    UnknownRetriesValue,
     /// The short form `levels` is a map, but not one of `write` and `read`.
     #[error("give one level, or two as in levels={{write: all, read: one}}")]
     IncompleteLevels,
@@ -197,6 +204,11 @@ fn apply_change(preset: &mut Value, change: &str, replicas: usize) -> Result<(),
                 remove_key(read, "at");
             }
         }
+    } else if path == "retries" {
+        if value != "with_key" {
+            return Err(ChangeProblem::UnknownRetriesValue);
+        }
+        retries::add_idempotency_keys(preset);
     } else if path == "system" {
         if let Some(profile) = value.as_str().and_then(find_profile)
             && let Some(protocol) = profile.protocol()

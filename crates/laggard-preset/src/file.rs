@@ -17,6 +17,7 @@ mod line;
 mod network;
 mod play;
 mod precondition;
+mod retries;
 pub(crate) mod settings;
 mod step;
 mod value;
@@ -47,6 +48,7 @@ pub use network::{
 };
 pub use play::{LeastMoves, MoveConfig, MoveFields, PlayConfig};
 pub use precondition::VersionPrecondition;
+pub use retries::{TimeoutConfig, TimeoutKeyword, WriteRetryConfig};
 use serde::Deserialize;
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,

@@ -242,6 +242,12 @@ impl PresetPlayer<'_> {
         operation: &ClientOperation,
         timeout: Duration,
     ) -> Result<(), StepError> {
+        let client = self.scenario.client(operation.client);
+        if client.is_some_and(|client| !client.policy.on_timeout.gives_up()) {
+            return Err(StepError::Unsupported(
+                "the real clients do not repeat writes",
+            ));
+        }
         // A client has at most one request in flight.
         self.wait_for_reply(operation.client, Duration::MAX);
         let home = self

@@ -13,6 +13,7 @@ mod node_fault;
 mod operation_kind;
 mod promotion;
 mod protocol;
+mod retry;
 mod settings;
 mod shared_operation;
 
@@ -54,5 +55,6 @@ pub use protocol::{
     policy::{Durability, ErrorText, IdleRhythm, ProtocolPolicy, SettingGroup},
     protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
 };
+pub use retry::{TimeoutHandling, WriteRetries};
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};
 pub use shared_operation::SharedOperation;

@@ -24,6 +24,7 @@
 //! unrelated messages as they were.
 
 mod answer;
+mod attempts;
 pub mod chain;
 mod detector;
 mod event_kind;
@@ -45,6 +46,7 @@ mod store;
 pub(crate) mod table;
 
 pub use answer::{CoordinatorAction, OperationOutcome};
+pub use attempts::WriteAttempts;
 pub use event_kind::{DropReason, EventKind};
 pub use inputs::{ClientRequest, Liveness, ReplicaInputs};
 pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};

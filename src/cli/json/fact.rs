@@ -174,6 +174,24 @@ enum FactJson<'a> {
         /// The replica that is asked now.
         to: &'a str,
     },
+    /// An attempt of a write failed, and its client will send the write again.
+    AttemptFailed {
+        /// The write.
+        op: u32,
+        /// True if the attempt certainly did nothing.
+        refused: bool,
+    },
+    /// A client sent a write again.
+    WriteRepeated {
+        /// The write.
+        op: u32,
+        /// The replica that is asked now.
+        to: &'a str,
+        /// The number of this attempt, from 2.
+        attempt: u8,
+        /// True if the attempts carry an idempotency key.
+        idempotency_key: bool,
+    },
     /// The load balancer bound a sticky session to another replica.
     Rebound {
         /// The client of the session.
@@ -463,6 +481,22 @@ impl<'a> FactJson<'a> {
                 from: names.node(from),
                 to: names.node(to),
             },
+            EventKind::AttemptFailed { op, ref outcome } => Self::AttemptFailed {
+                op: op.0,
+                refused: outcome.is_refusal(),
+            },
+            EventKind::WriteRepeated {
+                op,
+                to,
+                attempt,
+                has_key,
+                ..
+            } => Self::WriteRepeated {
+                op: op.0,
+                to: names.node(to),
+                attempt,
+                idempotency_key: has_key,
+            },
             EventKind::SessionMoved { client, from, to } => Self::Rebound {
                 client: names.client(client),
                 from: names.node(from),
@@ -674,6 +708,11 @@ enum CoordinatorFact<'a> {
         /// The write that it lacked.
         write: String,
     },
+    /// The coordinator knew the idempotency key of a write, and did not apply the write again.
+    Recognised {
+        /// The write that another attempt has made.
+        write: String,
+    },
     /// The coordinator sent a write to a substitute.
     StoodIn {
         /// The substitute.
@@ -695,6 +734,9 @@ impl<'a> CoordinatorFact<'a> {
             CoordinatorAction::Speculated { to } => Self::Speculated { to: names.node(to) },
             CoordinatorAction::Repaired { to, write } => Self::Repaired {
                 to: names.node(to),
+                write: write.to_string(),
+            },
+            CoordinatorAction::Recognised { write } => Self::Recognised {
                 write: write.to_string(),
             },
             CoordinatorAction::StoodIn { node, instead_of } => Self::StoodIn {

@@ -227,6 +227,7 @@ impl OperationWords<'_> {
         }
         let mut remarks = Vec::new();
         if detail != Detail::Bare {
+            remarks.extend(self.attempt());
             remarks.extend(self.token());
         }
         if detail == Detail::Full {
@@ -311,7 +312,9 @@ impl OperationWords<'_> {
         let snapshot = &self.view.snapshot;
         let trouble = |word: &str| (word.to_owned(), ColourRole::Trouble);
         let count = |some: usize, all: u16| (format!("{some} of {all}"), ColourRole::Dim);
-        let mut words = match &operation.answer {
+        let attempts = operation.attempts.as_ref();
+        let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
+        let mut words = match operation.answer.as_ref().or(failure) {
             None if snapshot.view.settings.protocol.has_no_leader() && operation.required > 1 => {
                 vec![count(operation.answered.len(), operation.required)]
             }
@@ -336,7 +339,24 @@ impl OperationWords<'_> {
         if self.is_lost() {
             words.push(trouble("but LOST"));
         }
+        if snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question() {
+            words.push(trouble("TWICE"));
+        }
         words
+    }
+
+    /// Returns the attempt of a write that its client repeats: `· attempt 2, key known`.
+    fn attempt(&self) -> Option<String> {
+        let attempts = self.operation.attempts.as_ref()?;
+        if attempts.paused_after.is_some() {
+            return Some("· will retry".to_owned());
+        }
+        let key = match (attempts.has_key, attempts.recognised_by) {
+            (false, _) => "no key",
+            (true, Some(_)) => "key known",
+            (true, None) => "same key",
+        };
+        Some(format!("· attempt {}, {key}", attempts.count))
     }
 
     fn is_lost(&self) -> bool {

@@ -34,8 +34,19 @@ struct Mark {
 /// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the
 /// newest marks.
 pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
-    let operations = scene.chart.marks.iter().flatten();
-    let mut marks: Vec<Mark> = operations.map(|mark| operation(scene, mark)).collect();
+    let operations = scene.chart.marks.as_deref().unwrap_or_default();
+    let mut marks: Vec<Mark> = Vec::new();
+    for (index, mark) in operations.iter().enumerate() {
+        // An attempt that is accepted at once has one mark, which gives its number.
+        let is_repetition = |earlier: &OperationMark| {
+            earlier.at == mark.at && matches!(earlier.kind, MarkKind::Repeated(_))
+        };
+        if !matches!(mark.kind, MarkKind::Wrote(_))
+            || !operations[..index].last().is_some_and(is_repetition)
+        {
+            marks.push(operation(scene, mark));
+        }
+    }
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
     marks.retain(|mark| scene.has_happened(mark.at));
@@ -60,12 +71,19 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
     let mut who = clip(&scene.snapshot.client_name(mark.client), 12, "…");
     let (what, trouble) = match &mark.kind {
         MarkKind::Wrote(value) => (write_verb(value), None),
+        MarkKind::Repeated(attempt) if is_counted_twice(scene, mark) => {
+            (format!("attempt {attempt}"), Some("TWICE"))
+        }
+        MarkKind::Repeated(attempt) => (format!("attempt {attempt}"), None),
         MarkKind::Read if is_stale(scene, mark) => ("read".to_owned(), Some("STALE")),
         MarkKind::Read => ("read".to_owned(), None),
         MarkKind::Refused(kind) => (noun(*kind), Some("REFUSED")),
         MarkKind::Unanswered(kind) => (noun(*kind), Some("NO ANSWER")),
     };
-    if matches!(mark.kind, MarkKind::Refused(_) | MarkKind::Unanswered(_)) {
+    if matches!(
+        mark.kind,
+        MarkKind::Refused(_) | MarkKind::Unanswered(_) | MarkKind::Repeated(_)
+    ) {
         who = match who.as_str() {
             "You" => "Your".to_owned(),
             _ => format!("{who}'s"),
@@ -101,6 +119,17 @@ fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
     !scene.snapshot.has_question()
         && anomalies
             .any(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op))
+}
+
+/// Returns true if a counter counted an update twice as soon as this attempt was sent.
+fn is_counted_twice(scene: Scene<'_>, attempt: &OperationMark) -> bool {
+    let mut anomalies = scene
+        .snapshot
+        .run
+        .known_anomalies()
+        .in_step(attempt.at.step);
+    !scene.snapshot.has_question()
+        && anomalies.any(|anomaly| anomaly.kind == AnomalyKind::CountedTwice)
 }
 
 fn losses(scene: Scene<'_>) -> Vec<Mark> {

@@ -385,6 +385,10 @@ impl Judge<'_> {
                     && *took > SimDuration::ZERO
                     && states.iter().all(|state| *state == states[0])
             }
+            News::Retry(retry) => self.operations_of(&retry.client).any(|operation| {
+                let attempts = operation.attempts.as_ref();
+                attempts.is_some_and(|it| (it.count, it.has_key) == (retry.attempt, retry.has_key))
+            }),
             News::Promoted { replica, .. } => self.is_leader(replica),
             News::TwoLeaders { first, second, .. } => {
                 self.is_leader(first) && self.is_leader(second)

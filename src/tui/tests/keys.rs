@@ -445,7 +445,7 @@ fn a_key_that_does_nothing_here_says_why() {
 fn every_rule_of_a_session_goes_round_and_its_list_shows_it() {
     let mut stage = Stage::new(crowded());
     stage.keys("2:session⏎");
-    for row in 0..9 {
+    for row in 0..10 {
         stage.code(KeyCode::Home);
         for _ in 0..row {
             stage.code(KeyCode::Down);

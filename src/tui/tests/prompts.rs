@@ -288,6 +288,7 @@ fn the_list_of_session_rules_shows_all_of_them_on_the_projector() {
         "by ",
         "otherwise",
         "route",
+        "timeout",
         "place",
         "w and r",
     ] {

@@ -2,14 +2,14 @@
 
 use laggard_lab::{
     Snapshot,
-    sentences::{Refusal, guarantee_text},
+    sentences::{Refusal, guarantee_text, timeout_handling_text},
 };
 use laggard_run::check::GuaranteeTally;
 use laggard_sim::{
     ClientId, NodeId,
     action::{
         ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionGuarantee,
-        SessionMechanism,
+        SessionMechanism, TimeoutHandling, WriteRetries,
     },
 };
 
@@ -41,6 +41,7 @@ pub(crate) fn session_entries(
         mechanism_entry(policy.mechanism),
         fallback_entry(policy.when_unable),
         route_entry(policy.route, snapshot),
+        timeout_entry(policy.on_timeout),
         place_entry(client.node, selection, snapshot),
         routing_entry(policy, selection),
     ]);
@@ -103,6 +104,26 @@ fn route_entry(route: RoutingPolicy, snapshot: &Snapshot) -> ListEntry {
     let name = route.name().replace('_', " ");
     let text = format!("{name}: {}", describe(routes, route));
     ListEntry::new(ListChoice::Session(change), "route", text)
+}
+
+fn timeout_entry(handling: TimeoutHandling) -> ListEntry {
+    let (next, description) = match handling.retries() {
+        None => (
+            TimeoutHandling::Retry(WriteRetries::USUAL),
+            "a write that times out ends with the error",
+        ),
+        Some(retries) if retries.has_key => (TimeoutHandling::GiveUp, "skipped where it is known"),
+        Some(retries) => (
+            TimeoutHandling::Retry(retries.with_key()),
+            "a write may be applied twice",
+        ),
+    };
+    let change = ClientChange {
+        on_timeout: Some(next),
+        ..ClientChange::default()
+    };
+    let text = format!("{}: {description}", timeout_handling_text(handling));
+    ListEntry::new(ListChoice::Session(change), "timeout", text)
 }
 
 /// Returns the entry that moves the client from the replica `home` to the selected one.

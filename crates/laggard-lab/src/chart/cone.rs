@@ -37,6 +37,7 @@ impl CausalPast {
                 }
                 EventKind::Redirected { from, to, .. }
                 | EventKind::ReadRepeated { from, to, .. }
+                | EventKind::WriteRepeated { from, to, .. }
                     if last.contains_key(to) =>
                 {
                     last.entry(*from).or_insert(fact.at);
@@ -78,7 +79,9 @@ fn last_contacts(timeline: &Timeline) -> BTreeMap<OperationId, (ClientId, NodeId
             } => {
                 contacts.insert(op, (client, node));
             }
-            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
+            EventKind::Redirected { op, to, .. }
+            | EventKind::ReadRepeated { op, to, .. }
+            | EventKind::WriteRepeated { op, to, .. } => {
                 if let Some((_, contact)) = contacts.get_mut(&op) {
                     *contact = to;
                 }

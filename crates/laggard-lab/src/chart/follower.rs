@@ -322,6 +322,26 @@ impl Follower {
                 }
                 return;
             }
+            EventKind::AttemptFailed { op, outcome } => {
+                let Some(&request) = self.requests.get(op) else {
+                    return;
+                };
+                let kind = if outcome.is_refusal() {
+                    MarkKind::Refused(request.kind)
+                } else {
+                    MarkKind::Unanswered(request.kind)
+                };
+                (*op, request, kind)
+            }
+            EventKind::WriteRepeated {
+                op, to, attempt, ..
+            } => {
+                let Some(request) = self.requests.get_mut(op) else {
+                    return;
+                };
+                request.node = *to;
+                (*op, *request, MarkKind::Repeated(*attempt))
+            }
             EventKind::Accepted { op, node, version } if version.key == self.key => {
                 self.versions.insert(version.id, Arc::clone(version));
                 if self.versions.len() > MAX_VERSIONS {

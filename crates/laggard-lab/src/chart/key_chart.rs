@@ -99,6 +99,8 @@ pub struct OperationMark {
 pub enum MarkKind {
     /// The replica accepted this value or update.
     Wrote(Value),
+    /// The client sent a write again, as the attempt with this number.
+    Repeated(u8),
     /// The client read the key.
     Read,
     /// The operation certainly did not happen.

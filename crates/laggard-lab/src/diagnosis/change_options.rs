@@ -19,7 +19,8 @@ use crate::{
     distinct::distinct,
     sentences::guarantee_text,
     statistics::{
-        cache_changes, is_spread, miss_changes, right_clocks, token_settings, with_reads_routed,
+        cache_changes, idempotency_keys, is_spread, miss_changes, right_clocks, token_settings,
+        with_reads_routed,
     },
 };
 
@@ -38,6 +39,9 @@ pub(super) fn change_candidates(
         && scenario.settings.leaderless().is_some()
     {
         changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
+    }
+    if target.kind == TargetKind::Anomaly(AnomalyKind::CountedTwice) {
+        changes.extend(idempotency_keys(scenario, &commands().collect::<Vec<_>>()));
     }
     changes.extend(right_clocks(scenario, commands()));
     // Consider both the current and the initial settings. A command may have changed a setting too

@@ -45,6 +45,7 @@ impl AnomalyPattern {
     pub(super) fn new(original: &Timeline, anomaly: &Anomaly) -> Self {
         let op = match anomaly.kind {
             AnomalyKind::SplitBrain => None,
+            AnomalyKind::CountedTwice => anomaly.op,
             kind if shows_in_answer(kind) => anomaly.op,
             _ => anomaly
                 .write
@@ -77,6 +78,7 @@ impl AnomalyPattern {
         other.kind == self.anomaly.kind
             && match other.kind {
                 AnomalyKind::SplitBrain => true,
+                AnomalyKind::CountedTwice => other.op == op,
                 kind if shows_in_answer(kind) => other.op == op,
                 _ => other.write == operation().map_or(self.anomaly.write, RunOperation::write),
             }

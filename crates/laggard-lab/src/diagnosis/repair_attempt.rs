@@ -52,7 +52,7 @@ impl DiagnosisSubject {
         let concerns_all = |anomaly: &Arc<Anomaly>| {
             matches!(
                 anomaly.kind,
-                AnomalyKind::LostWrite | AnomalyKind::SplitBrain
+                AnomalyKind::LostWrite | AnomalyKind::SplitBrain | AnomalyKind::CountedTwice
             )
         };
         let in_step = log

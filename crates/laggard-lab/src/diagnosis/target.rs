@@ -225,7 +225,9 @@ impl PreventionTarget {
     /// Returns true if only the end of a run can show that the problem is gone.
     pub(super) fn needs_the_end(&self) -> bool {
         match self.kind {
-            TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain) => true,
+            TargetKind::Anomaly(
+                AnomalyKind::LostWrite | AnomalyKind::SplitBrain | AnomalyKind::CountedTwice,
+            ) => true,
             // Any replica may still show the write too early.
             TargetKind::Anomaly(AnomalyKind::Broken(guarantee)) => !guarantee.is_read_guarantee(),
             _ => false,

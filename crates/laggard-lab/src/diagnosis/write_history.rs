@@ -255,7 +255,9 @@ impl WriteObserver {
                     },
                 );
             }
-            EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
+            EventKind::Redirected { op, to, .. }
+            | EventKind::ReadRepeated { op, to, .. }
+            | EventKind::WriteRepeated { op, to, .. } => {
                 self.open
                     .entry(*op)
                     .and_modify(|request| request.node = *to);

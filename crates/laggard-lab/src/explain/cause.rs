@@ -73,6 +73,8 @@ impl Snapshot {
     fn anomaly_cause(&self, anomaly: &Anomaly) -> Cause {
         let cause = if anomaly.kind == AnomalyKind::LostWrite {
             self.lost_write_cause(anomaly)
+        } else if anomaly.kind == AnomalyKind::CountedTwice {
+            None
         } else if anomaly.dependency.is_some() {
             self.broken_order_cause(anomaly)
         } else if cached_read(&self.run, anomaly).is_some() {

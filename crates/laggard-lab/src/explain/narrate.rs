@@ -184,6 +184,8 @@ impl Narrator<'_> {
             | Redirected { .. }
             | Deferred { .. }
             | ReadRepeated { .. }
+            | EventKind::AttemptFailed { .. }
+            | EventKind::WriteRepeated { .. }
             | EventKind::JobWaits { .. } => EventCategory::HeldBack,
             Dropped {
                 kind, to, carries, ..
@@ -404,6 +406,8 @@ fn operation_of(event: &EventKind) -> Option<OperationId> {
         | Accepted { op, .. }
         | Redirected { op, .. }
         | Deferred { op, .. }
+        | EventKind::AttemptFailed { op, .. }
+        | EventKind::WriteRepeated { op, .. }
         | ReadRepeated { op, .. } => Some(*op),
         EventKind::Cache(event) => event.op,
         _ => None,
@@ -425,6 +429,7 @@ pub fn node_of(event: &EventKind) -> Option<NodeId> {
         | EventKind::NodeFault { node, .. }
         | Redirected { from: node, .. }
         | ReadRepeated { from: node, .. }
+        | EventKind::WriteRepeated { to: node, .. }
         | HintStored { holder: node, .. }
         | HintDelivered { holder: node, .. }
         | HintExpired { holder: node, .. }

@@ -50,7 +50,11 @@ impl Event<'_> {
     fn at(self) -> RunPosition {
         match self {
             Self::Anomaly(anomaly) => anomaly.at,
-            Self::Operation(operation) => operation.returned.unwrap_or(operation.invoked).at,
+            Self::Operation(operation) => match (operation.returned, &operation.attempts) {
+                (Some(returned), _) => returned.at,
+                (None, Some(attempts)) => attempts.changed,
+                (None, None) => operation.invoked.at,
+            },
             Self::Fault(fault) => fault.at.at,
             Self::Promotion(promotion) => promotion.at,
         }
@@ -159,6 +163,7 @@ impl Snapshot {
     fn state_after(&self, event: Event<'_>) -> Option<News> {
         match event {
             Event::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite => None,
+            Event::Anomaly(anomaly) if anomaly.kind == AnomalyKind::CountedTwice => None,
             // With two leaders, writes in the wrong order are only a symptom.
             Event::Anomaly(Anomaly {
                 kind: AnomalyKind::Broken(guarantee),
@@ -167,6 +172,7 @@ impl Snapshot {
                 self.two_leaders().or_else(|| self.convergence_after(event))
             }
             Event::Operation(operation) if operation.answer.is_none() => None,
+            Event::Operation(operation) if self.retry_news(operation).is_some() => None,
             Event::Operation(operation) if is_acknowledged_write(operation) => self
                 .two_leaders()
                 .or_else(|| self.conflict_news(operation))
@@ -276,6 +282,9 @@ impl Snapshot {
     }
 
     fn anomaly_news(&self, anomaly: &Anomaly) -> News {
+        if anomaly.kind == AnomalyKind::CountedTwice {
+            return self.double_count_news(anomaly);
+        }
         if anomaly.kind == AnomalyKind::LostWrite {
             let operation = anomaly
                 .write
@@ -372,6 +381,9 @@ impl Snapshot {
     }
 
     fn operation_news(&self, operation: &RunOperation) -> News {
+        if let Some(news) = self.retry_news(operation) {
+            return news;
+        }
         let client = self.short_client_name(operation);
         let replica = self.contact_name(operation);
         let is_read = operation.act.is_read();

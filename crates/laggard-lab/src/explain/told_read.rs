@@ -105,7 +105,10 @@ pub(crate) fn anomaly_to_explain(
     // the class did not expect.
     if let Some(read) = told
         && read.is_judged
-        && (latest.kind != AnomalyKind::LostWrite || latest.key != read.key)
+        && (!matches!(
+            latest.kind,
+            AnomalyKind::LostWrite | AnomalyKind::CountedTwice
+        ) || latest.key != read.key)
     {
         return None;
     }

@@ -167,6 +167,9 @@ struct OperationJson<'a> {
     versions: Option<Vec<VersionJson>>,
     /// The version that a write created.
     accepted: Option<AcceptedJson>,
+    /// The number of attempts. Only a write that was sent again has this field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attempts: Option<u8>,
     /// What a stale read missed.
     staleness: Option<StalenessJson>,
     /// Only a read that the cache answered has this field. No replica took part in it.
@@ -221,6 +224,11 @@ impl<'a> OperationJson<'a> {
             result,
             versions,
             accepted,
+            attempts: operation
+                .attempts
+                .as_ref()
+                .map(|attempts| attempts.count)
+                .filter(|count| *count > 1),
             staleness,
             cache: operation.cached.map(|cached| CachedReadJson {
                 race: cached.race.map(CacheRace::name),

@@ -186,6 +186,13 @@ impl ShivizLog {
                 let text = format!("found nothing, and now asks {}", name(to));
                 self.add_request(*op, client, *to, &text);
             }
+            EventKind::WriteRepeated { op, to, .. } => {
+                let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
+                    return;
+                };
+                let text = format!("sends the write again, to {}", name(to));
+                self.add_request(*op, client, *to, &text);
+            }
             EventKind::SessionMoved { client, to, .. } => {
                 self.add_event(
                     self.client_host(*client),

@@ -149,6 +149,7 @@ impl<'a> ScriptEncoder<'a> {
             when_unable,
             route,
             on_miss,
+            on_timeout,
         } = &client.policy;
         // Presets have one level for reads and writes.
         if client.read_level != client.write_level {
@@ -165,6 +166,7 @@ impl<'a> ScriptEncoder<'a> {
             when_unable: has_guarantees.then_some(*when_unable),
             route: (*route != RoutingPolicy::Fixed).then_some(*route),
             on_miss: on_miss.map(miss_config),
+            on_timeout: (!on_timeout.gives_up()).then(|| (*on_timeout).into()),
         })
     }
 
@@ -386,6 +388,7 @@ impl<'a> ScriptEncoder<'a> {
             mechanism: by,
             when_unable,
             route,
+            on_timeout,
         } = change;
         let client = Some(self.client(client)?);
         let at = node.map(|node| self.node(node));
@@ -395,6 +398,7 @@ impl<'a> ScriptEncoder<'a> {
             by,
             when_unable,
             route,
+            on_timeout: on_timeout.map(Into::into),
             at,
             ..SettingsStep::default()
         })

@@ -238,6 +238,8 @@ fn named_goals() -> Vec<NamedGoal> {
                 Some("{lost_writes: {at_least: 1}}".to_owned()),
             ),
             AnomalyKind::SplitBrain => (&[], None),
+            // The generated clients never repeat a write.
+            AnomalyKind::CountedTwice => continue,
             AnomalyKind::Unavailable => (
                 &[],
                 Some("{any: [{refused: {at_least: 1}}, {timed_out: {at_least: 1}}]}".to_owned()),

@@ -369,6 +369,7 @@ impl Question<'_> {
             Self::Anomaly(AnomalyKind::StaleRead) => "Why was the read stale?".into(),
             Self::Anomaly(AnomalyKind::LostWrite) => "Why is the write lost?".into(),
             Self::Anomaly(AnomalyKind::SplitBrain) => "Why is this split brain?".into(),
+            Self::Anomaly(AnomalyKind::CountedTwice) => "Why was it counted twice?".into(),
             Self::Anomaly(AnomalyKind::Unavailable) => "Why did the operation fail?".into(),
             Self::Anomaly(AnomalyKind::Broken(guarantee)) => {
                 format!("Why is \"{}\" broken?", guarantee_text(guarantee))

@@ -110,6 +110,7 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
         LostWrites(count) => counted(*count, "lost write"),
         Refused(count) => format!("{} refused", counted(*count, "operation")),
         TimedOut(count) => format!("{} timed out", counted(*count, "operation")),
+        Condition::CountedTwice(count) => format!("{} counted twice", counted(*count, "update")),
         Upholds { guarantee, client } => {
             format!("{} is kept{}", guarantee_text(*guarantee), of(client))
         }

@@ -49,6 +49,7 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
                 mechanism: None,
                 when_unable: None,
                 route: None,
+                on_timeout: None,
             };
             if !policy.guarantees.is_empty() {
                 rules.guarantees = Some(policy.guarantees.clone());
@@ -57,6 +58,9 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
             }
             if policy.route != RoutingPolicy::Fixed {
                 rules.route = Some(policy.route);
+            }
+            if !policy.on_timeout.gives_up() {
+                rules.on_timeout = Some(policy.on_timeout);
             }
             format!("{name} joined: {}", client_text(&rules, names))
         }
@@ -93,6 +97,12 @@ fn client_text(change: &ClientChange, names: &DisplayNames) -> String {
     }
     if let Some(route) = change.route {
         parts.push(format!("route {}", route.name().replace('_', " ")));
+    }
+    if let Some(handling) = change.on_timeout {
+        parts.push(format!(
+            "after a timeout: {}",
+            super::timeout_handling_text(handling)
+        ));
     }
     parts.join("; ")
 }

@@ -13,7 +13,9 @@ use laggard_sim::{
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
-        CoordinatorAction::{DigestsDiffered, Forwarded, Relayed, Repaired, Speculated, StoodIn},
+        CoordinatorAction::{
+            DigestsDiffered, Forwarded, Recognised, Relayed, Repaired, Speculated, StoodIn,
+        },
         Liveness, MessageKind,
         primary::{
             DiscardReason, MongoError, PromotionCause,
@@ -164,6 +166,10 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     format!("{node} passed the request for {key} on to {}", name(to))
                 }
                 Relayed { from } => format!("{node} got {key} from {}", name(from)),
+                Recognised { write: earlier } => format!(
+                    "{node} knows the idempotency key of {}, and does not apply it again",
+                    write(earlier)
+                ),
                 DigestsDiffered => {
                     format!("{node} got different digests of {key}, and asked for the data")
                 }
@@ -275,6 +281,30 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     "{client} found nothing at {from} and waited {pause}: the read goes to {to}"
                 )
             }
+        }
+        EventKind::AttemptFailed { outcome, .. } => {
+            let error = match outcome {
+                OperationOutcome::TimedOut { .. } => "timed out",
+                _ if outcome.is_refusal() => "was refused",
+                _ => "lost its connection",
+            };
+            format!("the write of {client} {error}, and will be sent again")
+        }
+        EventKind::WriteRepeated {
+            to,
+            attempt,
+            has_key,
+            ..
+        } => {
+            let key = if *has_key {
+                "with the same"
+            } else {
+                "without an"
+            };
+            format!(
+                "attempt {attempt} of {client} goes to {}, {key} idempotency key",
+                name(to)
+            )
         }
         SessionMoved { client, from, to } => {
             let client = names.client(*client);

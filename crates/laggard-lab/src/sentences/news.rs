@@ -9,6 +9,7 @@ use laggard_sim::{
 };
 
 use super::{
+    RetryNews, RetryStage,
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
         ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, mid_sentence,
@@ -161,6 +162,8 @@ pub enum News {
         /// Why it is lost.
         cause: LossCause,
     },
+    /// A client repeats a write, or has repeated it.
+    Retry(RetryNews),
     /// Two writes are concurrent.
     Conflict {
         /// The earlier write.
@@ -269,6 +272,7 @@ impl News {
             | Self::Lost { .. }
             | Self::Conflict { .. }
             | Self::GuaranteeBroken { .. } => true,
+            Self::Retry(news) => news.stage == RetryStage::CountedTwice,
             Self::TwoLeaders { both_wrote, .. } => *both_wrote,
             _ => false,
         }
@@ -285,6 +289,7 @@ impl News {
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]
     fn lead(&self) -> String {
         match self {
+            Self::Retry(news) => news.headline().lead,
             Self::Start { value: None, .. } => "The replicas hold different values.".into(),
             Self::Start {
                 copies,
@@ -462,6 +467,7 @@ impl News {
 
     fn rest(&self) -> String {
         match self {
+            Self::Retry(news) => news.headline().rest,
             Self::Waiting {
                 answers: Some((answered, required)),
                 ..

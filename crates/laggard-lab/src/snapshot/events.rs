@@ -66,7 +66,7 @@ pub(crate) fn shows_in_answer(kind: AnomalyKind) -> bool {
     match kind {
         AnomalyKind::StaleRead | AnomalyKind::Unavailable => true,
         AnomalyKind::Broken(guarantee) => guarantee.is_read_guarantee(),
-        AnomalyKind::LostWrite | AnomalyKind::SplitBrain => false,
+        AnomalyKind::LostWrite | AnomalyKind::SplitBrain | AnomalyKind::CountedTwice => false,
     }
 }
 

@@ -4,7 +4,7 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration,
     action::{
         ClientOperation, ClientSpec, Command, KeyOperation, NonPrimaryWrites, ReadPreference,
-        RoutingPolicy, SessionGuarantee, SessionMechanism,
+        RoutingPolicy, SessionGuarantee, SessionMechanism, TimeoutHandling,
     },
     scenario::{PresetChange, Scenario},
 };
@@ -93,6 +93,24 @@ pub(crate) fn miss_changes(scenario: &Scenario, clients: &[&ClientSpec]) -> Vec<
         format!("try again {pause} after a miss, up to {RETRIES} times"),
     ));
     changes
+}
+
+/// Returns the change that gives repeated writes an idempotency key, or `None` if no client repeats
+/// writes without one.
+pub(crate) fn idempotency_keys(scenario: &Scenario, commands: &[&Command]) -> Option<PresetChange> {
+    let initial = scenario
+        .clients
+        .iter()
+        .map(|client| client.policy.on_timeout);
+    let later = commands.iter().filter_map(|command| match command {
+        Command::Join(client) => Some(client.policy.on_timeout),
+        Command::SetClient { change, .. } => change.on_timeout,
+        _ => None,
+    });
+    let mut retries = initial.chain(later).filter_map(TimeoutHandling::retries);
+    retries
+        .any(|retries| !retries.has_key)
+        .then(|| PresetChange::new("retries=with_key", "an idempotency key on each write"))
 }
 
 /// Returns a round number of milliseconds in which a write typically reaches every replica.

@@ -10,7 +10,9 @@ use strum::IntoStaticStr;
 
 use super::{
     cache_cures::cache_changes,
-    client_cures::{clients_that_can_miss, miss_changes, tokens_for_all, with_reads_routed},
+    client_cures::{
+        clients_that_can_miss, idempotency_keys, miss_changes, tokens_for_all, with_reads_routed,
+    },
     figure::Figure,
     pooled_figures::FigureEstimates,
 };
@@ -238,6 +240,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     changes.extend(cache_changes(scenario, &all_commands));
     let readers = clients_that_can_miss(scenario, &all_commands);
     changes.extend(miss_changes(scenario, &readers));
+    changes.extend(idempotency_keys(scenario, &all_commands));
     changes
         .into_iter()
         .map(|change| with_reads_routed(change, scenario, &all_commands))
@@ -293,7 +296,7 @@ fn for_clients(
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
     let profile = profile_of(scenario.system?);
     let is_outside_the_server = |set: &String| {
-        let sections = ["clients.", "script.", "cache.", "set.cache."];
+        let sections = ["clients.", "script.", "cache.", "set.cache.", "retries="];
         sections.iter().any(|section| set.starts_with(section))
     };
     if change.set.iter().all(is_outside_the_server) {

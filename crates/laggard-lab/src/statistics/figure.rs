@@ -54,7 +54,7 @@ const fn figure(name: &'static str, heading: [&'static str; 2], formula: FigureF
 
 impl Figure {
     /// The figures that count anomalies.
-    pub const ANOMALIES: [Self; 6] = [
+    pub const ANOMALIES: [Self; 7] = [
         figure(
             "stale_reads",
             ["stale", "reads"],
@@ -76,6 +76,11 @@ impl Figure {
             Share(StrandedWrites, &[Writes]),
         ),
         figure("split_brain", ["split", "brain"], ShareOfRuns(SplitBrain)),
+        figure(
+            "counted_twice",
+            ["counted", "twice"],
+            Share(RunCount::CountedTwice, OPERATIONS),
+        ),
         figure("diverged", ["ends", "diverged"], ShareOfRuns(Diverged)),
     ];
 

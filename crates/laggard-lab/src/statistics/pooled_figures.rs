@@ -120,6 +120,7 @@ impl PooledFigures {
             RunCount::StaleReads,
             RunCount::BrokenGuarantees,
             RunCount::SplitBrain,
+            RunCount::CountedTwice,
         ];
         let affected = counts.into_iter().find_map(|count| self.affected(count))?;
         Some(affected.first)

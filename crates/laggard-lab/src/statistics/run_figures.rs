@@ -38,6 +38,7 @@ run_counts! {
     TimedOut "timed_out" "Operations that ended with an unknown outcome",
     BrokenGuarantees "broken_guarantees" "Violations of the four session guarantees, promised or not",
     SplitBrain "split_brain" "1 if two primaries took writes at the same time, else 0",
+    CountedTwice "counted_twice" "Updates of counters that were sent again and counted twice",
     Diverged "diverged" "1 if replicas differ at the end, else 0",
     Messages "messages" "Messages between replicas, background traffic included",
     FailedSteps "failed_steps" "Steps of the script that were refused or waited in vain",
@@ -189,6 +190,7 @@ impl LatencyRecorder {
         figures[RunCount::TimedOut] = ledger.tally.timed_out;
         figures[RunCount::BrokenGuarantees] = broken.iter().sum();
         figures[RunCount::SplitBrain] = anomalies(AnomalyKind::SplitBrain).min(1);
+        figures[RunCount::CountedTwice] = anomalies(AnomalyKind::CountedTwice);
         figures[RunCount::Diverged] = u64::from(!simulation.converged());
         figures[RunCount::Messages] = ledger.tally.sent;
         figures[RunCount::CacheHits] = ledger.tally.cache_hits;

@@ -88,6 +88,15 @@
 //!                      randomness::no_message_of_a_stream_or_an_election_moves_…
 //! ```
 //!
+//! **Retries.** A double count is reported exactly if it happens. With an idempotency key, one log
+//! never has one.
+//!
+//! ```text
+//! it holds             retries::a_double_count_is_reported_…
+//!                      retries::with_a_key_one_log_counts_…
+//! several coordinators retries::with_a_key_replicas_without_a_leader_…
+//! ```
+//!
 //! **Observers.** An observer to whom each operation appears to last longer than it does may miss a
 //! violation, but never sees a false one.
 //!
@@ -139,6 +148,7 @@ mod randomness;
 mod regions;
 mod replay;
 mod replication;
+mod retries;
 mod revisions;
 mod saved;
 mod scenarios;

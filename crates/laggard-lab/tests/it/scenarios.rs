@@ -27,6 +27,7 @@ mod refused_reads;
 mod regions;
 mod relayed_reads;
 mod repair;
+mod retries;
 mod routes;
 mod sessions;
 mod spreading;

@@ -7,7 +7,7 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{either::either, settings::ConsistencyLevelConfig};
+use super::{either::either, retries::TimeoutConfig, settings::ConsistencyLevelConfig};
 
 /// Someone who reads and writes.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
@@ -36,6 +36,9 @@ pub struct ClientConfig {
     /// What the client does if a read finds no value. Default: it accepts that answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_miss: Option<MissConfig>,
+    /// What the client does if a write times out or its connection breaks. Default: `give_up`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_timeout: Option<TimeoutConfig>,
 }
 
 either! {

@@ -93,6 +93,8 @@ pub struct ConditionFields {
     pub refused: Option<ExactOrBounds<u64>>,
     /// How many operations timed out, so that their clients do not know whether they took effect.
     pub timed_out: Option<ExactOrBounds<u64>>,
+    /// How many updates of counters were sent again and counted twice.
+    pub counted_twice: Option<ExactOrBounds<u64>>,
     /// The share of operations answered without an error. A single share is a minimum.
     pub available: Option<ExactOrBounds<Probability>>,
     /// How long writes take until every replica of their key reflects them.

@@ -48,7 +48,7 @@ pub struct SettingsStep {
     /// Changes the named settings of the cache, and turns it on if it was off. `off` turns it off
     /// and empties it.
     pub cache: Option<CacheConfig>,
-    /// The client whose `guarantees`, `by`, `when_unable`, `route` or `at` changes.
+    /// The client whose `guarantees`, `by`, `when_unable`, `route`, `on_timeout` or `at` changes.
     pub client: Option<String>,
     /// The client's session guarantees from now on; `[]` for none.
     pub guarantees: Option<Vec<SessionGuarantee>>,
@@ -58,6 +58,8 @@ pub struct SettingsStep {
     pub when_unable: Option<GuaranteeFallback>,
     /// Which replica receives the client's operations that do not name one.
     pub route: Option<RoutingPolicy>,
+    /// What the client does about its later writes, if they time out or their connection breaks.
+    pub on_timeout: Option<super::TimeoutConfig>,
     /// The replica that the client talks to from now on.
     pub at: Option<String>,
     /// Under a primary: how many good replicas (see `max_lag`) the primary needs to accept a write.

@@ -4,7 +4,7 @@ use laggard_sim::{
     ClientId, NodeId, Probability, SimDuration, SimTime,
     action::{
         ClientPolicy, ClientSpec, ConsistencyLevel, GuaranteeFallback, LevelUsage, MissHandling,
-        RoutingPolicy, SessionGuarantee, SessionMechanism,
+        RoutingPolicy, SessionGuarantee, SessionMechanism, TimeoutHandling, WriteRetries,
     },
     scenario::{
         DEFAULT_CLIENT, WorkloadSpec,
@@ -16,7 +16,7 @@ use laggard_sim::{
 use super::PresetResolver;
 use crate::{
     document::PathRef,
-    file::{ClientConfig, MissConfig, WorkloadConfig, WorkloadEnd},
+    file::{ClientConfig, MissConfig, TimeoutConfig, TimeoutKeyword, WorkloadConfig, WorkloadEnd},
     problem::quoted,
 };
 
@@ -100,6 +100,9 @@ impl PresetResolver<'_> {
             on_miss: client
                 .on_miss
                 .map(|config| self.miss_handling(config, &at.key("on_miss"))),
+            on_timeout: client.on_timeout.map_or(TimeoutHandling::GiveUp, |config| {
+                self.timeout_handling(config, &at.key("on_timeout"))
+            }),
         };
         self.check_guarantees(client, level, at);
 
@@ -135,6 +138,38 @@ impl PresetResolver<'_> {
             );
         }
         MissHandling::Retry { after, times }
+    }
+
+    pub(super) fn timeout_handling(
+        &mut self,
+        config: TimeoutConfig,
+        at: PathRef,
+    ) -> TimeoutHandling {
+        let mut retries = WriteRetries::USUAL;
+        let retry = match config {
+            TimeoutConfig::Word(TimeoutKeyword::GiveUp) => return TimeoutHandling::GiveUp,
+            TimeoutConfig::Word(TimeoutKeyword::Retry) => return TimeoutHandling::Retry(retries),
+            TimeoutConfig::Word(TimeoutKeyword::RetryWithKey) => {
+                return TimeoutHandling::Retry(retries.with_key());
+            }
+            TimeoutConfig::Retry(retry) => retry,
+        };
+        if let Some(after) = retry.retry_after {
+            retries.after = self.period(after, "a pause", &at.key("retry_after"));
+        }
+        if let Some(times) = retry.times {
+            retries.times = u8::try_from(times).unwrap_or(u8::MAX);
+        }
+        if !(1..=WriteRetries::MAX_TIMES).contains(&retries.times) {
+            let help = format!("write a number from 1 to {}", WriteRetries::MAX_TIMES);
+            self.add_error(
+                &at.key("times"),
+                "a write cannot be repeated this often",
+                help,
+            );
+        }
+        retries.has_key = retry.idempotency_key == Some(true);
+        TimeoutHandling::Retry(retries)
     }
 
     /// Reports guarantees that the client's mechanism cannot keep.

@@ -184,12 +184,17 @@ impl PresetResolver<'_> {
 
     fn metric_condition(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
         type CountCondition = fn(CountRange) -> Condition;
-        let counts: [(_, _, CountCondition); 5] = [
+        let counts: [(_, _, CountCondition); 6] = [
             ("in_flight", &test.in_flight, Condition::InFlight),
             ("stale_reads", &test.stale_reads, Condition::StaleReads),
             ("lost_writes", &test.lost_writes, Condition::LostWrites),
             ("refused", &test.refused, Condition::Refused),
             ("timed_out", &test.timed_out, Condition::TimedOut),
+            (
+                "counted_twice",
+                &test.counted_twice,
+                Condition::CountedTwice,
+            ),
         ];
         for (key, limit, condition) in counts {
             if let Some(limit) = limit {

@@ -136,6 +136,9 @@ impl PresetResolver<'_> {
             mechanism: step.by,
             when_unable: step.when_unable,
             route: step.route,
+            on_timeout: step
+                .on_timeout
+                .map(|config| self.timeout_handling(config, &at.key("on_timeout"))),
         };
         Some(Command::SetClient { client, change })
     }

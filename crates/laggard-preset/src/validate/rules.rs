@@ -82,10 +82,24 @@ pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
         "SettingsStep" => &[
             OnlyWith {
                 keys: &["client"],
-                of: &["guarantees", "by", "when_unable", "route", "at"],
+                of: &[
+                    "guarantees",
+                    "by",
+                    "when_unable",
+                    "route",
+                    "on_timeout",
+                    "at",
+                ],
             },
             OnlyWith {
-                keys: &["guarantees", "by", "when_unable", "route", "at"],
+                keys: &[
+                    "guarantees",
+                    "by",
+                    "when_unable",
+                    "route",
+                    "on_timeout",
+                    "at",
+                ],
                 of: &["client"],
             },
             OnlyWith {
@@ -326,6 +340,7 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "lost_writes",
         "refused",
         "timed_out",
+        "counted_twice",
     ];
     let measures = [
         "available",

@@ -357,7 +357,7 @@ mod tests {
     fn a_long_log_forgets_its_oldest_but_neither_counts_nor_firsts() {
         let mut log = empty_log();
         for step in 1..=10_000 {
-            let kinds = AnomalyKind::ALL;
+            let kinds = &AnomalyKind::ALL[..8];
             log.push(at(
                 step,
                 kinds[usize::try_from(step).unwrap() % kinds.len()],

@@ -13,13 +13,15 @@ pub enum AnomalyKind {
     LostWrite,
     /// Two members of one replica set both accepted writes as its primary.
     SplitBrain,
+    /// A counter includes two attempts of one update (`docs/rules.md#retries`).
+    CountedTwice,
     /// An operation failed or timed out. Only a client's first failure after a success is logged.
     Unavailable,
 }
 
 impl AnomalyKind {
     /// Every kind.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::StaleRead,
         Self::Broken(SessionGuarantee::ReadYourWrites),
         Self::Broken(SessionGuarantee::MonotonicReads),
@@ -28,6 +30,7 @@ impl AnomalyKind {
         Self::LostWrite,
         Self::SplitBrain,
         Self::Unavailable,
+        Self::CountedTwice,
     ];
 
     /// Returns the name of the kind in a few words.
@@ -40,6 +43,7 @@ impl AnomalyKind {
             Self::Broken(SessionGuarantee::WritesFollowReads) => "writes follow reads broken",
             Self::LostWrite => "write lost",
             Self::SplitBrain => "split brain",
+            Self::CountedTwice => "counted twice",
             Self::Unavailable => "unavailable",
         }
     }

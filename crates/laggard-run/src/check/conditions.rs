@@ -121,6 +121,14 @@ impl<'a> ConditionJudge<'a> {
             Condition::TimedOut(wanted) => {
                 count("operations timed out", wanted, self.ledger.tally.timed_out)
             }
+            Condition::CountedTwice(wanted) => {
+                let anomalies = self.ledger.anomalies().of(super::AnomalyKind::CountedTwice);
+                count(
+                    "updates counted twice",
+                    wanted,
+                    anomalies.map_or(0, |it| it.count),
+                )
+            }
             Condition::Upholds { guarantee, client } => self.ledger.guarantee(*guarantee, *client),
             Condition::Violated { guarantee, client } => {
                 match self.ledger.guarantee(*guarantee, *client) {

@@ -12,6 +12,7 @@
 //! operations      requests and their answers     atomicity    the k that reads need
 //! forgetting      which records go               forgotten    the rule for that, and a summary of older writes
 //! initial_value   the loss of an initial value
+//! retries         writes that were sent again, and double counts
 //! ```
 
 mod atomicity;
@@ -26,6 +27,7 @@ mod losses;
 mod observe;
 mod operations;
 mod queries;
+mod retries;
 mod staleness;
 mod state;
 mod suspects;

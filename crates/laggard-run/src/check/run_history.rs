@@ -6,16 +6,19 @@
 //! recorder   facts → operations and faults
 //! nodes      the short lists of replicas that an operation has
 //! whole      a run as its clients saw it, with what the ledger and the log of anomalies say of each operation
+//! attempts   the attempts of a write that was sent again
 //! instants   the order of operations that touch
 //! modelled   operations → what a model (a register, a set) makes of them, by processes as Jepsen numbers them
 //! ```
 
+mod attempts;
 mod instants;
 mod modelled;
 mod nodes;
 mod recorder;
 mod whole;
 
+pub use attempts::Attempts;
 pub(super) use instants::{FirstReturns, writer_at};
 pub use modelled::{Event, Modelled, Unmodelled};
 pub use nodes::Nodes;

@@ -35,6 +35,8 @@ pub enum VerdictSubject {
     WriteOutcomes,
     /// Whether two primaries accepted writes at the same time.
     SplitBrain,
+    /// Whether a counter has counted a repeated update twice.
+    DoubleCounts,
     /// Whether all replicas agree.
     Convergence,
     /// Whether every operation was answered without error.
@@ -56,6 +58,7 @@ impl VerdictSubject {
             Self::LostWrites => "lost writes".into(),
             Self::WriteOutcomes => "acknowledged writes".into(),
             Self::SplitBrain => "split brain".into(),
+            Self::DoubleCounts => "double counts".into(),
             Self::Convergence => "convergence".into(),
             Self::Availability => "availability".into(),
         }
@@ -145,6 +148,9 @@ impl Ledger {
         all.push(self.write_outcomes_verdict(simulation));
         if simulation.settings().protocol.can_split_brain() {
             all.push(self.split_brain_verdict());
+        }
+        if self.repeated_counts() > 0 {
+            all.push(self.double_counts_verdict());
         }
         all.push(self.convergence_verdict(simulation));
         all.push(self.availability_verdict(simulation));
@@ -296,6 +302,16 @@ impl Ledger {
         };
         let nothing = (self.tally.writes == 0).then_some(NO_WRITE);
         judged(VerdictSubject::SplitBrain, nothing, first, says)
+    }
+
+    fn double_counts_verdict(&self) -> PropertyVerdict {
+        let first = self.first_anomaly(AnomalyKind::CountedTwice);
+        let repeated = pluralize(self.repeated_counts(), "repeated update");
+        let says = match self.anomalies().of(AnomalyKind::CountedTwice) {
+            Some(anomalies) => sentence!("{} of {repeated}", anomalies.count),
+            None => sentence!("none of {repeated}"),
+        };
+        judged(VerdictSubject::DoubleCounts, None, first, says)
     }
 
     fn convergence_verdict(&self, simulation: &Simulation) -> PropertyVerdict {

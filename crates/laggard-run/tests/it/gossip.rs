@@ -85,6 +85,7 @@ impl Cluster {
     ) -> Vec<(NodeId, ProtocolMessage)> {
         let mut next_write = WriteId(1);
         let mut around = ReplicaInputs {
+            attempts: None,
             etcd: &mut LockStore::default(),
             partitions: &ActivePartitions::new(0),
             network: &Network::new(

@@ -191,6 +191,7 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
             VerdictSubject::Atomicity(_) => "k",
             VerdictSubject::LostWrites => "lost",
             VerdictSubject::SplitBrain => "split brain",
+            VerdictSubject::DoubleCounts => "double counts",
             VerdictSubject::Convergence => "convergence",
             VerdictSubject::Availability => "availability",
             VerdictSubject::Model(model) => model.name(),

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::SessionGuarantee;
+use super::{SessionGuarantee, TimeoutHandling};
 use crate::base::{NodeId, SimDuration};
 
 /// The session rules of a client. A scenario sets them, and a command can change them.
@@ -20,6 +20,9 @@ pub struct ClientPolicy {
     /// What the client does if a read finds no value. With `None`, it accepts that answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_miss: Option<MissHandling>,
+    /// What the client does if it does not learn whether a write has happened.
+    #[serde(default, skip_serializing_if = "TimeoutHandling::gives_up")]
+    pub on_timeout: TimeoutHandling,
 }
 
 /// What a client does after a *miss*, which is a read that finds no value. A client cannot tell an
@@ -123,6 +126,9 @@ pub struct ClientChange {
     pub when_unable: Option<GuaranteeFallback>,
     /// See [`ClientPolicy::route`].
     pub route: Option<RoutingPolicy>,
+    /// See [`ClientPolicy::on_timeout`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_timeout: Option<TimeoutHandling>,
 }
 
 impl ClientPolicy {
@@ -139,6 +145,7 @@ impl ClientPolicy {
         self.mechanism = change.mechanism.unwrap_or(self.mechanism);
         self.when_unable = change.when_unable.unwrap_or(self.when_unable);
         self.route = change.route.unwrap_or(self.route);
+        self.on_timeout = change.on_timeout.unwrap_or(self.on_timeout);
     }
 
     /// Returns the route that the client really uses. With the sticky mechanism, a fixed route

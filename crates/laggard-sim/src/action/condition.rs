@@ -57,6 +57,8 @@ pub enum Condition {
     Refused(CountRange),
     /// The number of operations that ended with an unknown outcome.
     TimedOut(CountRange),
+    /// The number of updates of counters that were sent again and counted twice.
+    CountedTwice(CountRange),
     /// No session has seen a violation of the guarantee.
     Upholds {
         /// The guarantee.

@@ -35,6 +35,11 @@ pub enum CoordinatorAction {
         /// The newest write that it was sent.
         write: WriteId,
     },
+    /// The coordinator knew the idempotency key of a write, and did not apply the write again.
+    Recognised {
+        /// The version that another attempt has made.
+        write: WriteId,
+    },
     /// `node` received the write in place of `instead_of`, which the coordinator believes to be
     /// down.
     StoodIn {

@@ -185,6 +185,26 @@ pub enum EventKind {
         /// The time for which the client has waited since the miss.
         pause: SimDuration,
     },
+    /// An attempt of a write ended with an error, and its client will send the write again.
+    AttemptFailed {
+        /// The client's operation.
+        op: OperationId,
+        /// The error.
+        outcome: OperationOutcome,
+    },
+    /// A client sent a write again. All attempts count as one operation.
+    WriteRepeated {
+        /// The client's operation.
+        op: OperationId,
+        /// The replica that was asked before.
+        from: NodeId,
+        /// The replica that is asked now.
+        to: NodeId,
+        /// The number of this attempt, which is 2 for the first repetition.
+        attempt: u8,
+        /// True if the attempts carry an idempotency key.
+        has_key: bool,
+    },
     /// The replica of a sticky session was down, so the load balancer bound the session to another.
     SessionMoved {
         /// The client.

@@ -12,7 +12,7 @@ use crate::{
     net::{ActivePartitions, Network},
 };
 
-use super::{Placement, chain::ChainMaster, sql::LockStore};
+use super::{Placement, WriteAttempts, chain::ChainMaster, sql::LockStore};
 
 /// Everything that a replica may know of the world when it acts.
 #[derive(Debug)]
@@ -46,6 +46,8 @@ pub struct ReplicaInputs<'a> {
     pub partitions: &'a ActivePartitions,
     /// The network. Only SQL servers read it, for TCP's estimate of a round trip.
     pub network: &'a Network,
+    /// The versions that belong to each idempotency key. `None` until a client repeats a write.
+    pub attempts: Option<&'a WriteAttempts>,
 }
 
 impl ReplicaInputs<'_> {

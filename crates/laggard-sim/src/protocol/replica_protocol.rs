@@ -62,7 +62,7 @@ impl ReplicaContext<'_, '_> {
 
     pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
         self.report(EventKind::CoordinatorActed {
-            op,
+            op: op.operation(),
             node: self.me,
             key,
             effort,

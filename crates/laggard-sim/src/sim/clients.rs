@@ -11,6 +11,7 @@
 //! guarantees    checks whether that replica can provide the session guarantees
 //! misses        repeats a read that found no value
 //! cache         puts a cache between the clients and the store
+//! retries       repeats a write whose outcome the client has not learned
 //! balancer      chooses the server for an operation on a SQL database
 //! health_check  decides whether the balancer offers a server
 //! ```
@@ -21,6 +22,7 @@ mod driver;
 mod guarantees;
 pub(super) mod health_check;
 mod misses;
+mod retries;
 mod routing;
 pub(super) mod state;
 pub(super) mod workload;
@@ -28,6 +30,7 @@ pub(super) mod workload;
 use self::{
     balancer::Balancer,
     misses::MissState,
+    retries::RetryState,
     state::{ClientState, LastCommit, OpenOperation, OperationSource},
 };
 use super::{Simulation, simulation::ScheduledEvent};
@@ -157,6 +160,7 @@ impl Simulation {
             seed_key,
             token: state.read_token(&action, key),
             dependencies: state.write_dependencies(&action),
+            retry: RetryState::new(op, &action, state.policy.on_timeout),
             action,
             tried: Vec::new(),
             attempts: 0,
@@ -242,6 +246,7 @@ impl Simulation {
         let action = open.action.clone();
         let dependencies = open.dependencies.clone();
         let earlier_attempt = open.version.clone();
+        let request_id = open.request_id(op);
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
@@ -260,7 +265,7 @@ impl Simulation {
             KeyOperation::Read | KeyOperation::Update(_) => VersionVector::EMPTY,
         };
         let request = ClientRequest {
-            op,
+            op: request_id,
             cause,
             key,
             action,
@@ -466,10 +471,16 @@ impl Simulation {
     }
 
     /// Ends an operation for its client, unless it has ended already.
-    pub(super) fn finish(&mut self, op: OperationId, outcome: OperationOutcome) {
-        let Some(open) = self.open.remove(op) else {
+    pub(super) fn finish(&mut self, op: OperationId, mut outcome: OperationOutcome) {
+        let Some(mut open) = self.open.remove(op) else {
             return;
         };
+        if open.retry.is_some() {
+            let Some(last) = self.end_attempt(op, &mut open, outcome) else {
+                return self.open.insert(op, open);
+            };
+            outcome = last;
+        }
         let conflicts = self.settings.conflict_resolution(open.key);
         let client = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
@@ -531,7 +542,9 @@ impl Simulation {
         let required = open.required;
         let node = open.chosen_primary().unwrap_or(open.node);
         let placement = Placement::new(&self.topology, &self.settings);
-        let received = self.nodes[node.index()].replica.abandon(op, placement);
+        let received = self.nodes[node.index()]
+            .replica
+            .abandon(open.request_id(op), placement);
         self.finish(op, outcome(received, required));
     }
 

@@ -148,7 +148,9 @@ impl Simulation {
         };
         // A write that already has its version does not count, because it only waits for
         // acknowledgements.
-        let may_write = |open: &OpenOperation| open.version.is_none() || open.driver.is_some();
+        let may_write = |open: &OpenOperation| {
+            open.version.is_none() || open.driver.is_some() || open.retry.is_some()
+        };
         let has_data_to_move = self.open.iter().any(|(_, open)| may_write(open))
             || arriving().any(has_data)
             || self.has_pending_deliveries()

@@ -135,7 +135,7 @@ impl Simulation {
             kind,
             carries,
             arrives,
-            op,
+            op: self.operation_of(op),
         });
         self.schedule_arrival(arrives, message);
     }
@@ -259,7 +259,7 @@ impl Simulation {
             to,
             kind,
             carries,
-            op,
+            op: self.operation_of(op),
         });
         #[cfg(feature = "testing")]
         if let Some(bug) = self.injected_bug

@@ -115,6 +115,7 @@ impl Simulation {
             etcd: &mut self.etcd,
             partitions: &self.partitions,
             network: &self.network,
+            attempts: self.attempts.as_deref(),
         };
         let commit_point = replica.commit_point();
         replica.handle(event, &mut inputs, &mut outputs);
@@ -141,6 +142,9 @@ impl Simulation {
         };
         match output {
             ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
+            ReplicaOutput::Reply { op, answer, source } if self.attempts.is_some() => {
+                self.on_attempt_reply(op, node, answer, source);
+            }
             ReplicaOutput::Reply { op, answer, source } => {
                 if !self.has_driver_moved_on(op, node) {
                     self.on_reply(op, answer, source);
@@ -155,6 +159,9 @@ impl Simulation {
             }
             ReplicaOutput::LivenessChanged { about, belief } => {
                 self.set_liveness(node, about, belief);
+            }
+            ReplicaOutput::Accepted { op, version } if self.attempts.is_some() => {
+                self.on_attempt_accepted(op, node, version);
             }
             ReplicaOutput::Accepted { op, version } => {
                 if let Some(open) = self.open.get_mut(op) {

@@ -34,7 +34,8 @@ use crate::{
     },
     net::{ActivePartitions, Network},
     protocol::{
-        EventKind, Placement, ReplicaOutput, Timer, Topology, chain::ChainMaster, sql::LockStore,
+        EventKind, Placement, ReplicaOutput, Timer, Topology, WriteAttempts, chain::ChainMaster,
+        sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -91,6 +92,8 @@ pub struct Simulation {
     pub(super) waiting_operations: usize,
     /// True while a [`ScheduledEvent::DriverCheck`] is in the queue.
     pub(super) has_driver_check: bool,
+    /// `None` until a client repeats a write.
+    pub(super) attempts: Option<Arc<WriteAttempts>>,
     pub(super) workload: WorkloadGenerator,
     pub(super) cache: Option<Box<CacheState>>,
 
@@ -130,6 +133,8 @@ pub(super) enum ScheduledEvent {
     Timeout(OperationId),
     /// A read tries again. It has waited at a replica without a copy, or has paused after a miss.
     ReadRetry(OperationId),
+    /// A write is sent again, because the pause after its failed attempt is over.
+    WriteRetry(OperationId),
     /// The workload submits its next operation. The event is ignored if the workload has been
     /// restarted since, which `era` shows.
     WorkloadOperation { era: u32 },
@@ -194,6 +199,7 @@ impl Simulation {
             tracks_knowledge: false,
             waiting_operations: 0,
             has_driver_check: false,
+            attempts: None,
             facts: Vec::new(),
             outputs: Vec::new(),
             #[cfg(feature = "testing")]
@@ -335,6 +341,7 @@ impl Simulation {
             ScheduledEvent::Timer { node, life, timer } => self.on_timer(node, life, timer),
             ScheduledEvent::Timeout(op) => self.on_timeout(op),
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
+            ScheduledEvent::WriteRetry(op) => self.end_pause(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
             ScheduledEvent::HealthCheck => balancer::check_health(self),
             ScheduledEvent::DriverCheck => self.check_drivers(),

@@ -244,6 +244,7 @@ pub(super) fn config_commands() -> Vec<Command> {
         mechanism: Some(SessionMechanism::Token),
         when_unable: Some(GuaranteeFallback::Fail),
         route: None,
+        on_timeout: None,
     };
     let settings = [
         SettingChange::LatencyPercent(150),

@@ -414,6 +414,7 @@ fn subject_name(subject: VerdictSubject) -> &'static str {
         VerdictSubject::Atomicity(_) => "k",
         VerdictSubject::LostWrites => "lost writes",
         VerdictSubject::SplitBrain => "split brain",
+        VerdictSubject::DoubleCounts => "double counts",
         VerdictSubject::Convergence => "convergence",
         VerdictSubject::Availability => "availability",
         VerdictSubject::Model(model) => model.name(),
@@ -473,7 +474,11 @@ fn the_weakest_levels_show_every_anomaly_under_partitions() {
         );
     }
 
-    for kind in AnomalyKind::ALL {
+    // These clients never repeat a write. The laws on retries look for double counts.
+    for kind in AnomalyKind::ALL
+        .into_iter()
+        .filter(|kind| *kind != AnomalyKind::CountedTwice)
+    {
         // Only a cluster with a primary can have a split brain.
         let found = if kind == AnomalyKind::SplitBrain {
             &primary

@@ -197,6 +197,7 @@ impl CheckedRun {
                     AnomalyKind::SplitBrain if !observer.had_two_primaries => {
                         mistakes.push(format!("one primary only: {anomaly:?}"));
                     }
+                    AnomalyKind::CountedTwice => mistakes.push(format!("no retry: {anomaly:?}")),
                     AnomalyKind::SplitBrain | AnomalyKind::Broken(_) | AnomalyKind::Unavailable => {
                     }
                 }
@@ -253,6 +254,8 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
     });
 
     // A split brain needs a primary, and these plans are leaderless.
+    // A double count needs a client that repeats writes, and these plans have none.
+    seen.remove(&AnomalyKind::CountedTwice);
     let all = seen
         .iter()
         .all(|(kind, count)| *count > 0 || *kind == AnomalyKind::SplitBrain);

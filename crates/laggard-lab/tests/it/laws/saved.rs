@@ -218,6 +218,16 @@ pub(super) fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timelin
     (report.timeline, all)
 }
 
+/// Asserts that `timeline`, saved as a preset, replays to the same state.
+pub(super) fn assert_survives_saving(timeline: &Timeline) {
+    let scenario = timeline.simulation().scenario();
+    let end = timeline.position();
+    let text = encode_session(scenario, timeline.seed(), timeline.log(), end)
+        .expect("a preset can say it");
+    let (loaded, _) = load_and_run(&text, timeline.seed(), end);
+    assert_eq!(visible_state(&loaded), visible_state(timeline), "{text}");
+}
+
 #[test]
 fn a_saved_session_keeps_the_version_that_a_write_names() {
     let scenario = Arc::new(built_in_preset("dynamodb-global"));

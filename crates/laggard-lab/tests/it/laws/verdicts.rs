@@ -72,7 +72,7 @@ const MODELS: [VerdictSubject; 4] = [
 
 /// Returns true if the checker of recorded histories, which sees only values, finds a key that is
 /// not linearizable. Fails if it finds none but could not model every key.
-fn is_violated_by_values(
+pub(super) fn is_violated_by_values(
     history: &RunHistory,
     simulation: &Simulation,
 ) -> Result<bool, Unmodelled> {

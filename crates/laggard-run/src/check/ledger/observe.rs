@@ -153,6 +153,9 @@ impl Ledger {
         }
         self.on_state(state, at);
         self.judge_order(node, key, held, Some(write), at, simulation);
+        if self.retried.is_some() {
+            self.judge_double_counts(node, key, at, simulation);
+        }
     }
 
     #[inline(never)]
@@ -200,6 +203,13 @@ impl Ledger {
             }
             EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
                 self.on_new_contact(op, to);
+            }
+            EventKind::AttemptFailed { op, .. } => self.on_failed_attempt(op),
+            EventKind::WriteRepeated {
+                op, to, has_key, ..
+            } => {
+                self.on_new_contact(op, to);
+                self.on_repetition(op, has_key);
             }
             EventKind::CoordinatorActed {
                 op,
@@ -367,6 +377,9 @@ impl Ledger {
         relation: CausalOrder,
         at: RunPosition,
     ) {
+        if self.retried.is_some() {
+            self.supersede_own_attempt(key, loser, winner);
+        }
         if self.keys[key.index()].drop_for(loser, winner, relation, at) {
             self.suspect(key, loser);
         }

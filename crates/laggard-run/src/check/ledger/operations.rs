@@ -78,8 +78,10 @@ impl Ledger {
         version: &Arc<Version>,
         simulation: &Simulation,
     ) {
+        let is_retried = self.retried.is_some() && self.add_attempt(op, node, at, version);
         // A driver sends a write again only after its first attempt has failed.
-        if let Some(earlier) = self.open.get(op).and_then(|open| open.version.as_ref())
+        if !is_retried
+            && let Some(earlier) = self.open.get(op).and_then(|open| open.version.as_ref())
             && let Some(record) = self.keys[earlier.key.index()].record_mut(earlier.id)
         {
             record.reply = WriteReply::Failed;
@@ -176,6 +178,9 @@ impl Ledger {
     ) {
         if self.newest_read.take_if(|newest| *newest == op).is_none() {
             self.copy_known_versions();
+        }
+        if self.retried.is_some() {
+            self.end_attempts(op, outcome);
         }
         let Some(open) = self.open.remove(op) else {
             self.suspects.wake(None);

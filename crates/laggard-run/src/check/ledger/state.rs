@@ -16,6 +16,7 @@ use super::{
     cache::CacheHistory,
     client_history::{ClientHistory, KnownVersions},
     key_history::{Acknowledgements, ConsistencyTimes, KeyHistory},
+    retries::RetriedWrites,
 };
 use crate::check::{
     Anomalies, CachedRead, SideAvailability, Staleness, absence::Outage, anomaly_note::RivalWrite,
@@ -48,6 +49,8 @@ pub struct Ledger {
     /// For each member that accepted a write while another member of its set was also primary, the
     /// first such write.
     pub(super) rival_writes: Vec<RivalWrite>,
+    /// `None` until an attempt of a write fails that its client will repeat.
+    pub(super) retried: Option<Arc<RetriedWrites>>,
     pub(super) disks_lost: BTreeSet<NodeId>,
     /// The latest outage of each replica that has been down.
     pub(super) outages: BTreeMap<NodeId, Outage>,
@@ -216,6 +219,7 @@ impl Ledger {
             suspects: LossSuspects::default(),
             pasts_are_incomplete: false,
             rival_writes: Vec::new(),
+            retried: None,
             disks_lost: BTreeSet::new(),
             outages: BTreeMap::new(),
             times_to_consistency: ChunkedList::of_newest(MAX_TIMES),

@@ -77,10 +77,13 @@ impl<'a> CheckableHistory<'a> {
         let first = FirstReturns::of(history);
         for (number, operation) in (self.forgotten..).zip(history.operations.iter()) {
             let action = match (operation.write(), operation.outcome()) {
-                (Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown)
+                (Some(_), HistoryOutcome::Ok | HistoryOutcome::Unknown)
                     if operation.act.writes_value() =>
                 {
-                    writes.insert(id, self.calls.len());
+                    // All attempts of a repeated write are one operation for its client.
+                    for accepted in operation.all_accepted() {
+                        writes.insert(accepted.version.id, self.calls.len());
+                    }
                     RegisterAction::Write
                 }
                 // The write that it read is looked up once all writes are known.
@@ -398,8 +401,8 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
         .filter(|operation| operation.outcome() != HistoryOutcome::Fail)
     {
         if let Some(accepted) = operation
-            .accepted
-            .as_ref()
+            .all_accepted()
+            .first()
             .filter(|it| it.version.value.is_tombstone())
         {
             let first = first.entry(operation.key).or_insert(accepted.at);

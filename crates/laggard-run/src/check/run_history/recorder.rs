@@ -102,6 +102,7 @@ impl Recorder {
                     asked: Nodes::default(),
                     answered: Nodes::default(),
                     accepted: None,
+                    attempts: None,
                     staleness: None,
                     cached: None,
                 });
@@ -114,7 +115,37 @@ impl Recorder {
             EventKind::Answered { op, outcome } => {
                 self.answered(*op, outcome, fact.at, simulation, ledger);
             }
+            EventKind::AttemptFailed { .. }
+            | EventKind::WriteRepeated { .. }
+            | EventKind::CoordinatorActed {
+                effort: CoordinatorAction::Recognised { .. },
+                ..
+            } => self.observe_attempt(fact),
             _ => self.observe_rare(fact, simulation),
+        }
+    }
+
+    #[cold]
+    fn observe_attempt(&mut self, fact: &Fact) {
+        match fact.kind {
+            EventKind::AttemptFailed { op, ref outcome } => {
+                if let Some(operation) = self.find(op) {
+                    operation.fail_attempt(outcome, fact.at);
+                }
+            }
+            EventKind::WriteRepeated {
+                op, to, has_key, ..
+            } => {
+                if let Some(operation) = self.find(op) {
+                    operation.begin_attempt(to, has_key, fact.at);
+                }
+            }
+            EventKind::CoordinatorActed { op, node, .. } => {
+                if let Some(operation) = self.find(op) {
+                    operation.recognise(node);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -260,10 +291,14 @@ impl Recorder {
         let Some(operation) = self.find(op) else {
             return;
         };
-        operation.accepted = Some(Accepted {
+        let accepted = Accepted {
             at,
             version: Arc::clone(version),
-        });
+        };
+        if !operation.add_attempt(&accepted) {
+            return;
+        }
+        operation.accepted = Some(accepted);
         operation.coordinator = Some(node);
         if owner {
             operation.asked.note(node);
@@ -317,6 +352,7 @@ impl Recorder {
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
         operation.cached = ledger.answered(op).and_then(|answered| answered.cached);
+        operation.end_attempts(outcome);
         operation.source = ledger.answered(op).map(|answered| answered.source);
         operation.staleness = ledger
             .answered(op)

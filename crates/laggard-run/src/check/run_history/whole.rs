@@ -14,7 +14,7 @@ use laggard_sim::{
     net::PartitionShape,
 };
 
-use super::nodes::Nodes;
+use super::{Attempts, nodes::Nodes};
 use crate::check::{Anomalies, Anomaly, AnomalyKind, CachedRead, Staleness};
 
 /// A point in a history. Several points can share one step of the simulation.
@@ -62,6 +62,8 @@ pub struct RunOperation {
     pub answered: Nodes,
     /// The version that a write created, even if its client had given up by then.
     pub accepted: Option<Accepted>,
+    /// Set once an attempt of a write has failed that its client repeats.
+    pub attempts: Option<Arc<Attempts>>,
     /// How far the result of a read was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
     /// Set if the cache answered the read, so that no replica did.

@@ -53,6 +53,8 @@ pub enum ChainMessageBody {
 pub struct ChainWrite {
     pub version: Arc<Version>,
     pub request: Arc<ClientRequest>,
+    /// True if an earlier entry has brought the version. This one only leads to the answer.
+    pub is_repeated: bool,
 }
 
 impl MessageInfo for ChainMessage {

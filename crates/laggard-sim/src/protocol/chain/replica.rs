@@ -163,12 +163,19 @@ impl ChainReplica {
 
     /// Executes a client's write at the head.
     fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut ReplicaContext) {
-        let Some(version) = next_version(request, ctx) else {
+        let earlier = ctx.recognise(request);
+        let is_repeated = earlier.is_some();
+        let version = if let Some(earlier) = earlier {
+            earlier
+        } else if let Some(version) = next_version(request, ctx) {
+            ctx.accept(request.op, version)
+        } else {
             return;
         };
         let write = ChainWrite {
-            version: ctx.accept(request.op, version),
+            version,
             request: Arc::clone(request),
+            is_repeated,
         };
         self.apply_writes(&[write], Some(request.cause), ctx);
     }
@@ -181,7 +188,7 @@ impl ChainReplica {
         ctx: &mut ReplicaContext,
     ) {
         let first = self.applied_count + 1;
-        for write in writes {
+        for write in writes.iter().filter(|write| !write.is_repeated) {
             put(&write.version, ctx);
         }
         self.applied_count += writes.len() as u64;
@@ -277,7 +284,10 @@ impl ChainReplica {
             self.send(predecessor, cause, Body::Acknowledge { writes }, ctx);
         }
         if is_tail {
-            for ChainWrite { version, request } in &acknowledged {
+            for ChainWrite {
+                version, request, ..
+            } in &acknowledged
+            {
                 self.reply(request, OperationOutcome::Written(version.id), ctx);
             }
         }

@@ -59,6 +59,12 @@ impl LeaderlessReplica {
             }
         }
 
+        if let Some(earlier) = ctx.recognise(request) {
+            // Too few replicas may have the earlier attempt, so the level must still be met.
+            let held = ctx.store.held(key).clone();
+            return self.replicate(request, earlier.id, &held, true, ctx);
+        }
+
         match &*request.action {
             KeyOperation::Read => self.coordinate_read(request, ctx),
             KeyOperation::Write {

@@ -88,6 +88,10 @@ impl ReplicaSetMember {
             reply(request, OperationOutcome::NotPrimary { primary: None }, ctx);
         } else if let Some(earlier) = surviving_attempt(request, ctx) {
             self.await_replicas(request, earlier, ctx);
+        } else if let Some(earlier) = ctx.recognise(request) {
+            self.await_replicas(request, earlier.id, ctx);
+            // The replicas may have acknowledged the log already.
+            self.answer_acknowledged(ctx);
         } else if ctx.policy.access == PrimaryAccess::ReadOnly {
             reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
         } else if let Some(handover) = &mut self.handover {

@@ -146,6 +146,9 @@ impl SqlServer {
 
     fn execute(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
         let op = request.op;
+        if let Some(earlier) = ctx.recognise(request) {
+            return ctx.reply(op, OperationOutcome::Written(earlier.id));
+        }
         let held = ctx.store.held(request.key).clone();
         if let Some(answer) = failed_condition(request, &held) {
             return ctx.reply(op, answer);

@@ -4,12 +4,25 @@
 use crate::{
     action::{
         CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
-        SettingChange, WritePrecondition,
+        SettingChange, TimeoutHandling, WritePrecondition,
     },
     base::NodeId,
     cache::CacheChange,
     scenario::{PresetChange, Scenario},
 };
+
+/// Adds an idempotency key to the retries that `command` sets, if it sets any.
+fn with_idempotency_key(mut command: Command) -> Command {
+    let handling = match &mut command {
+        Command::Join(client) => Some(&mut client.policy.on_timeout),
+        Command::SetClient { change, .. } => change.on_timeout.as_mut(),
+        _ => None,
+    };
+    if let Some(TimeoutHandling::Retry(retries)) = handling {
+        retries.has_key = true;
+    }
+    command
+}
 
 impl PresetChange {
     /// Returns the command as the changed run receives it, or `None` if it would undo the change.
@@ -20,6 +33,9 @@ impl PresetChange {
         let replacement = match command {
             Command::Submit(operation) => {
                 Some(Command::Submit(self.changed_operation(operation, scenario)))
+            }
+            Command::Join(_) | Command::SetClient { .. } if self.value_of("retries").is_some() => {
+                Some(with_idempotency_key(command.clone()))
             }
             Command::Promote(node, method) => self
                 .promoted_instead_of(*node, scenario)

@@ -3,7 +3,7 @@
 
 use super::{driver::DriverState, state::OpenOperation};
 use crate::{
-    action::{ClientOperation, ConsistencyLevel, KeyOperation, MissHandling, ReadConsistency},
+    action::{ClientOperation, ConsistencyLevel, MissHandling, ReadConsistency},
     base::{NodeId, OperationId, SimDuration, SimTime},
     data::KeyState,
     protocol::{
@@ -13,7 +13,7 @@ use crate::{
     sim::{Simulation, simulation::ScheduledEvent},
 };
 
-/// What a read needs to remember in order to be repeated.
+/// What a read or a write needs to remember in order to be repeated.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct MissState {
     /// The replica that the operation itself names. A repetition after a pause asks it again.
@@ -38,6 +38,18 @@ impl MissState {
             named_replica: request.node,
             ..Self::default()
         }
+    }
+
+    /// Begins a pause of `length` at `now`, and returns its end.
+    pub(super) fn begin_pause(&mut self, now: SimTime, length: SimDuration) -> SimTime {
+        let end = now + length;
+        self.pause = Some(Pause { length, end });
+        end
+    }
+
+    /// Returns the number of repetitions so far.
+    pub(super) fn repetitions(&self) -> u8 {
+        self.repetitions
     }
 
     /// Returns true between a miss and the next repetition, when no replica works on the read.
@@ -73,8 +85,7 @@ impl Simulation {
         match handling {
             MissHandling::AskPrimary => open.miss.repetitions == 0 && self.ask_primary(op, source),
             MissHandling::Retry { after, times } if open.miss.repetitions < times => {
-                let end = self.now + after;
-                open.miss.pause = Some(Pause { length: after, end });
+                let end = open.miss.begin_pause(self.now, after);
                 open.driver = None;
                 self.queue.push(end, ScheduledEvent::ReadRetry(op));
                 true
@@ -98,7 +109,7 @@ impl Simulation {
             if let Some(open) = self.open.get_mut(op) {
                 open.level = strong;
             }
-            self.repeat_read(op, node, SimDuration::ZERO, None);
+            self.repeat(op, node, SimDuration::ZERO, None);
             return true;
         }
 
@@ -112,7 +123,7 @@ impl Simulation {
         let Some(primary) = primary.filter(|primary| *primary != source) else {
             return false;
         };
-        self.repeat_read(op, primary, SimDuration::ZERO, None);
+        self.repeat(op, primary, SimDuration::ZERO, None);
         true
     }
 
@@ -121,8 +132,8 @@ impl Simulation {
             .find(|node| self.promoted_after(*node).is_none())
     }
 
-    /// Repeats a paused read if its pause is over. The client's route chooses the replica again.
-    pub(super) fn end_pause(&mut self, op: OperationId) {
+    /// Repeats a paused operation if its pause is over. The client's route chooses the replica again.
+    pub(in crate::sim) fn end_pause(&mut self, op: OperationId) {
         let now = self.now;
         let Some(open) = self.open.get_mut(op) else {
             return;
@@ -134,11 +145,13 @@ impl Simulation {
             client: open.client,
             node: open.miss.named_replica,
             key: open.key,
-            action: KeyOperation::Read,
+            action: (*open.action).clone(),
             level: Some(open.level),
-            wait: None,
+            wait: open.wait,
         };
+        let from = open.node;
         let Some(home) = self.choose_coordinator(&request) else {
+            self.count_unsent_attempt(op, from);
             return self.finish(op, OperationOutcome::Sql(SqlError::NoServer));
         };
         let driver = self.driver_for(&request, home);
@@ -147,11 +160,11 @@ impl Simulation {
             to = self.first_contact(driver, home);
             self.schedule_driver_check();
         }
-        self.repeat_read(op, to, pause.length, driver);
+        self.repeat(op, to, pause.length, driver);
     }
 
-    /// Sends a read to `to` as a new request, with a timeout of its own.
-    fn repeat_read(
+    /// Sends an operation to `to` as a new request, with a timeout of its own.
+    fn repeat(
         &mut self,
         op: OperationId,
         to: NodeId,
@@ -162,7 +175,8 @@ impl Simulation {
             return;
         };
         let timeout = self.clients[open.client.index()].timeout;
-        let deadline = self.now + timeout.unwrap_or(self.settings.timeout);
+        let wait = open.wait.map_or(SimDuration::ZERO, |wait| wait.timeout);
+        let deadline = self.now + timeout.unwrap_or(self.settings.timeout) + wait;
         let from = open.node;
         open.node = to;
         open.driver = driver;
@@ -174,13 +188,29 @@ impl Simulation {
         // Each repetition gets its own random draws for its messages.
         open.seed_key = open.seed_key.wrapping_add(1 << 32);
 
-        self.record(EventKind::ReadRepeated {
-            op,
-            from,
-            to,
-            pause,
-        });
-        self.queue.push(deadline, ScheduledEvent::Timeout(op));
+        let fact = open
+            .write_repeated(op, from)
+            .unwrap_or(EventKind::ReadRepeated {
+                op,
+                from,
+                to,
+                pause,
+            });
+        if open.has_deadline() {
+            self.queue.push(deadline, ScheduledEvent::Timeout(op));
+        }
+        self.record(fact);
         self.send_to_coordinator(op);
+    }
+
+    /// Counts a repetition of a write for which the load balancer offers no server.
+    fn count_unsent_attempt(&mut self, op: OperationId, from: NodeId) {
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        open.miss.repetitions += 1;
+        if let Some(fact) = open.write_repeated(op, from) {
+            self.record(fact);
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{driver::DriverState, misses::MissState};
+use super::{driver::DriverState, misses::MissState, retries::RetryState};
 use crate::{
     action::{
         ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,
@@ -81,6 +81,8 @@ pub(in crate::sim) struct OpenOperation {
     pub(in crate::sim) version: Option<Arc<Version>>,
     /// Set if a driver takes the operation to the primary.
     pub(in crate::sim) driver: Option<Box<DriverState>>,
+    /// Set for a write that its client sends again after a timeout.
+    pub(in crate::sim) retry: Option<Box<RetryState>>,
 }
 
 impl OpenOperation {

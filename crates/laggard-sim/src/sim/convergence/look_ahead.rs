@@ -191,9 +191,9 @@ impl LookAhead {
         match event {
             ScheduledEvent::Arrival(message) => self.copy.will_arrive(message),
             ScheduledEvent::Timer { timer, .. } => timer.continues_work(),
-            ScheduledEvent::Timeout(op) | ScheduledEvent::ReadRetry(op) => {
-                self.copy.open.contains(*op)
-            }
+            ScheduledEvent::Timeout(op)
+            | ScheduledEvent::ReadRetry(op)
+            | ScheduledEvent::WriteRetry(op) => self.copy.open.contains(*op),
             ScheduledEvent::JobTry(ends) => self.copy.is_job_waiting(*ends),
             ScheduledEvent::Cache(_)
             | ScheduledEvent::Gossip(_)

@@ -438,6 +438,7 @@ pub(super) fn any_client_change(dice: &mut Dice<'_>, scenario: &Scenario) -> Cli
         when_unable: dice.one_in(2).then(|| any_fallback(dice)),
         route: dice.one_in(2).then(|| dice.pick(&RoutingPolicy::ALL)),
         node: dice.one_in(4).then(|| node(dice, scenario)),
+        on_timeout: None,
     }
 }
 

@@ -1,0 +1,210 @@
+//! A client with `on_timeout` sends a write again (`docs/rules.md#retries`).
+
+use std::sync::Arc;
+
+use laggard_lab::statistics::cure_candidates;
+use laggard_preset::WithChanges;
+use laggard_run::{RunReport, check::run_history::RunOperation};
+use laggard_sim::{OperationOutcome, SimDuration};
+
+use crate::scenarios::support::{play, scenario};
+
+const QUORUM: &str = "{leaderless: {write: quorum, anti_entropy: {every: 1s}}}";
+/// Ann's first attempt stays at a and times out after 1 s. The second follows at 2 s.
+const CUT_OFF: &str = "  - isolate: a
+  - increment: {by: ann, key: likes}
+  - pause: 1500ms
+  - heal: all
+  - until: {write: last, outcome: ok}
+  - until: converged";
+
+fn preset(replication: &str, has_key: bool, steps: &str) -> String {
+    format!(
+        "title: A like
+cluster: {{replicas: [a, b, c], replication: {replication}}}
+network: {{latency: 10ms}}
+clients:
+  - {{name: ann, timeout: 1s, on_timeout: {{retry_after: 1s, times: 2, idempotency_key: {has_key}}}}}
+  - {{name: ben}}
+data: {{likes: {{counter: 10}}, price: 1}}
+script:
+{steps}
+"
+    )
+}
+
+fn first_operation(report: &RunReport) -> &RunOperation {
+    let operations = &report.timeline.history().operations;
+    operations.get(0).expect("an operation")
+}
+
+#[test]
+fn every_protocol_counts_twice_without_a_key_and_once_with_it() {
+    for replication in [
+        QUORUM,
+        "{primary: {acks: 1}}",
+        "{primary: {dialect: mongodb, acks: majority}}",
+        "{chain: {}}",
+        "{postgres: {synchronous_standby_names: 'ANY 1 (b, c)'}}",
+        "{mariadb: {semi_sync: after_sync}}",
+    ] {
+        let steps = "  - set: {latency: 600ms}
+  - increment: {by: ann, key: likes}
+  - pause: 700ms
+  - set: {latency: 10ms}
+  - until: {write: last, outcome: ok}
+  - pause: 3s";
+        for (has_key, likes, doubled) in [(false, 12, 1), (true, 11, 0)] {
+            let expect = format!(
+                "expect: [{{replica: c, key: likes, holds: {likes}}}, {{counted_twice: {doubled}}}, {{timed_out: 0}}, {{lost_writes: 0}}]"
+            );
+            let report = play(&(preset(replication, has_key, steps) + &expect));
+            let attempts = first_operation(&report)
+                .attempts
+                .as_ref()
+                .expect(replication);
+            assert_eq!(attempts.count, 2, "{replication}");
+        }
+    }
+}
+
+#[test]
+fn a_key_does_not_help_at_a_replica_that_has_not_seen_the_first_attempt() {
+    let steps = "  - isolate: a
+  - increment: {by: ann, key: likes}
+  - set: {client: ann, at: b}
+  - until: {write: last, outcome: ok}
+    claim: {counted_twice: 0}
+  - heal: all
+  - until: converged
+    claim: {all: [{counted_twice: 1}, {replica: a, key: likes, holds: 12}]}";
+    play(&preset(QUORUM, true, steps));
+}
+
+#[test]
+fn a_failover_that_discards_the_first_attempt_leaves_one_count() {
+    let steps = "  - isolate: a
+  - increment: {by: ann, key: likes}
+  - pause: 30s
+  - heal: all
+  - pause: 20s
+    claim: {all: [{counted_twice: 0}, {replica: b, key: likes, holds: 11}, {lost_writes: 0}]}";
+    let replication = "{primary: {dialect: mongodb, acks: majority, election: {timeout: 2s}}}";
+    let text = preset(replication, false, steps).replace("retry_after: 1s", "retry_after: 20s");
+    let report = play(&text);
+    assert_eq!(first_operation(&report).all_accepted().len(), 2);
+}
+
+#[test]
+fn a_table_with_regions_writes_once_with_a_key() {
+    let steps = "  - set: {latency: 600ms}
+  - write: {by: ann, key: price, value: 2}
+  - pause: 700ms
+  - set: {latency: 10ms}
+  - until: {write: last, outcome: ok}";
+    for (has_key, versions) in [(false, 2), (true, 1)] {
+        let text =
+            preset("{multi_region: {}}", has_key, steps).replace("likes: {counter: 10}, ", "");
+        assert_eq!(first_operation(&play(&text)).all_accepted().len(), versions);
+    }
+}
+
+#[test]
+fn a_late_acknowledgement_of_one_attempt_does_not_count_for_the_next() {
+    // The first acknowledgements arrive at 2.4 s, while the second attempt waits.
+    let steps = "  - set: {latency: 1200ms}
+  - increment: {by: ann, key: likes}
+  - pause: 10s
+    claim: {all: [{timed_out: 1}, {replica: b, key: likes, holds: 13}]}";
+    let report = play(&preset(QUORUM, false, steps));
+    let returned = first_operation(&report).returned.expect("an answer");
+    assert_eq!(returned.at.at.0, SimDuration::secs(5).0);
+}
+
+#[test]
+fn a_refusal_of_a_later_attempt_leaves_the_outcome_unknown() {
+    let steps = "  - isolate: a
+  - increment: {by: ann, key: likes}
+  - pause: 1500ms
+  - crash: a
+  - pause: 5s
+    claim: {all: [{timed_out: 1}, {refused: 0}]}";
+    play(&preset(QUORUM, false, steps));
+}
+
+#[test]
+fn a_write_that_is_refused_at_once_is_not_repeated() {
+    let steps = "  - crash: a\n  - increment: {by: ann, key: likes}\n    claim: {refused: 1}";
+    let report = play(&preset(QUORUM, false, steps));
+    assert_eq!(first_operation(&report).attempts, None);
+}
+
+#[test]
+fn a_conditional_write_fails_on_its_own_first_attempt_unless_it_has_a_key() {
+    let steps = "  - set: {latency: 600ms}
+  - write: {by: ann, key: seat, value: ann, if_absent: true}
+  - pause: 5s";
+    let answer = |has_key| {
+        let report = play(&preset("{primary: {acks: 1}}", has_key, steps));
+        first_operation(&report).answer.clone().expect("an answer")
+    };
+    assert!(matches!(answer(false), OperationOutcome::TimedOut { .. }));
+    assert!(answer(true).is_ok());
+}
+
+#[test]
+fn a_repeated_write_can_undo_a_newer_one_unless_it_has_a_key() {
+    let steps = "  - set: {latency: 600ms}
+  - write: {by: ann, key: price, value: 2}
+  - pause: 700ms
+  - set: {latency: 10ms}
+  - read: {by: ben, key: price}
+  - write: {by: ben, key: price, value: 3}
+  - pause: 3s
+  - read: {by: ben, key: price}";
+    let replication = "{primary: {acks: 1}}";
+    let undone = "expect: [{read: last, returns: 2}, {not: {history: linearizable}}]";
+    play(&(preset(replication, false, steps) + undone));
+    let kept = "expect: [{read: last, returns: 3}, {history: linearizable}]";
+    play(&(preset(replication, true, steps) + kept));
+}
+
+#[test]
+fn a_write_that_loses_to_its_own_first_attempt_is_not_lost() {
+    let steps = "  - skew: {replica: a, by: 1min}
+  - isolate: a
+  - write: {by: ann, key: price, value: 2}
+  - set: {client: ann, at: b}
+  - until: {write: last, outcome: ok}
+  - heal: all
+  - until: converged
+    claim: {all: [{lost_writes: 0}, {replica: b, key: price, holds: 2}]}";
+    play(&preset(QUORUM, false, steps));
+}
+
+#[test]
+fn the_cure_adds_a_key_to_retries_that_a_step_has_turned_on() {
+    let steps = format!("  - set: {{client: ben, on_timeout: retry}}\n{CUT_OFF}");
+    let scenario = scenario(&preset(QUORUM, false, &steps));
+    let cure = cure_candidates(&scenario)
+        .into_iter()
+        .find(|cure| cure.description.contains("idempotency key"))
+        .expect("offered");
+    let cured = Arc::new(scenario.with_changes(&cure.set).expect("a preset"));
+    assert!(cured.text.contains("retry_with_key"), "{}", cured.text);
+    let report = laggard_lab::run(&cured, cured.seed, |_, _| {});
+    let attempts = first_operation(&report).attempts.as_ref().expect("retried");
+    assert!(attempts.recognised_by.is_some());
+    assert!(
+        cure_candidates(&cured)
+            .iter()
+            .all(|other| other.set != cure.set)
+    );
+}
+
+#[test]
+fn too_many_repetitions_are_refused() {
+    let text = preset(QUORUM, false, CUT_OFF).replace("times: 2", "times: 16");
+    let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err("too many");
+    assert!(problems.to_string().contains("from 1 to 15"), "{problems}");
+}

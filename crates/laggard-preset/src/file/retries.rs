@@ -1,0 +1,66 @@
+//! A client's `on_timeout`.
+
+use laggard_sim::{
+    SimDuration,
+    action::{TimeoutHandling, WriteRetries},
+};
+use serde::{Deserialize, Serialize};
+
+use super::either::either;
+
+either! {
+    /// What a client does about a write without an answer: `give_up`, `retry`, `retry_with_key`, or
+    /// how it retries.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum TimeoutConfig {
+        /// One of the usual ways.
+        Number | Text => Word(TimeoutKeyword),
+        /// The client waits and then sends the write again.
+        List | Map => Retry(WriteRetryConfig),
+    }
+}
+
+/// The usual ways to handle a write without an answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum TimeoutKeyword {
+    /// The operation ends with the error.
+    GiveUp,
+    /// The client sends the write again after 100ms, up to 3 times.
+    Retry,
+    /// The same, and all attempts carry one idempotency key.
+    RetryWithKey,
+}
+
+/// How a client repeats a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct WriteRetryConfig {
+    /// The pause before each repetition: 1ms or more. Default: 100ms.
+    pub retry_after: Option<SimDuration>,
+    /// How often the client repeats the write at most: 1 to 15. Default: 3.
+    pub times: Option<u64>,
+    /// Whether all attempts carry one key, so that a replica which has one attempt does not apply
+    /// another. Default: false.
+    pub idempotency_key: Option<bool>,
+}
+
+impl From<TimeoutHandling> for TimeoutConfig {
+    fn from(handling: TimeoutHandling) -> Self {
+        match handling.retries() {
+            None => Self::Word(TimeoutKeyword::GiveUp),
+            Some(WriteRetries::USUAL) => Self::Word(TimeoutKeyword::Retry),
+            Some(retries) if retries == WriteRetries::USUAL.with_key() => {
+                Self::Word(TimeoutKeyword::RetryWithKey)
+            }
+            Some(retries) => Self::Retry(WriteRetryConfig {
+                retry_after: Some(retries.after),
+                times: Some(retries.times.into()),
+                idempotency_key: Some(retries.has_key),
+            }),
+        }
+    }
+}

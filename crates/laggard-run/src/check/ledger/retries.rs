@@ -1,0 +1,284 @@
+//! Writes that their clients have sent again, and the counters that count one of them twice.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use laggard_sim::{
+    ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
+    WriteId,
+    action::KeyOperation,
+    data::{ConflictResolution, CrdtUpdate, Version},
+};
+
+use super::{state::Ledger, write_record::WriteReply};
+use crate::check::{
+    AnomalyKind, Evidence,
+    anomaly_note::{AnomalyDetail, AnomalyNote},
+};
+
+/// The number of repeated writes that are followed after their operations have ended.
+const MAX_FOLLOWED: usize = 1_024;
+
+/// The latest writes of which an attempt has failed.
+#[derive(Debug, Clone, Default)]
+pub(super) struct RetriedWrites {
+    writes: BTreeMap<OperationId, RetriedWrite>,
+    /// The updates of counters that have made several versions, and have not been reported.
+    doubled: Vec<OperationId>,
+    /// The number of updates of counters that were sent again, including forgotten ones.
+    repeated_counts: u64,
+}
+
+#[derive(Debug, Clone)]
+struct RetriedWrite {
+    client: ClientId,
+    key: KeyId,
+    /// The update, if the key is a counter.
+    count: Option<CrdtUpdate>,
+    /// Whether the attempts carry an idempotency key. `None` until the write is repeated.
+    has_key: Option<bool>,
+    attempts: Vec<AppliedAttempt>,
+    is_reported: bool,
+}
+
+/// An attempt that has made a version.
+#[derive(Debug, Clone)]
+struct AppliedAttempt {
+    node: NodeId,
+    at: RunPosition,
+    version: Arc<Version>,
+}
+
+impl RetriedWrite {
+    fn made(&self, write: WriteId) -> Option<&Arc<Version>> {
+        let mut versions = self.attempts.iter().map(|attempt| &attempt.version);
+        versions.find(|version| version.id == write)
+    }
+
+    /// Returns the evidence for a double count that `node` shows now, if it shows one.
+    fn double_count(&self, node: NodeId, simulation: &Simulation) -> Option<Vec<Evidence>> {
+        let held = simulation.held(node, self.key);
+        let mut counted = self
+            .attempts
+            .iter()
+            .filter(|attempt| held.reflects(&attempt.version, ConflictResolution::LogOrder));
+        let first = counted.next()?;
+        let second = counted.next()?;
+        let names = simulation.names();
+        let mut evidence = self.describe_attempts(first, second, &names)?;
+        evidence.push(Evidence {
+            at: simulation.position(),
+            text: format!(
+                "{} has {}={}, which counts one {} twice",
+                names.node(node),
+                names.key(self.key),
+                held.versions().first()?.value,
+                self.count.as_ref()?,
+            ),
+        });
+        Some(evidence)
+    }
+
+    fn describe_attempts(
+        &self,
+        first: &AppliedAttempt,
+        second: &AppliedAttempt,
+        names: &DisplayNames,
+    ) -> Option<Vec<Evidence>> {
+        let count = self.count.as_ref()?;
+        let client = names.client(self.client);
+        let why = if self.has_key == Some(true) {
+            "whose key it had not seen"
+        } else {
+            "which had no idempotency key"
+        };
+        let first_node = names.node(first.node);
+        let second_node = names.node(second.node);
+        Some(vec![
+            Evidence {
+                at: first.at,
+                text: format!(
+                    "{first_node} counted {count} for {client}, who sent it more than once"
+                ),
+            },
+            Evidence {
+                at: second.at,
+                text: format!("{second_node} counted another attempt, {why}"),
+            },
+        ])
+    }
+}
+
+impl Ledger {
+    /// Returns the number of updates of counters that their clients have sent again.
+    pub(in crate::check) fn repeated_counts(&self) -> u64 {
+        self.retried
+            .as_ref()
+            .map_or(0, |retried| retried.repeated_counts)
+    }
+
+    /// Returns true if a counter has included two attempts of `op`.
+    pub fn is_counted_twice(&self, op: OperationId) -> bool {
+        let retried = self.retried.as_ref();
+        retried
+            .and_then(|retried| retried.writes.get(&op))
+            .is_some_and(|write| write.is_reported)
+    }
+
+    /// Begins to follow a write whose attempt has failed, unless it is followed already.
+    pub(super) fn on_failed_attempt(&mut self, op: OperationId) {
+        let Some(open) = self.open.get(op) else {
+            return;
+        };
+        let retried = Arc::make_mut(self.retried.get_or_insert_default());
+        if retried.writes.contains_key(&op) {
+            return;
+        }
+        if retried.writes.len() >= MAX_FOLLOWED
+            && let Some(oldest) = retried
+                .writes
+                .keys()
+                .copied()
+                .find(|op| !self.open.contains(*op))
+        {
+            retried.writes.remove(&oldest);
+            retried.doubled.retain(|op| *op != oldest);
+        }
+
+        let key = open.request.key;
+        let version = open.version.as_ref();
+        let record = version.and_then(|version| self.keys[key.index()].record(version.id));
+        let first = record.map(|record| AppliedAttempt {
+            node: record.coordinator,
+            at: record.accepted,
+            version: Arc::clone(&record.version),
+        });
+        let count = match &*open.action {
+            KeyOperation::Update(
+                update @ (CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)),
+            ) => Some(update.clone()),
+            _ => None,
+        };
+        let write = RetriedWrite {
+            client: open.request.client,
+            key,
+            count,
+            has_key: None,
+            attempts: Vec::from_iter(first),
+            is_reported: false,
+        };
+        retried.writes.insert(op, write);
+    }
+
+    pub(super) fn on_repetition(&mut self, op: OperationId, has_key: bool) {
+        let Some(retried) = self.retried.as_mut().map(Arc::make_mut) else {
+            return;
+        };
+        let Some(write) = retried.writes.get_mut(&op) else {
+            return;
+        };
+        if write.has_key.is_none() && write.count.is_some() {
+            retried.repeated_counts += 1;
+        }
+        write.has_key = Some(has_key);
+    }
+
+    /// Notes a version that `op` has made. Returns false if no attempt of `op` has failed.
+    #[cold]
+    pub(super) fn add_attempt(
+        &mut self,
+        op: OperationId,
+        node: NodeId,
+        at: RunPosition,
+        version: &Arc<Version>,
+    ) -> bool {
+        let Some(retried) = self.retried.as_mut().map(Arc::make_mut) else {
+            return false;
+        };
+        let Some(write) = retried.writes.get_mut(&op) else {
+            return false;
+        };
+        let version = Arc::clone(version);
+        write.attempts.push(AppliedAttempt { node, at, version });
+        if write.count.is_some() && write.attempts.len() == 2 {
+            retried.doubled.push(op);
+        }
+        true
+    }
+
+    /// Gives an operation that ends the version which its answer names. Its other versions count as
+    /// writes without an acknowledgement.
+    #[cold]
+    pub(super) fn end_attempts(&mut self, op: OperationId, outcome: &OperationOutcome) {
+        let retried = self.retried.as_ref();
+        let Some(write) = retried.and_then(|retried| retried.writes.get(&op)) else {
+            return;
+        };
+        for attempt in &write.attempts {
+            if let Some(record) = self.keys[write.key.index()].record_mut(attempt.version.id) {
+                record.reply = WriteReply::Failed;
+            }
+        }
+        if let OperationOutcome::Written(id) | OperationOutcome::Waited { write: id, .. } = outcome
+            && let Some(open) = self.open.get_mut(op)
+        {
+            open.version = write.made(*id).cloned();
+        }
+    }
+
+    /// Marks `loser` as superseded if `winner` is another attempt of the same write. The client's
+    /// value then stays, so nothing is lost.
+    #[cold]
+    pub(super) fn supersede_own_attempt(&mut self, key: KeyId, loser: WriteId, winner: WriteId) {
+        let Some(retried) = &self.retried else {
+            return;
+        };
+        let history = &mut self.keys[key.index()];
+        let made_both =
+            |write: &RetriedWrite| write.made(loser).is_some() && write.made(winner).is_some();
+        if let Some(record) = history.record_mut(loser)
+            && !record.superseded
+            && retried.writes.values().any(made_both)
+        {
+            record.superseded = true;
+        }
+    }
+
+    /// Logs each update of which the counter `key` at `node` now includes two attempts.
+    #[cold]
+    pub(super) fn judge_double_counts(
+        &mut self,
+        node: NodeId,
+        key: KeyId,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let Some(retried) = &mut self.retried else {
+            return;
+        };
+        let note = |op: &OperationId| {
+            let write = retried.writes.get(op).filter(|write| write.key == key)?;
+            let detail = AnomalyDetail::Described {
+                kind: AnomalyKind::CountedTwice,
+                write: None,
+                evidence: write.double_count(node, simulation)?,
+            };
+            Some(AnomalyNote {
+                at,
+                key,
+                node,
+                client: Some(write.client),
+                op: Some(*op),
+                detail,
+            })
+        };
+        let notes: Vec<AnomalyNote> = retried.doubled.iter().filter_map(note).collect();
+        for note in notes {
+            let retried = Arc::make_mut(retried);
+            retried.doubled.retain(|op| Some(*op) != note.op);
+            if let Some(write) = note.op.and_then(|op| retried.writes.get_mut(&op)) {
+                write.is_reported = true;
+            }
+            self.anomalies.push(note);
+        }
+    }
+}

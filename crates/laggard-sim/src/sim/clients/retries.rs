@@ -1,0 +1,182 @@
+//! Sends a write again if its client has not learned whether it happened, and is set to do so
+//! (`docs/rules.md#retries`). The pause and the new request are those of a repeated read.
+
+use std::sync::Arc;
+
+use super::state::OpenOperation;
+use crate::{
+    action::{SharedOperation, TimeoutHandling, WriteRetries},
+    base::{NodeId, OperationId},
+    data::Version,
+    protocol::{EventKind, OperationOutcome},
+    sim::{Simulation, simulation::ScheduledEvent},
+};
+
+/// What a write needs to remember in order to be repeated.
+#[derive(Debug, Clone)]
+pub(in crate::sim) struct RetryState {
+    /// The client's rules when it began the write.
+    rules: WriteRetries,
+    /// The error of the first attempt, once that has failed.
+    first_error: Option<OperationOutcome>,
+}
+
+impl RetryState {
+    /// Returns `None` for a read, and if the client does not repeat writes.
+    #[inline]
+    pub(super) fn new(
+        op: OperationId,
+        action: &SharedOperation,
+        handling: TimeoutHandling,
+    ) -> Option<Box<Self>> {
+        let rules = handling.retries()?;
+        if action.is_read() || !op.can_be_repeated() {
+            return None;
+        }
+        Some(Box::new(Self {
+            rules,
+            first_error: None,
+        }))
+    }
+}
+
+impl OpenOperation {
+    /// Returns the id under which replicas know the current attempt of this operation, `op`.
+    #[inline]
+    pub(super) fn request_id(&self, op: OperationId) -> OperationId {
+        if self.retry.is_none() {
+            return op;
+        }
+        op.request_id(self.miss.repetitions())
+    }
+
+    /// Returns the fact for the repetition that has just begun, or `None` if this is a read.
+    pub(super) fn write_repeated(&self, op: OperationId, from: NodeId) -> Option<EventKind> {
+        Some(EventKind::WriteRepeated {
+            op,
+            from,
+            to: self.node,
+            attempt: self.miss.repetitions() + 1,
+            has_key: self.retry.as_ref()?.rules.has_key,
+        })
+    }
+}
+
+impl Simulation {
+    /// Ends an attempt of a write with `outcome`. Returns the outcome of the whole operation, or
+    /// `None` if the client will try again. `open` has been taken out of the open operations.
+    #[cold]
+    pub(super) fn end_attempt(
+        &mut self,
+        op: OperationId,
+        open: &mut OpenOperation,
+        outcome: OperationOutcome,
+    ) -> Option<OperationOutcome> {
+        if let OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } = outcome {
+            // With an idempotency key, the answer may name the version of another attempt.
+            let attempts = self.attempts.as_ref();
+            if let Some(version) = attempts.and_then(|attempts| attempts.version(op, write)) {
+                open.version = Some(Arc::clone(version));
+            }
+            return Some(outcome);
+        }
+        let Some(retry) = &mut open.retry else {
+            return Some(outcome);
+        };
+        let rules = retry.rules;
+        let is_first = retry.first_error.is_none();
+        if outcome == OperationOutcome::ClientLeft || (is_first && !outcome.is_uncertain()) {
+            return Some(outcome);
+        }
+        let first_error = retry.first_error.get_or_insert_with(|| outcome.clone());
+        let is_last = open.miss.repetitions() >= rules.times.min(WriteRetries::MAX_TIMES);
+        if is_last || is_about_data(&outcome) {
+            // A refusal would claim that nothing was done, but an earlier attempt may have happened.
+            if outcome.is_refusal() {
+                return Some(first_error.clone());
+            }
+            return Some(outcome);
+        }
+
+        let version = open.version.take();
+        if is_first {
+            let attempts = Arc::make_mut(self.attempts.get_or_insert_default());
+            attempts.forget_oldest(|other| self.open.contains(other));
+            attempts.begin(op, rules.has_key, version);
+        }
+        open.driver = None;
+        open.waits_for = None;
+        // A frozen replica must not get the request when it thaws during the pause.
+        open.attempts = 1;
+        let end = open.miss.begin_pause(self.now, rules.after);
+        self.queue.push(end, ScheduledEvent::WriteRetry(op));
+        self.record(EventKind::AttemptFailed { op, outcome });
+        None
+    }
+
+    /// Returns true if the operation of `request` is open, but no longer waits for that request.
+    fn is_given_up(&self, request: OperationId) -> bool {
+        let op = request.operation();
+        self.open.get(op).is_some_and(|open| {
+            open.retry.is_some() && (open.miss.is_paused() || open.request_id(op) != request)
+        })
+    }
+
+    /// Returns the operation that facts name for a message of `request`. The messages of an attempt
+    /// that was given up name none, because they do not count towards the answer.
+    #[inline]
+    pub(in crate::sim) fn operation_of(&self, request: Option<OperationId>) -> Option<OperationId> {
+        if self.attempts.is_none() {
+            return request;
+        }
+        request
+            .filter(|request| !self.is_given_up(*request))
+            .map(OperationId::operation)
+    }
+
+    /// Handles the answer of `node` to `request`, in a run in which writes have been repeated.
+    #[cold]
+    pub(in crate::sim) fn on_attempt_reply(
+        &mut self,
+        request: OperationId,
+        node: NodeId,
+        answer: OperationOutcome,
+        source: NodeId,
+    ) {
+        let op = request.operation();
+        if !self.is_given_up(request) && !self.has_driver_moved_on(op, node) {
+            self.on_reply(op, answer, source);
+        }
+    }
+
+    /// Records the version that `node` has made for `request`, in a run in which writes have been
+    /// repeated.
+    #[cold]
+    pub(in crate::sim) fn on_attempt_accepted(
+        &mut self,
+        request: OperationId,
+        node: NodeId,
+        version: Arc<Version>,
+    ) {
+        let op = request.operation();
+        if let Some(attempts) = &mut self.attempts {
+            Arc::make_mut(attempts).add(op, &version);
+        }
+        if !self.is_given_up(request)
+            && let Some(open) = self.open.get_mut(op)
+        {
+            open.version = Some(Arc::clone(&version));
+        }
+        self.record(EventKind::Accepted { op, node, version });
+    }
+}
+
+/// Returns true for a refusal that is due to the stored data, which another attempt would get too.
+fn is_about_data(outcome: &OperationOutcome) -> bool {
+    matches!(
+        outcome,
+        OperationOutcome::ConditionFailed { .. }
+            | OperationOutcome::NotFound
+            | OperationOutcome::RevisionConflict
+    )
+}
