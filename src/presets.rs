@@ -34,6 +34,7 @@ presets! {
     "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-timeouts"
     "lesson-sessions" "lesson-read-replicas" "lesson-monotonic" "lesson-conflicts" "lesson-cap"
     "lesson-histories" "lesson-levels" "lesson-redis" "lesson-cassandra" "lesson-dynamo"
+    "lesson-retries"
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"

@@ -27,6 +27,7 @@ mod prompts;
 mod properties;
 mod random;
 pub(crate) mod regions;
+mod retries;
 mod ribbons;
 mod script;
 mod settings;

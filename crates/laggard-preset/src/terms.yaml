@@ -132,6 +132,10 @@
   meaning: Replicas compare their data at regular times, without a request.
 - name: coordinator
   meaning: The replica that a client asks. It asks the others and sends the answer.
+- name: retry
+  meaning: A client sends a write again, because it did not get an OK for it.
+- name: idempotency key
+  meaning: A name that all attempts of one write share. A replica that has one attempt does not apply another.
 - name: tombstone
   meaning: A marker in place of a deleted value, so that the value does not come back.
 - name: "[oslo:1]"

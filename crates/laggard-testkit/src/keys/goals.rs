@@ -20,4 +20,5 @@ pub const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-redis", "pw ||||||||P||||||||||||||||||||||||"),
     ("lesson-cassandra", "w3r |"),
     ("lesson-dynamo", "1c2c5w || 1C2C1r |"),
+    ("lesson-retries", "pw |||"),
 ];

@@ -1,0 +1,74 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lesson retries`: a write that is sent again may be applied again.
+
+title: Retries
+about: A like times out, and the app sends it again. How often does it count?
+lesson:
+  minutes: 4
+  predict: what a counter shows after a write was sent twice, with and without an idempotency key
+  terms: [retry, idempotency key]
+  rule: A write that is sent again may count twice. An idempotency key prevents that only at a replica that has the first attempt.
+  beyond: If one primary takes all writes and stores each key with its write, no retry counts twice.
+  goal:
+    say: Make one of Ann's likes count twice.
+    actions: 2
+    reached: {counted_twice: {at_least: 1}}
+    hints:
+      - When does Ann's app send a like again?
+      - Cut off Amsterdam (p), add a like there (w), and let time run (Space).
+    solution: [isolate: ams, increment: {by: ann, key: likes}, pause: 3s]
+
+cluster:
+  replicas: [ams, lon, nyc]
+  replication: {leaderless: {write: quorum, read: quorum, timeout: 1s, anti_entropy: {every: 1s}}}
+network: {latency: 100ms}
+clients:
+  - {name: ann, at: ams, on_timeout: {retry_after: 1s}}
+  - {name: ben, at: lon, on_timeout: {retry_after: 1s, idempotency_key: true}}
+data: {likes: {counter: 10}}
+
+script:
+  - isolate: ams
+  - increment: {by: ann, key: likes}
+  - pause: 1200ms
+  - say: "Amsterdam is cut off. It counts Ann's like, but no other replica confirms it: a timeout. Her app will send it again, which is a retry."
+    claim: {all: [{replica: ams, key: likes, holds: 11}, {replica: lon, key: likes, holds: 10}]}
+  - predict: There were 10 likes, and Ann added one. The partition will end, and her retry will get an OK. What will the counter show?
+    choices: {a: 11, b: 12}
+    note: Most say a, because Ann pressed the button once. Ask how Amsterdam could tell a retry from a new like.
+  - heal: all
+  - until: {write: last, by: ann, outcome: ok}
+  - until: converged
+  - judge: {a: {replica: ams, key: likes, holds: 11}, b: {replica: ams, key: likes, holds: 12}}
+    answer: b
+  - say: 12. Attempt 2 looked like a new like, so Amsterdam counted it too. Ann got one OK, and her like counts twice.
+    claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 12}]}
+  - isolate: lon
+  - increment: {by: ben, key: likes}
+  - pause: 1200ms
+  - predict: Ben's like timed out too. But his app gives all its attempts one idempotency key. He retries at London. What will it show?
+    choices: {a: 13, b: 14}
+  - heal: all
+  - until: {write: last, by: ben, outcome: ok}
+  - until: converged
+  - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
+    answer: a
+  - say: 13. London stored the key with attempt 1. It knew the key of attempt 2, so it said OK and did not count again.
+    claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 13}]}
+  - isolate: lon
+  - increment: {by: ben, key: likes}
+  - pause: 1200ms
+  - set: {client: ben, at: nyc}
+  - predict: Ben's next like timed out at London. This time he retries at New York, with the same key. What will the counter show in the end?
+    choices: {a: 14, b: 15}
+    note: Most say a, because the key worked a moment ago. Ask where the key is stored.
+  - until: {write: last, by: ben, outcome: ok}
+  - heal: all
+  - until: converged
+  - judge: {a: {replica: nyc, key: likes, holds: 14}, b: {replica: nyc, key: likes, holds: 15}}
+    answer: b
+  - say: 15. Only London had the key, so New York counted attempt 2. The replicas merged their sums, and the like counts twice.
+    claim: {all: [{counted_twice: 2}, {replica: lon, key: likes, holds: 15}]}
+
+expect: [converged, {counted_twice: 2}, {lost_writes: 0}]

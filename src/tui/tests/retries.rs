@@ -1,0 +1,62 @@
+//! Writes that a client sends again, in the picture, the Timeline and the explanation.
+
+use super::{course::go_on, stage::Stage};
+
+const PRESET: &str = "title: A like
+cluster:
+  replicas: [ams, lon, nyc]
+  replication: {leaderless: {write: quorum, timeout: 1s}}
+network: {latency: 100ms}
+clients: [{name: ann}]
+data: {likes: {counter: 10}}";
+
+fn assert_shows(stage: &mut Stage, parts: &[&str]) {
+    let text = stage.text(80, 24);
+    for part in parts {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+}
+
+#[test]
+fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
+    let mut stage = Stage::built_in("lesson-retries");
+    let expected: [(&str, &[&str]); 4] = [
+        ("which is a retry", &["TIMEOUT", "will retry"]),
+        ("looked like a new like", &["OK TWICE", "attempt 2, no key"]),
+        ("knew the key", &["attempt 2, key known"]),
+        (
+            "Only London had",
+            &["OK TWICE", "attempt 2, same key", "counted at nyc"],
+        ),
+    ];
+    for (sentence, parts) in expected {
+        let is_said =
+            (0..4).any(|_| go_on(&mut stage, "a").is_some_and(|said| said.contains(sentence)));
+        assert!(is_said, "{sentence}");
+        assert_shows(&mut stage, parts);
+    }
+}
+
+#[test]
+fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
+    let scenario = laggard_preset::parse("like.yaml", PRESET.as_bytes()).expect("a preset");
+    let mut stage = Stage::new(scenario);
+    stage.run("session");
+    stage.keys("▼▼▼▼▼▼▼⏎");
+    assert_shows(&mut stage, &["retry without a key"]);
+    stage.keys("⎋pw");
+    stage.wait(500);
+    stage.keys("P|");
+    assert_shows(&mut stage, &["update twice", "without an idempotency key"]);
+
+    stage.keys("⇥");
+    assert_shows(&mut stage, &["TWICE"]);
+    stage.keys("e|");
+    assert_shows(
+        &mut stage,
+        &[
+            "Why was it counted twice?",
+            "an idempotency key on each write",
+        ],
+    );
+}
