@@ -97,6 +97,11 @@ x-shared:
       in: query
       description: 'How many replicas must answer: `one`, `quorum`, `all`, a number.'
       <<: *text
+    - &ttl
+      name: ttl
+      in: query
+      description: 'Under Redis: the time after which the key expires, such as `30s`.'
+      <<: *text
     - &session
       name: laggard-session
       in: header
@@ -124,6 +129,7 @@ x-shared:
       <<: *text
   reading: &reading [*at, *client, *level, *session, *prefer, *if-none-match]
   writing: &writing [*at, *client, *level, *session, *prefer, *if-none-match, *context, *if-match]
+  putting: &putting [*at, *client, *level, *ttl, *session, *prefer, *if-none-match, *context, *if-match]
   patching: &patching [*at, *client, *level, *session, *prefer]
   merging: &merging [*at, *client, *level, *session, *prefer, *if-none-match, *if-match]
 
@@ -143,7 +149,7 @@ paths:
       responses: {<<: [*any, *read], '200': {description: Done., content: {application/json: *object}, headers: *headers}}
     put:
       summary: Writes a value.
-      parameters: *writing
+      parameters: *putting
       requestBody: {required: true, content: {application/json: *object}}
       responses: {<<: [*any, *write], '200': *written}
     delete: &delete
@@ -168,7 +174,7 @@ paths:
           headers: *headers
     put:
       summary: Writes a value.
-      parameters: *writing
+      parameters: *putting
       requestBody: {required: true, content: {text/plain: {schema: {type: string, minLength: 1}}}}
       responses: {<<: [*any, *write], '200': *written}
     delete: *delete

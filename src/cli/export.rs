@@ -43,7 +43,7 @@ fn key_help(key: &str, known: &[String]) -> String {
 
 fn edn_help(reason: &Unmodelled) -> &'static str {
     match reason {
-        Unmodelled::Counter(_) | Unmodelled::Mixed { .. } => {
+        Unmodelled::Counter(_) | Unmodelled::Expiry(_) | Unmodelled::Mixed { .. } => {
             "--key picks one key; --format json and csv take them all"
         }
         Unmodelled::Siblings { .. } => {

@@ -2,6 +2,7 @@
 
 mod access;
 mod conditions;
+mod expiry;
 mod identity;
 mod journal;
 mod log_file;

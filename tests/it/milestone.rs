@@ -20,6 +20,7 @@ fn write(at: u16, value: &str) -> Command {
         value: Value::text(value),
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     };
     Command::Submit(ClientOperation {
         client: ClientId(0),

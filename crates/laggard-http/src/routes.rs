@@ -150,6 +150,7 @@ impl KeyRequest {
             value,
             context,
             stamp: None,
+            ttl: self.context.ttl,
         })
         .await
         .map(write_response)

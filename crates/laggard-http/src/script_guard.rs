@@ -47,14 +47,16 @@ pub(crate) fn operation_for_copy(
                 class,
             ));
         }
-        if matches!(
-            action,
-            KeyOperation::Write {
-                context: Conditional(_) | Vector(_),
-                ..
-            }
-        ) {
-            let advice = "Leave out If-Match, If-None-Match and Laggard-Context.";
+        if action.ttl().is_some()
+            || matches!(
+                action,
+                KeyOperation::Write {
+                    context: Conditional(_) | Vector(_),
+                    ..
+                }
+            )
+        {
+            let advice = "Leave out ttl, If-Match, If-None-Match and Laggard-Context.";
             return Err(HttpError::bad_request(
                 "Your own key takes only plain writes.",
                 advice,

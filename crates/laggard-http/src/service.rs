@@ -74,11 +74,15 @@ pub(crate) struct RequestOptions {
     /// The name of the replica to contact.
     at: Option<String>,
     level: Option<String>,
+    /// The time after which the value of a write expires.
+    ttl: Option<String>,
 }
 
 /// The client, replica, consistency level and timeout of a request.
 #[derive(Debug, Clone)]
 pub(crate) struct RequestContext {
+    /// The time to live of the value that a PUT writes.
+    pub(crate) ttl: Option<laggard_sim::SimDuration>,
     client: ClientSpec,
     participant: Option<Arc<ParticipantClients>>,
     /// The IP address of a student, or `None` for the teacher.
@@ -164,6 +168,7 @@ impl ClusterService {
             max_wait,
             cause,
             caller,
+            ..
         } = request.clone();
         let operation = action.kind();
         if let Some(level) = level {
@@ -292,7 +297,7 @@ impl ClusterService {
 
     pub(crate) fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
         let Ok(Query(options)) = Query::<RequestOptions>::try_from_uri(&parts.uri) else {
-            let advice = "The parameters are client=NAME, at=REPLICA and level=LEVEL, joined by &.";
+            let advice = "The parameters are client=NAME, at=REPLICA, level=LEVEL and ttl=TIME, joined by &.";
             return Err(HttpError::bad_request(
                 "The server does not know this query.",
                 advice,
@@ -348,6 +353,11 @@ impl ClusterService {
                 .map(|name| parse_replica(name, replicas()))
                 .transpose()?,
             level: options.level.as_deref().map(parse_level).transpose()?,
+            ttl: options
+                .ttl
+                .as_deref()
+                .map(|text| parse_ttl(text, &parts.method))
+                .transpose()?,
             max_wait: wait_preference(&parts.headers),
             cause: self.command_source(source),
         })
@@ -467,6 +477,21 @@ fn parse_level(name: &str) -> HttpResult<ConsistencyLevel> {
         );
         HttpError::bad_request("That is not a consistency level.", advice)
     })
+}
+
+fn parse_ttl(text: &str, method: &axum::http::Method) -> HttpResult<laggard_sim::SimDuration> {
+    if method != axum::http::Method::PUT {
+        let advice = "Leave out ttl, or send the whole value with PUT.";
+        return Err(HttpError::bad_request(
+            "Only a PUT takes a time to live.",
+            advice,
+        ));
+    }
+    let nanoseconds = laggard_sim::units::parse_duration(text).map_err(|_| {
+        let advice = "Write a time with its unit, such as ttl=30s.";
+        HttpError::bad_request("That is not a time to live.", advice)
+    })?;
+    Ok(laggard_sim::SimDuration(nanoseconds))
 }
 
 /// Returns the timeout from a header such as `Prefer: wait=60`. Other preferences are ignored.

@@ -248,6 +248,11 @@ impl PresetPlayer<'_> {
                 "the real clients do not repeat writes",
             ));
         }
+        if operation.action.ttl().is_some() {
+            return Err(StepError::Unsupported(
+                "the real clients send no time to live",
+            ));
+        }
         // A client has at most one request in flight.
         self.wait_for_reply(operation.client, Duration::MAX);
         let home = self

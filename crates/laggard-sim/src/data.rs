@@ -3,6 +3,7 @@
 mod clock;
 mod conflicts;
 mod crdt;
+mod expiry;
 mod key_state;
 mod revision;
 mod siblings;

@@ -767,6 +767,9 @@ struct VersionJson {
     write: String,
     /// The value; `null` for a tombstone.
     value: ValueJson,
+    /// The reading of a replica's clock from which it hides the version, if that expires.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_ns: Option<i64>,
 }
 
 impl VersionJson {
@@ -774,6 +777,7 @@ impl VersionJson {
         let versions = held.versions().iter().map(|version| Self {
             write: version.id.to_string(),
             value: ValueJson::new(&version.value),
+            expires_ns: version.expires.map(|deadline| deadline.0),
         });
         versions.collect()
     }

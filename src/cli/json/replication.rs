@@ -113,6 +113,11 @@ pub(super) enum ReplicationFact<'a> {
         /// The offset up to which the snapshot has the log.
         offset: u64,
     },
+    /// The member deleted an expired key.
+    Expired {
+        /// The key.
+        key: &'a str,
+    },
     /// An event of PostgreSQL, Patroni or MariaDB.
     #[serde(untagged)]
     Sql {
@@ -182,6 +187,9 @@ impl<'a> ReplicationFact<'a> {
                 from: names.node(source),
             },
             ReplicationEvent::AwaitsSuccessor => Self::AwaitsSuccessor,
+            ReplicationEvent::Expired { key } => Self::Expired {
+                key: names.key(key),
+            },
             ReplicationEvent::Saved { offset } => Self::Saved { offset },
             ReplicationEvent::Sql(event) => Self::Sql {
                 fact: format!("sql_{}", event.name()),

@@ -88,7 +88,32 @@ impl KeyView {
         };
         card.is_crashed = self.snapshot.replica(node).status == NodeStatus::Crashed;
         card.badges = self.badges(node, styles);
+        self.show_expiry(node, &mut card, styles);
         card
+    }
+
+    /// Adds the time that the replica's version has left by the replica's clock. Once that is over,
+    /// the card shows what a reader gets, and a badge shows the value that is still stored.
+    fn show_expiry(&self, node: NodeId, card: &mut Card, styles: Styles<'_>) {
+        let [version] = self.held(node).versions() else {
+            return;
+        };
+        let Some(left) = self.snapshot.run.simulation().time_left(node, version) else {
+            return;
+        };
+        if left > SimDuration::ZERO {
+            let left = short_duration(left);
+            let forms = [format!("expires in {left}"), format!("ttl {left}"), left];
+            let forms = forms.map(|form| Line::from(styles.span(form, ColourRole::Text)));
+            card.badges.insert(0, forms.into());
+        } else if !version.is_expired() {
+            card.colour = String::new();
+            card.face = Face::Absent("expired");
+            let leads = ["still stores ".to_owned(), "has ".to_owned()];
+            if let Some(badge) = self.write_badge(version.id, &leads, styles) {
+                card.badges.insert(0, badge);
+            }
+        }
     }
 
     /// Returns a card with the value and the version of a state.
@@ -104,7 +129,11 @@ impl KeyView {
             },
             [version] => Card {
                 colour: colour_of(&version.value),
-                face: self.face(&version.value),
+                face: if version.is_expired() {
+                    Face::Absent("expired")
+                } else {
+                    self.face(&version.value)
+                },
                 version: version_forms(version.number),
                 ..Card::default()
             },

@@ -295,6 +295,7 @@ fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm) -> Line<'static> 
 fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
     let value = match version.value {
         Value::Tombstone if held.as_crdt().is_some() => "nothing".to_owned(),
+        Value::Tombstone if version.is_expired() => "expired".to_owned(),
         Value::Tombstone => "deleted".to_owned(),
         _ => compact_value(&version.value.to_string()).to_string(),
     };

@@ -9,7 +9,7 @@ use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, OperationOutcome,
     RunPosition, Seed, SimTime, Simulation, WriteId,
     action::{NodeStatus, OperationKind},
-    data::Version,
+    data::{KeyState, Version},
     protocol::MessageKind,
 };
 
@@ -252,7 +252,11 @@ impl Follower {
         };
         let held = self.simulation.held(node, self.key);
         let status = self.simulation.status(node);
-        let is_same = |last: &Holding| last.held.as_ref() == Some(held) && last.status == status;
+        let is_same = |last: &Holding| {
+            let is_same_state =
+                |old: &KeyState| old == held && old.is_expired() == held.is_expired();
+            last.held.as_ref().is_some_and(is_same_state) && last.status == status
+        };
         if holdings.last().is_some_and(is_same) {
             return false;
         }

@@ -46,6 +46,7 @@ fn timeline() -> Timeline {
                 value,
                 context: CausalContext::Last,
                 stamp: None,
+                ttl: None,
             },
         ))
     };

@@ -40,6 +40,7 @@ fn write(value: u64) -> KeyOperation {
         value: Value::text(&format!("v{value}")),
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     }
 }
 

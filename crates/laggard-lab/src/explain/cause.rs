@@ -375,7 +375,7 @@ impl Snapshot {
             } else {
                 self.version_number(version.id)
             };
-            let label = short_value(&value);
+            let label = short_value(&version.value_text());
             chips.push(StepPart::version(value, &label, number));
         }
         if held.versions().len() > MAX_CHIPS {

@@ -228,6 +228,7 @@ impl Narrator<'_> {
                 | ReplicationEvent::AgreedDown { .. }
                 | ReplicationEvent::TooStale { .. }
                 | ReplicationEvent::NoCandidate { .. } => EventCategory::Failed,
+                ReplicationEvent::Expired { .. } => EventCategory::Dropped,
                 ReplicationEvent::Trusted { .. } => EventCategory::Stands(NodeStatus::Up),
                 _ => EventCategory::Knob,
             },

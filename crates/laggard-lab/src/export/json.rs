@@ -300,6 +300,9 @@ struct VersionJson {
     write: String,
     /// The value; `null` for a tombstone.
     value: Value,
+    /// The reading of a replica's clock from which it hides the version, if that expires.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_ns: Option<i64>,
     /// The timestamp by which the last write wins.
     stamp: StampJson,
     /// The identity of the version in version vectors.
@@ -329,6 +332,7 @@ impl VersionJson {
         Self {
             write: version.id.to_string(),
             value: value_json(&version.value),
+            expires_ns: version.expires.map(|deadline| deadline.0),
             stamp: StampJson {
                 time: version.stamp.time,
                 count: version.stamp.count,

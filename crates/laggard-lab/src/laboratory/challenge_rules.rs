@@ -70,6 +70,7 @@ fn action_name(command: &Command) -> &'static str {
 fn forbidden_field(command: &Command) -> Option<&'static str> {
     match command {
         Command::Submit(ClientOperation { level: Some(_), .. }) => Some("level"),
+        Command::Submit(operation) if operation.action.ttl().is_some() => Some("ttl"),
         Command::Submit(ClientOperation { wait: Some(_), .. }) => Some("wait"),
         Command::Submit(ClientOperation {
             action: KeyOperation::Write { context, stamp, .. },

@@ -32,6 +32,7 @@ fn write(value: &str) -> LaboratoryRequest {
         value: Value::text(value),
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     };
     let ask = ClientOperation {
         client: ClientId(0),

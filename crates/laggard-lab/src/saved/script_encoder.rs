@@ -181,6 +181,7 @@ impl<'a> ScriptEncoder<'a> {
                 value,
                 context,
                 stamp,
+                ttl,
             } => {
                 let precondition = match context {
                     CausalContext::Conditional(precondition) => Some(precondition),
@@ -216,6 +217,7 @@ impl<'a> ScriptEncoder<'a> {
                     value,
                     level,
                     stamp,
+                    ttl,
                     wait,
                     if_absent,
                     if_version,

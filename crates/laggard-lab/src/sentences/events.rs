@@ -669,6 +669,9 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
         ReplicationEvent::Sql(event) => {
             sql_event_text(node, event, ctx.names, |write| ctx.write(write))
         }
+        ReplicationEvent::Expired { key } => {
+            format!("{node} deleted {}, which has expired", ctx.names.key(key))
+        }
         Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
     }
 }

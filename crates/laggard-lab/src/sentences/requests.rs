@@ -109,6 +109,10 @@ impl CallError {
                 TooManyClients | TooManyJoined => {
                     "Ask as an existing client (?client=NAME), or let one leave: POST /leave."
                 }
+                CommandError::NoExpiry => {
+                    "Leave out ttl, or serve a preset of Redis: redis-failover."
+                }
+                CommandError::InvalidTtl => "Send a value with PUT and a time such as ttl=30s.",
                 NoConditionalWrites => {
                     "Leave out If-Match and If-None-Match, or serve a preset with a leader: dynamodb-global."
                 }

@@ -93,6 +93,7 @@ fn version(id: u32, value: Value) -> Arc<Version> {
         context: VersionVector::default(),
         revisions: RevisionPath::NONE,
         dependencies: None,
+        expires: None,
     })
 }
 
@@ -488,6 +489,7 @@ fn finished_write() -> FinishedOperation {
         value: Value::text("jam"),
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     };
     answered(write, None)
 }

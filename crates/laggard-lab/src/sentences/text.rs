@@ -32,6 +32,9 @@ pub fn versions_text(held: &KeyState, names: &DisplayNames) -> String {
 
 /// Returns a value with the name of its version: `jam (v2)`, or `jam (cart:v2)`.
 pub fn version_text(version: &Version, names: &DisplayNames) -> String {
+    if version.is_expired() {
+        return format!("nothing ({} has expired)", names.version(version.name()));
+    }
     format!(
         "{} ({})",
         brief(&version.value),

@@ -85,6 +85,7 @@ mod tests {
                 value: Value::text(value),
                 context: CausalContext::Last,
                 stamp: None,
+                ttl: None,
             },
             level: None,
             wait: None,

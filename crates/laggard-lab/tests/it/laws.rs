@@ -97,6 +97,14 @@
 //! several coordinators retries::with_a_key_replicas_without_a_leader_…
 //! ```
 //!
+//! **Expiry.** No replica shows a value after its deadline, by its own clock. Expiry alone causes no
+//! anomaly.
+//!
+//! ```text
+//! it holds             expiry::no_read_returns_a_value_after_its_deadline_…
+//!                      expiry::expiry_alone_…
+//! ```
+//!
 //! **Observers.** An observer to whom each operation appears to last longer than it does may miss a
 //! violation, but never sees a false one.
 //!
@@ -131,6 +139,7 @@ mod convergence;
 mod crdt;
 mod digests;
 mod experiments;
+mod expiry;
 mod generate;
 mod going_back;
 mod honesty;

@@ -41,6 +41,7 @@ fn stamped(at: NodeId, value: Value, stamp: Option<i64>) -> Command {
             value,
             context: CausalContext::Last,
             stamp: stamp.map(Timestamp::at),
+            ttl: None,
         },
     )
 }

@@ -14,6 +14,7 @@ mod conflicts;
 mod coordination;
 mod couchdb;
 mod elected_primary;
+mod expiry;
 mod initial_values;
 mod joining;
 mod level_any;

@@ -12,6 +12,7 @@ pub(crate) fn write_action(value: Value) -> KeyOperation {
         value,
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     }
 }
 

@@ -213,6 +213,9 @@ pub struct WriteStep {
     /// The timestamp of the write, as a time since the start. Default: the time on the
     /// coordinator's clock.
     pub stamp: Option<SignedDuration>,
+    /// Under Redis: the key expires this long after the primary has accepted the write. Default: it
+    /// does not expire, even if its earlier value would have.
+    pub ttl: Option<SimDuration>,
     /// Under a primary: how many replicas to wait for after the primary has accepted the write, and
     /// for how long.
     pub wait: Option<ReplicaWaitConfig>,

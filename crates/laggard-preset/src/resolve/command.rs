@@ -148,6 +148,7 @@ impl PresetResolver<'_> {
             value,
             context,
             stamp,
+            ttl: write.ttl.map(|ttl| self.ttl(ttl, &at.key("ttl"))),
         };
         let operation = self.operation(fields, action, at);
         let wait = write
@@ -155,6 +156,15 @@ impl PresetResolver<'_> {
             .as_ref()
             .map(|wait| self.wait(wait, &at.key("wait")));
         Command::Submit(ClientOperation { wait, ..operation })
+    }
+
+    fn ttl(&mut self, ttl: SimDuration, at: PathRef) -> SimDuration {
+        if !self.settings.has_expiry() {
+            let message = "keys expire only by the rules of Redis";
+            let help = "write `system: redis`, or let a later step delete the key";
+            self.add_error(at, message, help);
+        }
+        self.nonzero_span(ttl, "a time to live", at)
     }
 
     fn causal_context(&mut self, fields: ContextFields, at: PathRef) -> CausalContext {
@@ -222,6 +232,7 @@ impl PresetResolver<'_> {
             value: Value::Tombstone,
             context,
             stamp: None,
+            ttl: None,
         };
         Command::Submit(self.operation(fields, action, at))
     }

@@ -29,6 +29,11 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["wait", "sleep"], &["pause", "after", "latency"]),
     (&["delay", "ping"], &["latency", "pause", "after"]),
     (&["acks", "write_concern"], &["acks", "write"]),
+    (
+        &["time_to_live", "expire", "expires", "expiry", "expiration"],
+        &["ttl"],
+    ),
+    (&["retry", "retries", "idempotent"], &["on_timeout"]),
     (&["lag"], &["latency"]),
     (&["mysql"], &["mariadb"]),
     (&["postgresql", "pg"], &["postgres"]),

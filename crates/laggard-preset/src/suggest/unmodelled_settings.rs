@@ -10,10 +10,6 @@ pub(crate) const NEW_REPLICA_HELP: &str = "the replicas are fixed: list the new 
 /// Each entry has a list of names, separated by spaces, and the help text for them.
 const UNMODELLED: &[(&str, &str)] = &[
     (
-        "ttl time_to_live expire expires expiry expiration",
-        "no value expires here: a later step can delete it",
-    ),
-    (
         "add_replica add_replicas add_node add_nodes add_member add_server new_replica new_node scale_out bootstrap",
         NEW_REPLICA_HELP,
     ),
@@ -86,11 +82,7 @@ mod tests {
             .values()
             .chain([&schema]);
         for settings in maps.filter_map(|map| map["properties"].as_object()) {
-            // Patroni has a real setting called `ttl`, for its leader lock.
-            for name in settings
-                .keys()
-                .filter(|name| *name != "ttl" || !settings.contains_key("loop_wait"))
-            {
+            for name in settings.keys() {
                 assert_eq!(unmodelled_help(name), None, "{name}");
             }
         }

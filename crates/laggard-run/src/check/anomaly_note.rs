@@ -341,7 +341,7 @@ pub(super) fn broken_read_text(
     let values: Vec<String> = found
         .versions()
         .iter()
-        .map(|it| format!("{} (v{})", it.value, it.number))
+        .map(|it| format!("{} (v{})", it.value_text(), it.number))
         .collect();
     let found = if values.is_empty() {
         "nothing".to_owned()

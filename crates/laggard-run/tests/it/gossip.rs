@@ -41,6 +41,7 @@ fn version(key: KeyId, id: WriteId) -> Version {
         context: VersionVector::EMPTY,
         revisions: RevisionPath::NONE,
         dependencies: None,
+        expires: None,
     }
 }
 

@@ -28,6 +28,7 @@ fn write(timeline: &mut Timeline, value: usize) {
         value: Value::text(&value.to_string()),
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     };
     let ask = ClientOperation {
         client: ClientId(0),

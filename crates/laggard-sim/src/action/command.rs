@@ -221,6 +221,9 @@ pub enum KeyOperation {
         context: CausalContext,
         /// A timestamp from the client, or `None` if the coordinator stamps the write.
         stamp: Option<Timestamp>,
+        /// The time after which the key expires, or `None` if it stays.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ttl: Option<SimDuration>,
     },
     /// Updates a counter or a set.
     Update(CrdtUpdate),
@@ -234,6 +237,7 @@ impl KeyOperation {
             value,
             context: CausalContext::Last,
             stamp: None,
+            ttl: None,
         }
     }
 
@@ -281,6 +285,14 @@ impl KeyOperation {
             } => "delete",
             Self::Write { .. } => "write",
             Self::Update(update) => update.verb(),
+        }
+    }
+
+    /// Returns the time to live of a write that has one.
+    pub fn ttl(&self) -> Option<SimDuration> {
+        match self {
+            Self::Write { ttl, .. } => *ttl,
+            Self::Read | Self::Update(_) => None,
         }
     }
 

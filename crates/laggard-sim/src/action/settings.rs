@@ -117,6 +117,13 @@ impl ClusterSettings {
         self.protocol.has_conditional_writes() || self.conflict_resolution(key).keeps_revisions()
     }
 
+    /// Returns true if a write may have a time to live. Only the rules of Redis are modelled, which
+    /// are those of a plain primary with replicas.
+    pub fn has_expiry(&self) -> bool {
+        self.primary()
+            .is_some_and(|policy| policy.regions.is_none() && policy.mongodb.is_none())
+    }
+
     /// Returns true if each replica is a database of its own, as under `system: couchdb`.
     pub fn has_separate_databases(&self) -> bool {
         self.leaderless()

@@ -8,7 +8,7 @@ use super::{
     value::Value,
     vector::{Dot, Timestamp, VersionVector},
 };
-use crate::base::{KeyId, WriteId};
+use crate::base::{KeyId, LocalTime, WriteId};
 
 /// One immutable version of a key, made by one write.
 #[derive(Debug, PartialEq, Eq)]
@@ -32,6 +32,9 @@ pub struct Version {
     pub revisions: RevisionPath,
     /// The versions that a replica must reflect before it may show this one.
     pub dependencies: CausalDependencies,
+    /// The reading of a replica's own clock from which the replica hides this version. `None` if it
+    /// never expires.
+    pub expires: Option<LocalTime>,
 }
 
 /// What people call a version: `cart:v2` is the second version of the key `cart`.
@@ -108,6 +111,7 @@ impl Version {
             context: VersionVector::EMPTY,
             revisions: RevisionPath::NONE,
             dependencies: None,
+            expires: None,
         }
     }
 
@@ -223,6 +227,7 @@ impl Version {
         Arc::new(Self {
             context: self.context.clone(),
             revisions: self.revisions.clone(),
+            expires: self.expires,
             ..Self::new(
                 self.id,
                 self.name(),

@@ -57,6 +57,10 @@ pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &m
         let old = ctx.store.held(new.key).versions().first().cloned();
         let relation = old.as_ref().map(|old| new.relation(old));
         if relation == Some(CausalOrder::Same) {
+            // The version may have expired in only one of the two.
+            if new.expires.is_some() {
+                ctx.store.set(new.key, KeyState::One(Arc::clone(new)));
+            }
             continue;
         }
         put(new, ctx);
@@ -122,6 +126,8 @@ pub(super) fn failed_condition(
     };
     let holds = match condition {
         WritePrecondition::Absent => !has_value(held),
+        // An expired version keeps its id, but its value is gone.
+        _ if held.is_expired() => false,
         WritePrecondition::LastRead => held.newest() == request.last_read,
         WritePrecondition::Version(write) => held.newest() == Some(*write),
     };

@@ -28,6 +28,7 @@
 mod commit_point;
 mod data;
 mod election;
+mod expiry;
 mod full_resync;
 pub(super) mod handlers;
 mod link;

@@ -36,6 +36,8 @@ pub(crate) struct Store {
     slots: Vec<KeySlot>,
     digest: u64,
     disks_lost: u16,
+    /// True once the store has held a version that expires.
+    has_deadlines: bool,
     /// The result of [`Self::shared_contents`], until a key changes.
     shared: Option<Arc<[(KeyId, KeyState)]>>,
 }
@@ -49,6 +51,7 @@ impl Store {
             slots: vec![KeySlot::default(); keys],
             digest: 0,
             disks_lost: 0,
+            has_deadlines: false,
             shared: None,
         }
     }
@@ -94,12 +97,20 @@ impl Store {
 
     /// Replaces the state of `key` without merging.
     pub(super) fn set(&mut self, key: KeyId, held: KeyState) {
+        if let KeyState::One(version) = &held {
+            self.has_deadlines |= version.expires.is_some();
+        }
         let slot = self.slot(key);
         let before = slot.held.digest();
         let after = held.digest();
         slot.held = held;
         self.shared = None;
         self.digest ^= Self::key_digest(key, before) ^ Self::key_digest(key, after);
+    }
+
+    /// Returns false if no version in the store can expire.
+    pub(super) fn has_deadlines(&self) -> bool {
+        self.has_deadlines
     }
 
     /// Returns all versions, sorted by key.

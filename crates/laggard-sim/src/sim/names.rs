@@ -94,10 +94,10 @@ impl DisplayNames {
     /// Returns a write by its key, value and number: `cart=jam (v2)`.
     pub fn write(&self, version: &Version) -> String {
         let key = self.key(version.key);
-        if version.value.is_tombstone() {
+        if version.value.is_tombstone() && !version.is_expired() {
             format!("the deletion of {key} (v{})", version.number)
         } else {
-            format!("{key}={} (v{})", version.value, version.number)
+            format!("{key}={} (v{})", version.value_text(), version.number)
         }
     }
 }

@@ -186,6 +186,13 @@ impl Simulation {
         self.nodes[node.index()].clock(self.now)
     }
 
+    /// Returns the time until `version` expires by the clock of `node`, which is zero once it has
+    /// expired. Returns `None` if it never expires.
+    pub fn time_left(&self, node: NodeId, version: &crate::data::Version) -> Option<SimDuration> {
+        version.expires?;
+        version.time_left(self.clock(node))
+    }
+
     pub(super) fn set_liveness(&mut self, by: NodeId, about: NodeId, belief: Liveness) {
         let now = self.monotonic();
         if let Some(opinion) = &mut self.nodes[by.index()].liveness {

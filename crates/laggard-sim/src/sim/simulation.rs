@@ -280,6 +280,7 @@ impl Simulation {
             context,
             revisions,
             dependencies: None,
+            expires: None,
         })
     }
 

@@ -237,6 +237,7 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
             value,
             context: CausalContext::None,
             stamp: None,
+            ttl: None,
         },
         caller: CallerKind::Presenter,
         level: None,

@@ -459,6 +459,7 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
                     value,
                     context,
                     stamp: None,
+                    ttl: None,
                 };
             }
         }
@@ -501,6 +502,7 @@ fn a_key_takes_only_what_its_kind_can_do() {
             value: Value::Number(1),
             context: CausalContext::None,
             stamp: None,
+            ttl: None,
         };
         let acts = updates
             .iter()

@@ -409,6 +409,7 @@ fn submit(client: u16, at: u16, value: Option<&str>, context: CausalContext) -> 
             value: Value::text(value),
             context,
             stamp: None,
+            ttl: None,
         },
         None => KeyOperation::Read,
     };

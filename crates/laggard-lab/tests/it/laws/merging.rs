@@ -252,6 +252,7 @@ fn tied(id: u16, value: Value) -> Arc<Version> {
         context: VersionVector::EMPTY,
         revisions: RevisionPath::NONE,
         dependencies: None,
+        expires: None,
     })
 }
 

@@ -198,6 +198,7 @@ fn what_another_client_does_moves_no_message_of_the_first() {
                 value: Value::text("other"),
                 context: CausalContext::None,
                 stamp: None,
+                ttl: None,
             },
             level: Some(ConsistencyLevel::All),
             wait: None,
@@ -228,6 +229,7 @@ fn a_person_who_writes_moves_no_message_of_the_workload() {
             value: Value::text("mine"),
             context: CausalContext::None,
             stamp: None,
+            ttl: None,
         },
         ConsistencyLevel::One,
     )));
@@ -365,6 +367,7 @@ fn work(client: u16) -> Vec<Move> {
                 value: Value::Number(i64::from(i)),
                 context: CausalContext::None,
                 stamp: None,
+                ttl: None,
             },
         };
         moves.push(Move::Apply(Command::Submit(ClientOperation {

@@ -137,6 +137,7 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
                 value: value.clone(),
                 context,
                 stamp: None,
+                ttl: None,
             },
             None,
         )

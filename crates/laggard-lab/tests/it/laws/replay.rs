@@ -225,6 +225,7 @@ fn going_to_another_branch_and_back_restores_both() {
                 value: Value::text("elsewhere"),
                 context: CausalContext::None,
                 stamp: None,
+                ttl: None,
             },
             level: None,
             wait: None,

@@ -242,6 +242,7 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
             value,
             context,
             stamp: None,
+            ttl: None,
         };
         let operation = ClientOperation {
             client: ClientId(0),

@@ -164,6 +164,7 @@ fn scenario_03_equal_stamps_agree_on_the_larger_value_in_every_order() {
                 value: value.clone(),
                 context: CausalContext::None,
                 stamp: Some(Timestamp::at(5)),
+                ttl: None,
             };
             apply(
                 &mut timeline,
@@ -209,6 +210,7 @@ fn scenario_03_three_equal_stamps_agree_whatever_their_kinds() {
                 value: value.clone(),
                 context: CausalContext::None,
                 stamp: Some(Timestamp::at(5)),
+                ttl: None,
             };
             apply(&mut timeline, submit(at, action, ConsistencyLevel::One));
             advance_ms(&mut timeline, 10);
@@ -341,6 +343,7 @@ fn scenario_09_the_whole_sequence_with_its_contexts() {
             context: VersionVector::from_entries([(NodeId(A), seen)]),
             revisions: RevisionPath::NONE,
             dependencies: None,
+            expires: None,
         };
         set.merge(
             &KeyState::One(Arc::new(version)),

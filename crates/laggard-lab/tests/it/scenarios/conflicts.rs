@@ -112,6 +112,7 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
                     value: values_of[value].clone(),
                     context: CausalContext::None,
                     stamp: Some(Timestamp::at(5)),
+                    ttl: None,
                 };
                 let operation = ClientOperation {
                     client: ClientId(0),

@@ -180,6 +180,7 @@ impl HintedCluster {
             value: Value::Number(2),
             context: CausalContext::None,
             stamp: None,
+            ttl: None,
         };
         self.submit(self.nodes[3], action, ConsistencyLevel::Any)
     }

@@ -218,6 +218,7 @@ impl Run {
                 value: Value::Number(value),
                 context,
                 stamp: None,
+                ttl: None,
             },
             None,
         )
@@ -385,6 +386,7 @@ fn a_conditional_write_fails_after_another_clients_write() {
         value: Value::Number(1),
         context: if_unchanged.clone(),
         stamp: None,
+        ttl: None,
     };
     let operation = |client, action| ClientOperation {
         client,
@@ -479,6 +481,7 @@ fn levels_of_other_protocols_are_refused() {
         value: Value::Number(1),
         context,
         stamp: None,
+        ttl: None,
     };
     assert_eq!(refused(write, None), Err(CommandError::NoConditionalWrites));
 }

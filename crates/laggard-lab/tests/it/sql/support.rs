@@ -295,6 +295,7 @@ impl TestCluster {
             value: Value::Number(value),
             context: CausalContext::None,
             stamp: None,
+            ttl: None,
         };
         let op = self.submit(client, server, row, action);
         let write = SubmittedWrite {
@@ -330,6 +331,7 @@ impl TestCluster {
             value: Value::Tombstone,
             context: CausalContext::None,
             stamp: None,
+            ttl: None,
         };
         self.submit(PATIENT, Some(server), row, action);
     }

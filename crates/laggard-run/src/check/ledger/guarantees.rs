@@ -183,8 +183,15 @@ impl Ledger {
             .is_empty()
             .then(|| simulation.with_purged_tombstone(request.key, found));
         let shown = purged.as_ref().unwrap_or(found);
-        let newer = self.newer_than_found(request, found);
-        let is_missing = |known: &&KnownVersion| !shown.reflects(&known.version, history.conflicts);
+        // A read that finds nothing does not miss a write that has expired.
+        let is_gone =
+            |version: &Version| history.has_expired(version, simulation) && found.shows_nothing();
+        let newer = self
+            .newer_than_found(request, found)
+            .filter(|(_, index)| !is_gone(&history.writes[*index].version));
+        let is_missing = |known: &&KnownVersion| {
+            !shown.reflects(&known.version, history.conflicts) && !is_gone(&known.version)
+        };
         for kind in PASTS
             .into_iter()
             .filter(|kind| !known[*kind as usize].is_empty())

@@ -4,7 +4,7 @@
 use std::{cell::LazyCell, sync::Arc};
 
 use laggard_sim::{
-    SimTime, Simulation, WriteId,
+    SimDuration, SimTime, Simulation, WriteId,
     data::{KeyState, Version},
 };
 
@@ -32,25 +32,39 @@ impl KeyHistory {
             return None;
         }
         let staleness = self.measure(held, newer, acks, simulation)?;
-        if held.shows_nothing() && self.ends_deleted(&staleness.missing) {
+        if held.shows_nothing() && self.ends_deleted(&staleness.missing, simulation) {
             return None;
         }
         Some(Arc::new(staleness))
     }
 
     /// Returns true if each of the `missing` writes is a delete, or is older than a missing delete.
-    /// A read that had seen them all would then find nothing.
-    fn ends_deleted(&self, missing: &[WriteId]) -> bool {
+    /// A read that had seen them all would then find nothing. An expired write counts as a delete.
+    fn ends_deleted(&self, missing: &[WriteId], simulation: &Simulation) -> bool {
         let (deletes, values): (Vec<&WriteRecord>, Vec<&WriteRecord>) = missing
             .iter()
             .filter_map(|write| self.record(*write))
-            .partition(|record| record.version.value.is_tombstone());
+            .partition(|record| {
+                record.version.value.is_tombstone() || self.has_expired(&record.version, simulation)
+            });
         let is_deleted = |value: &&WriteRecord| {
             deletes.iter().any(|delete| {
                 self.is_newer(delete, &value.version) && !self.is_newer(value, &delete.version)
             })
         };
         !deletes.is_empty() && values.iter().all(is_deleted)
+    }
+
+    /// Returns true if `version` has expired by the clock of the replica that accepted it.
+    pub(super) fn has_expired(&self, version: &Version, simulation: &Simulation) -> bool {
+        if version.expires.is_none() {
+            return false;
+        }
+        let has_expired_at = |node| simulation.time_left(node, version) == Some(SimDuration::ZERO);
+        match self.record(version.id) {
+            Some(record) => has_expired_at(record.coordinator),
+            None => simulation.node_ids().any(has_expired_at),
+        }
     }
 
     /// Returns how far `held` is behind the first `acks` acknowledged writes, or `None` if it is
@@ -248,7 +262,9 @@ impl KeyHistory {
             | KeyState::Crdt(_) => return None,
         };
         // A later delete may explain a read that found nothing.
-        let is_delete = |record: &WriteRecord| record.version.value.is_tombstone();
+        let is_delete = |record: &WriteRecord| {
+            record.version.value.is_tombstone() || record.version.expires.is_some()
+        };
         if held.shows_nothing() && self.writes[later..].iter().any(is_delete) {
             return None;
         }

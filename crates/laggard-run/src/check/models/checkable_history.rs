@@ -159,6 +159,8 @@ impl<'a> CheckableHistory<'a> {
             };
             let source = match held.versions() {
                 [] if found_no_write(operation) => Some(None),
+                // A register has no expiry, and any write that has expired may explain this read.
+                [one] if one.is_expired() => None,
                 [one] => match writes.get(&one.id) {
                     Some(write) => Some(u32::try_from(*write).ok()),
                     // A value without a write was there at the beginning.
@@ -392,7 +394,7 @@ impl<'a> CheckableHistory<'a> {
     }
 }
 
-/// For each key: when replicas first accepted a delete.
+/// For each key: when replicas first accepted a delete, or a write that expires.
 fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
     let mut first: BTreeMap<KeyId, RunPosition> = BTreeMap::new();
     for operation in history
@@ -403,7 +405,7 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
         if let Some(accepted) = operation
             .all_accepted()
             .first()
-            .filter(|it| it.version.value.is_tombstone())
+            .filter(|it| it.version.value.is_tombstone() || it.version.expires.is_some())
         {
             let first = first.entry(operation.key).or_insert(accepted.at);
             *first = accepted.at.min(*first);

@@ -90,6 +90,7 @@ fn explain_stale_but_linearizable(
             ValueKind::Value | ValueKind::Register(_)
         );
         reasons.insert(match read.versions() {
+            [found] if found.is_expired() => "this check leaves out reads of expired keys",
             [found] if is_register && found.value.is_tombstone() => {
                 "the missed write overlaps a delete, so linearizability may put the delete last"
             }

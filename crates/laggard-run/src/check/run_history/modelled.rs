@@ -63,6 +63,9 @@ pub enum Unmodelled {
     /// This key is a counter.
     #[error("`{0}` is a counter, which the models of registers and sets cannot express")]
     Counter(Arc<str>),
+    /// A write of this key has a time to live.
+    #[error("`{0}` expires, which the model of a register cannot express")]
+    Expiry(Arc<str>),
     /// The run uses both a register and a set.
     #[error("`{register}` is a register and `{set}` a set, and a history has one model")]
     Mixed {
@@ -237,6 +240,9 @@ fn model(operations: &[&RunOperation], simulation: &Simulation) -> Result<Object
     let mut register = None;
     let mut set = None;
     for operation in operations {
+        if operation.act.ttl().is_some() {
+            return Err(Unmodelled::Expiry(name(operation.key)));
+        }
         match simulation.settings().kind(operation.key) {
             ValueKind::Value | ValueKind::Register(_) => {
                 register = register.or(Some(operation.key));

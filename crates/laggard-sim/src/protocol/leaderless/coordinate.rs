@@ -77,6 +77,7 @@ impl LeaderlessReplica {
                 value,
                 context,
                 stamp,
+                ..
             } => {
                 let Some(base) = base_of_write(request, context, ctx) else {
                     return reply(op, client, OperationOutcome::RevisionConflict, ctx);

@@ -29,7 +29,7 @@ impl ReplicaSetMember {
     ) -> OperationOutcome {
         let held = ctx.store.held(request.key);
         if request.level != ConsistencyLevel::Majority {
-            return OperationOutcome::Found(held.clone());
+            return OperationOutcome::Found(held.shown_at(ctx.inputs.clock));
         }
         // A primary without replicas gets no acknowledgements.
         self.advance_commit_point(ctx);
@@ -48,7 +48,7 @@ impl ReplicaSetMember {
                 .map_or(KeyState::Empty, KeyState::One),
             None => held.clone(),
         };
-        OperationOutcome::Found(committed)
+        OperationOutcome::Found(committed.shown_at(ctx.inputs.clock))
     }
 
     /// Advances a primary's commit point. Only replicas that have acknowledged on their current

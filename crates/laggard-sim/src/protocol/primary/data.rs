@@ -15,6 +15,7 @@ use crate::{
 use super::{
     DataSetInfo, DiscardReason, MemberTimer, ReplicaSetMember, ReplicationEvent, ReplicationIdPair,
     ResyncAnswer,
+    expiry::store_expired,
     log::{ENTRY_BYTES, LogEntry},
     member_context::MemberContext,
     replica::DiskSnapshot,
@@ -35,7 +36,11 @@ impl ReplicaSetMember {
             replaced,
         };
         self.log.push(entry, capacity);
-        put(version, ctx);
+        if version.is_expired() {
+            store_expired(version, ctx);
+        } else {
+            put(version, ctx);
+        }
     }
 
     /// Discards every write after `offset` that the log still has.
@@ -55,7 +60,8 @@ impl ReplicaSetMember {
             undone.push(entry.version);
         }
 
-        for version in undone.iter().rev() {
+        // To undo the delete of an expired key discards no write.
+        for version in undone.iter().rev().filter(|version| !version.is_expired()) {
             discard(version, why, ctx);
             if why == DiscardReason::RolledBack {
                 self.rolled_back_count += 1;

@@ -170,6 +170,7 @@ mod tests {
             context: VersionVector::EMPTY,
             revisions: crate::data::RevisionPath::NONE,
             dependencies: None,
+            expires: None,
         };
         LogEntry {
             version: Arc::new(version),

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::{
-    base::{NodeId, SimDuration},
+    base::{KeyId, NodeId, SimDuration},
     protocol::sql::SqlEvent,
 };
 
@@ -109,6 +109,11 @@ pub enum ReplicationEvent {
     Saved {
         /// The end of its log.
         offset: u64,
+    },
+    /// The member deleted an expired key. A replica does so when the primary's delete arrives.
+    Expired {
+        /// The key.
+        key: KeyId,
     },
     /// An event of PostgreSQL, Patroni or MariaDB.
     Sql(SqlEvent),

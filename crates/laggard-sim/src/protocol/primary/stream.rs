@@ -41,6 +41,7 @@ impl ReplicaSetMember {
                 self.follow(None, self.term, ctx);
             }
             MemberRole::Primary => {
+                self.delete_expired_keys(ctx);
                 self.ping(ctx);
                 self.regions_cron(ctx);
             }

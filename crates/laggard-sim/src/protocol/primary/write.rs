@@ -18,7 +18,7 @@ use crate::{
 };
 
 use super::{
-    MemberRole, MemberTimer, MongoError, ReplicaSetMember, ReplicaSetMessage,
+    MemberRole, MemberTimer, MongoError, ReplicaSetMember, ReplicaSetMessage, expiry::deadline,
     member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
 };
 
@@ -79,6 +79,7 @@ impl ReplicaSetMember {
 
     /// Executes a request as the primary.
     fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+        self.delete_if_expired(request.key, ctx);
         if request.is_read() && ctx.uses_timestamps() {
             self.confirm_read(request, ctx);
         } else if request.is_read() {
@@ -174,6 +175,7 @@ impl ReplicaSetMember {
     /// read.
     fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
         let mut version = next_version(request, ctx)?;
+        version.expires = request.action.ttl().map(|ttl| deadline(ttl, ctx));
         version.dot.node = actor(
             ctx.me,
             ctx.inputs.placement.nodes,

@@ -17,7 +17,7 @@ use crate::{
         ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape,
     },
     protocol::primary::MemberRole,
-    scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
+    scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_SPAN, MAX_TOTAL_CLIENTS},
     sim::{CommandError, Simulation},
 };
 
@@ -194,6 +194,7 @@ impl<'a> CommandChecker<'a> {
         }
 
         self.check_precondition(request)?;
+        self.check_ttl(&request.action)?;
         if self.simulation.settings.regions().is_some() && request.wait.is_some() {
             return Err(LevelError::WritesByMajority.into());
         }
@@ -202,6 +203,23 @@ impl<'a> CommandChecker<'a> {
             CommandError::NoSuchSetting,
         )?;
         self.check_nodes(request.node)
+    }
+
+    fn check_ttl(&self, action: &KeyOperation) -> Result<(), CommandError> {
+        let KeyOperation::Write {
+            value,
+            ttl: Some(ttl),
+            ..
+        } = action
+        else {
+            return Ok(());
+        };
+        ensure(
+            self.simulation.settings.has_expiry(),
+            CommandError::NoExpiry,
+        )?;
+        let is_valid = !value.is_tombstone() && *ttl > SimDuration::ZERO && *ttl <= MAX_SPAN;
+        ensure(is_valid, CommandError::InvalidTtl)
     }
 
     fn check_precondition(&self, request: &ClientOperation) -> Result<(), CommandError> {

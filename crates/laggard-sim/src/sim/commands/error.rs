@@ -106,6 +106,12 @@ pub enum CommandError {
         "conditional writes need a leader to check them; lightweight transactions are not modelled"
     )]
     NoConditionalWrites,
+    /// A write has a time to live, but the system does not follow the rules of Redis.
+    #[error("keys expire only by the rules of Redis")]
+    NoExpiry,
+    /// A delete has a time to live, or a write has one that is zero or too long.
+    #[error("only a value can have a time to live, which must be above 0 and at most 3650d")]
+    InvalidTtl,
     /// A write is conditional on the client's last read, but the client has not read the key.
     #[error("that client has neither read nor written the key yet")]
     NoKnownVersion,

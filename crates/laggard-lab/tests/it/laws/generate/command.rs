@@ -113,6 +113,7 @@ fn any_operation(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientOperation {
             stamp: dice
                 .one_in(8)
                 .then(|| Timestamp::at(dice.signed(3_000) * 1_000_000)),
+            ttl: None,
         },
     };
     let operation = operation_with(dice, scenario, action);
