@@ -199,6 +199,10 @@ paths:
   /destroy: *step
   /freeze: *step
   /thaw: *step
+  /add_replica: *step
+  /remove_replica: *step
+  /replace_replica: *step
+  /cleanup: *step
 
   /wait:
     post:

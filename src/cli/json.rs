@@ -256,7 +256,7 @@ impl<'a> TotalsLine<'a> {
     fn new(report: &'a RunReport) -> Self {
         let simulation = report.timeline.simulation();
         let ledger = report.timeline.ledger();
-        let replicas = &simulation.scenario().replicas;
+        let replicas = simulation.replicas();
         let sides = ledger.sides().map(|side| SideJson {
             replicas: side
                 .replicas

@@ -283,8 +283,11 @@ fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject
         None => (what, None),
     };
     let scenario = simulation.scenario();
-    let Some(node) = scenario.node_named(name) else {
-        let near = nearest(name, scenario.replicas.iter().map(|replica| &*replica.name));
+    let Some(node) = simulation.names().node_named(name) else {
+        let near = nearest(
+            name,
+            simulation.replicas().iter().map(|replica| &*replica.name),
+        );
         return Err(QuestionError::UnknownSubject {
             near: near.map(str::to_owned),
         });

@@ -13,7 +13,7 @@ use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{
     NodeId, ReplicaView, SimDuration,
-    action::{Command, HealTarget},
+    action::{Command, HealTarget, Membership},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
 use serde::Serialize;
@@ -56,6 +56,9 @@ struct ReplicaSummary<'a> {
     /// The values of each key. There are several if versions conflict, and `null` stands for a
     /// deletion.
     holds: BTreeMap<&'a str, Vec<Json>>,
+    /// `joining`, `leaving` or `left`. It is absent for a full member.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    membership: Option<&'static str>,
     name: &'a str,
     /// `up` if the replica handles messages.
     status: &'static str,
@@ -112,6 +115,7 @@ fn summarize_replica<'a>(replica: &'a ReplicaView, keys: &'a [Arc<str>]) -> Repl
     }
     ReplicaSummary {
         holds,
+        membership: (replica.membership != Membership::Member).then(|| replica.membership.name()),
         name: &replica.name,
         status: replica.status.name(),
     }
@@ -197,13 +201,32 @@ fn joins_and_leaves(snapshot: &Snapshot) -> Vec<String> {
     steps
 }
 
+/// Returns the script steps that add the replicas which have joined the run, so that a later step
+/// can name them.
+fn added_replicas(snapshot: &Snapshot) -> Vec<String> {
+    let added = snapshot
+        .view
+        .replicas
+        .iter()
+        .skip(snapshot.scenario.replicas.len());
+    let step = |replica: &ReplicaView| {
+        let name = Json::from(&*replica.name);
+        match replica.zone.as_deref().map(Json::from) {
+            Some(zone) => format!("{{add_replica: {{name: {name}, zone: {zone}}}}}, "),
+            None => format!("{{add_replica: {name}}}, "),
+        }
+    };
+    added.map(step).collect()
+}
+
 /// Reads the step `step_name: body` as part of the running preset. A `set` may give several commands.
 fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Vec<Command>> {
     let scenario = &snapshot.scenario;
     let refused = |why: &str| {
         let example = match step_name {
             "partition" => "[[oslo], [lima, tokyo]], or {between: [oslo, lima]}",
-            "heal" | "repair" => "all, or a name",
+            "add_replica" => "a new name, or {name: rome, bootstrap: false}",
+            "heal" | "repair" | "cleanup" => "all, or a name",
             "skew" => "{replica: oslo, by: 5s}",
             "leave" => "the name of a client",
             "set" => "{latency: 100ms, loss: 1%}",
@@ -217,11 +240,10 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
 
     // A `set` may name a client. The script first repeats all joins and leaves, so that each client
     // gets the same id as in the run.
-    let before = if step_name == "set" {
-        joins_and_leaves(snapshot)
-    } else {
-        Vec::new()
-    };
+    let mut before = added_replicas(snapshot);
+    if step_name == "set" {
+        before.extend(joins_and_leaves(snapshot));
+    }
     let script = format!("script=[{}{{{step_name}: {body}}}]", before.concat());
     let mut settings = vec![script, "expect=[]".into()];
     if scenario.allowed_actions.is_some() {
@@ -236,7 +258,7 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         refused(in_script.map_or(why.as_str(), |(_, why)| why))
     })?;
 
-    let is_alone = step_name == "set" || changed.script.len() == 1;
+    let is_alone = step_name == "set" || changed.script.len() == before.len() + 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {
         (StepAction::Do(command), StepTiming::Next, None) if is_alone => Ok(command),
         _ => Err(refused("it contains something else as well")),

@@ -46,6 +46,10 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
         "admin",
         "set",
         "leave",
+        "add_replica",
+        "remove_replica",
+        "replace_replica",
+        "cleanup",
     ];
     let steps = steps
         .into_iter()

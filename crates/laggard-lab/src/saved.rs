@@ -18,7 +18,7 @@ use laggard_preset::{
 use laggard_run::LoggedCommand;
 use laggard_sim::{
     RunPosition, Seed, SimDuration, SimTime,
-    action::Command,
+    action::{Command, MemberChange},
     data::Value,
     scenario::{
         Scenario, StepAction, StepTiming,
@@ -246,6 +246,7 @@ pub(crate) fn check_texts(command: &Command) -> Result<(), CallError> {
     let is_valid = match command {
         Command::AddKey(key) => fits(key, MAX_KEY_LENGTH) && !key.trim().is_empty(),
         Command::Join(client) => is_plain(&client.name),
+        Command::Members(MemberChange::Add(replica)) => is_plain(&replica.name),
         Command::Submit(operation) => match operation.action.argument() {
             Some(Value::Text(text)) => fits(&text, MAX_VALUE_LENGTH),
             _ => true,

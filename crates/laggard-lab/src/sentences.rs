@@ -39,6 +39,7 @@ mod conditions;
 mod config;
 mod events;
 mod explanations;
+mod members;
 mod mongodb;
 mod news;
 mod operations;

@@ -621,7 +621,12 @@ impl Snapshot {
     /// Returns the name of a replica.
     pub fn replica_name(&self, node: NodeId) -> &str {
         // In version vectors, a replica has a different id for each of its disks.
-        &self.view.replicas[node.index() % self.view.replicas.len()].name
+        let names = &self.view.names;
+        if node.index() < names.replicas().len() {
+            names.node(node)
+        } else {
+            names.node(names.actors().replica_of(node).0)
+        }
     }
 
     /// Returns the name of a key, or `?` if the run has no such key at the playhead.
@@ -631,7 +636,7 @@ impl Snapshot {
 
     /// Returns the name of an entry in a version vector.
     pub fn actor_name(&self, actor: NodeId) -> String {
-        self.scenario.actor_name(actor)
+        self.view.names.actor(actor)
     }
 }
 

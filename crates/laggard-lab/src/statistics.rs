@@ -19,6 +19,7 @@ mod table;
 
 pub(crate) use cache_cures::cache_changes;
 pub(crate) use client_cures::{idempotency_keys, miss_changes, token_settings, with_reads_routed};
+pub(crate) use cures::with_bootstrap;
 pub use cures::{
     CureEffect, CureRanking, RankedCure, cure_candidates, is_spread, own_settings, right_clocks,
 };

@@ -38,6 +38,7 @@ pub trait WithChanges: Sized {
     /// clocks=right               corrects every clock
     /// reads=routed               lets the client's route choose the replica of every read
     /// retries=with_key           gives an idempotency key to every write that is sent again
+    /// bootstrap=true             makes every replica that the script adds copy its keys first
     /// set.n=3                    gives this value to every `set` step that changes `n`
     /// if_version.ann=last        makes every write of ann conditional
     /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
@@ -88,6 +89,9 @@ pub enum ChangeProblem {
     /// The short form `clocks` has a value other than `right`.
     #[error("`clocks` can only be set to `right`; cluster.clocks chooses the kind of timestamp")]
     UnknownClocksValue,
+    /// The short form `bootstrap` has another value than `true`.
+    #[error("write bootstrap=true")]
+    UnknownBootstrapValue,
     /// The short form `reads` has a value other than `routed`.
     #[error("`reads` can only be set to `routed`; workload.reads is the share of reads")]
     UnknownReadsValue,
@@ -209,6 +213,15 @@ fn apply_change(preset: &mut Value, change: &str, replicas: usize) -> Result<(),
             return Err(ChangeProblem::UnknownRetriesValue);
         }
         retries::add_idempotency_keys(preset);
+    } else if path == "bootstrap" {
+        if value.as_bool() != Some(true) {
+            return Err(ChangeProblem::UnknownBootstrapValue);
+        }
+        for step in items_mut(preset, "script") {
+            if let Some(replica) = step.get_mut("add_replica") {
+                remove_key(replica, "bootstrap");
+            }
+        }
     } else if path == "system" {
         if let Some(profile) = value.as_str().and_then(find_profile)
             && let Some(protocol) = profile.protocol()

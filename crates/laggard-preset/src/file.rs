@@ -14,6 +14,7 @@ mod condition;
 pub(crate) mod either;
 mod lesson;
 mod line;
+mod members;
 mod network;
 mod play;
 mod precondition;
@@ -42,6 +43,7 @@ pub use laggard_sim::units::{
 };
 pub use lesson::{GoalConfig, Lesson};
 pub use line::to_inline_yaml;
+pub use members::{AddReplicaStep, NewReplicaConfig, RemovalConfig, RemoveReplicaStep};
 pub use network::{
     DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LatencyUnit, LinkConfig,
     Lognormal, MeasuredLatency, MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,

@@ -19,6 +19,7 @@ mod condition;
 mod data;
 mod keys;
 mod lesson;
+mod members;
 mod network;
 mod play;
 mod preset;

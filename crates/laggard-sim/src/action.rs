@@ -9,6 +9,7 @@ mod client_spec;
 mod command;
 mod condition;
 mod level;
+mod members;
 mod node_fault;
 mod operation_kind;
 mod promotion;
@@ -48,6 +49,7 @@ pub use condition::{
 pub use level::{
     ConsistencyLevel, CountedReplicas, LevelError, LevelUsage, RequiredResponses, quorum,
 };
+pub use members::{MemberChange, Membership, NewReplica};
 pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;

@@ -23,6 +23,7 @@
 //! stored in fields named `cause`. So a change to one part of a run leaves the random draws of
 //! unrelated messages as they were.
 
+mod actors;
 mod answer;
 mod attempts;
 pub mod chain;
@@ -32,6 +33,7 @@ mod in_order;
 mod inputs;
 pub mod leaderless;
 mod log_view;
+mod member_news;
 mod message;
 mod message_info;
 mod output;
@@ -40,11 +42,13 @@ pub mod primary;
 mod protocol_state;
 mod replica;
 mod replica_protocol;
+mod ring;
 mod role;
 pub mod sql;
 mod store;
 pub(crate) mod table;
 
+pub use actors::{ActorIds, actor_name};
 pub use answer::{CoordinatorAction, OperationOutcome};
 pub use attempts::WriteAttempts;
 pub use event_kind::{DropReason, EventKind};
@@ -53,6 +57,7 @@ pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};
 pub use log_view::{
     DiscardedBranch, Divergence, LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView,
 };
+pub use member_news::MemberNews;
 pub use message::{Heartbeat, ProtocolMessage};
 pub(crate) use message_info::{CorrelationId, MessageContents};
 pub use message_info::{MessageHeader, MessageInfo, MessageKind};
@@ -60,6 +65,8 @@ pub use output::{ReplicaOutput, Timer};
 pub use placement::{Placement, Topology, owners};
 pub use replica::{Replica, ReplicaEvent};
 pub use replica_protocol::AdminCommand;
+pub(crate) use replica_protocol::Reconfiguration;
+pub(crate) use ring::{Members, Ring};
 pub use role::{ReplicaRole, RoleKind};
 pub(crate) use store::Store;
 pub use store::{actor, replica_of};

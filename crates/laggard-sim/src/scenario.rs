@@ -25,7 +25,7 @@ use crate::{
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
-    protocol::{OperationOutcome, Topology, replica_of},
+    protocol::{OperationOutcome, Topology},
 };
 
 /// A cluster with its clients, its keys and what is to happen to it.
@@ -300,19 +300,6 @@ impl Scenario {
         self.clients.iter().chain(joins).nth(id.index())
     }
 
-    /// Returns the name of an actor in a version vector. For example, `ams#2` stands for the writes
-    /// that the replica `ams` made on its second disk.
-    pub fn actor_name(&self, actor: NodeId) -> String {
-        let nodes = u16::try_from(self.replicas.len()).unwrap_or(u16::MAX);
-        let (node, disk) = replica_of(actor, nodes);
-        let name = &self.replicas[node.index()].name;
-        if disk == 0 {
-            name.to_string()
-        } else {
-            format!("{name}#{}", disk + 1)
-        }
-    }
-
     /// Returns a simple cluster of `count` replicas named n1, n2, …, which all hold the one key
     /// `x`. It has [`ClusterSettings::plain`], links of 80 ms and one client at the first replica.
     ///
@@ -348,6 +335,11 @@ impl Scenario {
             script: Vec::new(),
             expect: Vec::new(),
         }
+    }
+
+    /// Returns true if replicas join and leave by Cassandra's rules.
+    pub fn follows_cassandra(&self) -> bool {
+        self.system == Some(DatabaseSystem::Cassandra) && self.settings.protocol.has_no_leader()
     }
 
     /// Returns true if the script is a saved session, in which every command has an exact position.

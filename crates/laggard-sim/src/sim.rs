@@ -20,6 +20,7 @@
 //! quiet        passes over time in which nothing can change
 //!
 //! clients      operations from request to answer
+//! members      replicas that join and leave
 //! network      messages from sender to receiver
 //! replicas     lets a replica act, and performs its outputs
 //! queue        the events that are scheduled
@@ -35,6 +36,7 @@ mod convergence;
 mod fact;
 #[cfg(feature = "testing")]
 pub mod injected_bug;
+mod members;
 mod names;
 mod network;
 mod queries;
@@ -48,6 +50,11 @@ pub use commands::error::CommandError;
 pub use convergence::ConvergenceBlocker;
 pub(crate) use convergence::brings_new_data;
 pub use fact::Fact;
+pub use members::{
+    check::MemberError,
+    transfer::TransferKind,
+    view::{RingView, StreamView, TransferView},
+};
 pub use names::{DisplayNames, FORGOTTEN_VERSION};
 pub(crate) use network::message::NetworkMessage;
 pub use queries::KnowledgeError;

@@ -244,6 +244,13 @@ enum FactJson<'a> {
         /// The nanoseconds until the job resumes.
         wait_ns: u64,
     },
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The replica.
+        at: &'a str,
+        /// What happened, such as `began_joining`, `joined` or `left`.
+        news: &'static str,
+    },
     /// A replica deleted a tombstone.
     Purged(WriteAtReplica<'a>),
     /// A partition began.
@@ -378,7 +385,7 @@ impl<'a> FactJson<'a> {
                 stamp_ns: version.stamp.time,
                 stamp_count: version.stamp.count,
                 dot: DotJson {
-                    node: names.scenario().actor_name(version.dot.node),
+                    node: names.actor(version.dot.node),
                     counter: version.dot.counter,
                 },
             },
@@ -560,6 +567,10 @@ impl<'a> FactJson<'a> {
                 about: names.node(about),
                 belief: if belief == Liveness::Up { "up" } else { "down" },
             },
+            EventKind::Membership { node, news } => Self::Membership {
+                at: names.node(node),
+                news: news.name(),
+            },
             EventKind::JobWaits { between, wait } => Self::JobWaits {
                 between: between.map(|node| names.node(node)),
                 wait_ns: wait.0,
@@ -667,6 +678,7 @@ enum DropReasonJson {
     #[serde(rename = "full")]
     InboxFull,
     Expired,
+    NoMember,
 }
 
 impl From<DropReason> for DropReasonJson {
@@ -677,6 +689,7 @@ impl From<DropReason> for DropReasonJson {
             DropReason::Down => Self::Down,
             DropReason::InboxFull => Self::InboxFull,
             DropReason::Expired => Self::Expired,
+            DropReason::NoMember => Self::NoMember,
         }
     }
 }

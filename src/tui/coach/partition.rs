@@ -7,9 +7,7 @@ use laggard_lab::{
     Snapshot,
     sentences::{Advice, Tip},
 };
-use laggard_sim::{
-    ClientId, NodeId, WriteId, action::KeyOperation, data::Version, protocol::replica_of,
-};
+use laggard_sim::{ClientId, NodeId, WriteId, action::KeyOperation, data::Version};
 
 use super::replication::{advise, advise_at, clip_name, name};
 use crate::tui::ui::Ui;
@@ -135,9 +133,9 @@ fn unshared_writes(snapshot: &Snapshot, side: &[NodeId]) -> Vec<WriteId> {
             .node_ids()
             .any(|node| !side.contains(&node) && snapshot.vector(node).covers(dot))
     };
-    let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
+    let actors = snapshot.view.names.actors();
     let is_own = |version: &Version| {
-        version.dot.counter > 0 && side.contains(&replica_of(version.dot.node, count).0)
+        version.dot.counter > 0 && side.contains(&actors.replica_of(version.dot.node).0)
     };
     let held = side.iter().flat_map(|node| {
         snapshot

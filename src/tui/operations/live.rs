@@ -56,7 +56,7 @@ impl<'a> RunRows<'a> {
         let is_fault = |fault: &&Fault| match &fault.kind {
             FaultKind::Partition { .. } => true,
             FaultKind::Node { fault, .. } => fault.info().status_after != NodeStatus::Up,
-            FaultKind::Healed { .. } | FaultKind::Turned(_) => false,
+            FaultKind::Membership { .. } | FaultKind::Healed { .. } | FaultKind::Turned(_) => false,
         };
         let faults = self.snapshot.operations.faults.iter().filter(is_fault);
         faults.map(|fault| fault.at.at.at.0).collect()

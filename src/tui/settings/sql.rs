@@ -22,7 +22,7 @@ pub(super) const APPLY: SettingParser = SettingParser {
         let Some((name, delay)) = named else {
             return Ok(set_apply(None, parse_duration(text, "400ms")?));
         };
-        let node = snapshot.scenario.node_named(name);
+        let node = snapshot.view.names.node_named(name);
         let node = node.ok_or_else(|| ValueError::UnknownReplica { name: name.into() })?;
         Ok(set_apply(
             Some(node),

@@ -59,6 +59,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
         | Command::Promote(..)
         | Command::Admin(..)
         | Command::Cache(_)
+        | Command::Members(_)
         | Command::Workload(_) => &[],
     }
 }

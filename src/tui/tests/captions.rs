@@ -8,7 +8,11 @@ use laggard_lab::{
     sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, WriteWords},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{NodeId, SimDuration, action::NodeStatus, protocol::ReplicaRole};
+use laggard_sim::{
+    NodeId, SimDuration,
+    action::NodeStatus,
+    protocol::{MemberNews, ReplicaRole},
+};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -395,6 +399,14 @@ impl Judge<'_> {
             }
             News::Fault { replica, fault } => {
                 snapshot.replica(self.node(replica)).status == fault.info().status_after
+            }
+            News::Membership { replica, news, .. } => {
+                let has_left = snapshot
+                    .run
+                    .simulation()
+                    .topology()
+                    .has_left(self.node(replica));
+                has_left == matches!(news, MemberNews::Left | MemberNews::Detached)
             }
             News::Isolated(replica) => {
                 let node = self.node(replica);

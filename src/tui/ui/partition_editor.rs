@@ -61,8 +61,8 @@ impl PartitionEditor {
         let (first, second): (Vec<_>, Vec<_>) = snapshot
             .node_ids()
             .partition(|node| self.first_side.contains(node));
-        let first_name = partition_side(&snapshot.scenario, &first);
-        let second_name = partition_side(&snapshot.scenario, &second);
+        let first_name = partition_side(&snapshot.view.names, &first);
+        let second_name = partition_side(&snapshot.view.names, &second);
 
         let groups = PartitionShape::Groups(vec![self.first_side.clone(), second.clone()]);
         let choice = self.partition_choice(vec![groups], snapshot);

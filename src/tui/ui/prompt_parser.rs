@@ -296,7 +296,7 @@ fn client_named(snapshot: &Snapshot, name: &str) -> Result<ClientId, PromptError
 
 /// Returns the replica that has `word` as its name, or else as its number, counted from 1.
 pub(crate) fn find_replica(snapshot: &Snapshot, word: &str) -> Option<NodeId> {
-    if let Some(node) = snapshot.scenario.node_named(word) {
+    if let Some(node) = snapshot.view.names.node_named(word) {
         return Some(node);
     }
     let number: usize = word.parse().ok()?;

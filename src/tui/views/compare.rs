@@ -193,7 +193,7 @@ fn setting_candidates(snapshot: &Snapshot) -> Vec<ListEntry> {
                 continue;
             };
             let value = partial_value(setting_id, setting, snapshot)
-                .unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
+                .unwrap_or_else(|| setting_text(setting, &snapshot.view.names));
             let choice =
                 ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(setting_id));
             let text = format!("{value}, not {}", state.value);

@@ -218,7 +218,9 @@ impl Follower {
                 {
                     node
                 }
-                EventKind::NodeFault { node, .. } | EventKind::Replication { node, .. } => node,
+                EventKind::NodeFault { node, .. }
+                | EventKind::Membership { node, .. }
+                | EventKind::Replication { node, .. } => node,
                 EventKind::PartitionStarted { .. } | EventKind::PartitionHealed { .. } => {
                     self.record_partitions(chart);
                     chart.add_event(now, None);
@@ -232,7 +234,10 @@ impl Follower {
             }
         }
 
-        if !changed.is_empty() {
+        let has_new_owners = facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::Membership { .. }));
+        if !changed.is_empty() || has_new_owners {
             chart.set_disagreement(self.replicas_differ(), Some(now));
         }
 
@@ -246,6 +251,11 @@ impl Follower {
 
     /// Returns true if the replica has changed.
     fn record_holding(&self, node: NodeId, chart: &mut KeyChart) -> bool {
+        if chart.holdings.len() < self.simulation.replicas().len() {
+            chart
+                .holdings
+                .resize(self.simulation.replicas().len(), Vec::new());
+        }
         // A monitor has an id too, but holds no data.
         let Some(holdings) = chart.holdings.get(node.index()) else {
             return false;

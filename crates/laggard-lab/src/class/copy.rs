@@ -214,6 +214,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Set(_)
         | Command::Promote(..)
         | Command::Admin(..)
+        | Command::Members(_)
         | Command::Repair(_) => true,
         Command::Submit(_)
         | Command::AddKey(_)
@@ -262,10 +263,7 @@ fn find_or_join(
         return Ok(client);
     }
     let client = ClientId::at(simulation.clients().len());
-    let mut spec = ClientSpec::new(
-        name,
-        NodeId::at(turn % simulation.scenario().replicas.len()),
-    );
+    let mut spec = ClientSpec::new(name, NodeId::at(turn % simulation.replicas().len()));
     spec.policy.route = RoutingPolicy::RoundRobin;
     timeline
         .apply(Command::Join(spec), CommandSource::Program)

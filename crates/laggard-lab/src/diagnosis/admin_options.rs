@@ -28,7 +28,11 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
     };
 
     let promote = successor.map(|node| Command::Promote(node, PromotionMethod::Hand));
-    let others = || simulation.node_ids().filter(move |other| *other != primary);
+    let others = || {
+        simulation
+            .member_ids()
+            .filter(move |other| *other != primary)
+    };
     for task in [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy] {
         let order = |node| {
             Command::Admin(

@@ -20,7 +20,7 @@ use crate::{
     sentences::guarantee_text,
     statistics::{
         cache_changes, idempotency_keys, is_spread, miss_changes, right_clocks, token_settings,
-        with_reads_routed,
+        with_bootstrap, with_reads_routed,
     },
 };
 
@@ -43,6 +43,7 @@ pub(super) fn change_candidates(
     if target.kind == TargetKind::Anomaly(AnomalyKind::CountedTwice) {
         changes.extend(idempotency_keys(scenario, &commands().collect::<Vec<_>>()));
     }
+    changes.extend(with_bootstrap(commands()));
     changes.extend(right_clocks(scenario, commands()));
     // Consider both the current and the initial settings. A command may have changed a setting too
     // late, or the change itself may have done the harm.
@@ -178,7 +179,8 @@ fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pr
         else {
             return None;
         };
-        let name = &target.scenario.replicas[node.index()].name;
+        // The preset has no priority for a replica that joined later.
+        let name = &target.scenario.replicas.get(node.index())?.name;
         let set = format!("cluster.replication.primary.priorities.{name}=0");
         matches!(how, PromotionCause::FailedOver | PromotionCause::Elected)
             .then(|| PresetChange::new(set, format!("no failover to {name}")))
@@ -204,7 +206,9 @@ fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pres
     let Some((primary, _)) = holders.first() else {
         return Vec::new();
     };
-    let name = |node: NodeId| &target.scenario.replicas[node.index()].name;
+    let names = timeline.simulation().names();
+    let name = |node: NodeId| names.node(node);
+    let is_founder = |node: NodeId| node.index() < target.scenario.replicas.len();
     let mut changes = Vec::new();
     for logged in target.log() {
         let holders = || {
@@ -214,13 +218,14 @@ fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pres
                 .map(|(node, _)| *node)
         };
         let (node, verb) = match logged.command {
+            Command::Promote(node, _) | Command::Fault(_, node) if !is_founder(node) => continue,
             Command::Promote(node, _) if holders().all(|holder| holder != node) => {
                 (node, "promoting")
             }
             Command::Fault(NodeFault::Restart, node) if node == *primary => (node, "restarting"),
             _ => continue,
         };
-        let Some(better) = holders().find(|holder| holder != primary) else {
+        let Some(better) = holders().find(|holder| holder != primary && is_founder(*holder)) else {
             continue;
         };
         let old = name(node);

@@ -31,12 +31,7 @@ pub(super) fn repair_candidates(
     if let RepairGoal::FreshCache(key) = goal {
         return cache_repairs(simulation, *key);
     }
-    let recovery = |node| {
-        simulation
-            .status(node)
-            .recovery()
-            .map(|fault| Command::Fault(fault, node))
-    };
+    let recovery = |node| simulation.recovery(node);
     let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
     let first = recovery(goal.node());
     recoveries.shared_sort_by_key(|command| Some(command) != first.as_ref());

@@ -9,7 +9,7 @@ use laggard_sim::{
     SharedSort, SimTime, Simulation, WriteId,
     action::NodeStatus,
     data::{Version, VersionName},
-    protocol::CoordinatorAction,
+    protocol::{CoordinatorAction, MemberNews},
 };
 
 use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
@@ -187,6 +187,7 @@ impl WriteObserver {
                 .map(|node| self.is_held(simulation, node))
                 .collect();
         }
+        self.holds.resize(simulation.replicas().len(), false);
         for fact in facts {
             self.observe_operation(fact);
         }
@@ -328,6 +329,10 @@ impl WriteObserver {
             held.or(accepted).cloned()
         };
         Some(match event {
+            EventKind::Membership {
+                node,
+                news: MemberNews::Left,
+            } => (*node, Some(WriteEnding::Left)),
             EventKind::Stored {
                 node, key, write, ..
             } if is_ours(key) => (*node, Some(WriteEnding::ReplacedBy(version(*node, write)?))),

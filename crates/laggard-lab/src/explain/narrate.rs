@@ -233,9 +233,10 @@ impl Narrator<'_> {
                 _ => EventCategory::Knob,
             },
             ConfigChanged(command) if matches!(**command, Command::AddKey(_)) => return None,
-            SessionMoved { .. } | EventKind::MessageFault { .. } | ConfigChanged(_) => {
-                EventCategory::Knob
-            }
+            SessionMoved { .. }
+            | EventKind::MessageFault { .. }
+            | EventKind::Membership { .. }
+            | ConfigChanged(_) => EventCategory::Knob,
             EventKind::Cache(event) => cache_category(&event.kind)?,
             Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => return None,
         })
@@ -427,6 +428,7 @@ pub fn node_of(event: &EventKind) -> Option<NodeId> {
         | Discarded { node, .. }
         | Replication { node, .. }
         | Purged { node, .. }
+        | EventKind::Membership { node, .. }
         | EventKind::NodeFault { node, .. }
         | Redirected { from: node, .. }
         | ReadRepeated { from: node, .. }

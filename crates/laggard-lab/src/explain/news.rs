@@ -177,6 +177,10 @@ impl Snapshot {
                 .two_leaders()
                 .or_else(|| self.conflict_news(operation))
                 .or_else(|| self.convergence_after(event)),
+            Event::Fault(Fault {
+                kind: FaultKind::Membership { .. },
+                ..
+            }) if self.view.transfer.is_some() => None,
             Event::Promotion(_) => self.two_leaders().or_else(|| self.convergence_after(event)),
             _ => self.convergence_after(event),
         }
@@ -223,6 +227,7 @@ impl Snapshot {
     fn is_leader(&self, node: NodeId) -> bool {
         let replica = self.replica(node);
         replica.status == NodeStatus::Up
+            && !self.run.simulation().topology().has_left(node)
             && replica.role.is_some_and(ReplicaRole::is_leader)
             && replica
                 .sql
@@ -512,6 +517,11 @@ impl Snapshot {
                 conflict: self
                     .conflicting_writes()
                     .map(|_| self.conflict_rule(self.focus)),
+            },
+            FaultKind::Membership { node, news } => News::Membership {
+                replica: name(node),
+                news: *news,
+                has_ring: self.view.settings.protocol.has_no_leader(),
             },
             FaultKind::Turned(_) => self.start_news(),
         }

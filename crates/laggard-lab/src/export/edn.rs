@@ -74,6 +74,7 @@ fn fault_fields(fault: &Fault, names: &DisplayNames) -> [String; 2] {
         FaultKind::Healed { .. } => "stop-partition",
         FaultKind::Node { fault, .. } => fault.info().nemesis,
         FaultKind::Turned(command) if matches!(**command, Command::Skew { .. }) => "bump-clock",
+        FaultKind::Membership { .. } => "change-members",
         FaultKind::Turned(_) => "set",
     };
     let time = fault.at.at.at.0;

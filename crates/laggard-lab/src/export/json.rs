@@ -33,7 +33,7 @@ pub(super) fn text(
 ) -> String {
     let scenario = simulation.scenario();
     let names = &simulation.names();
-    let replicas = scenario.replicas.iter().map(|replica| ReplicaJson {
+    let replicas = simulation.replicas().iter().map(|replica| ReplicaJson {
         name: &replica.name,
         zone: replica.zone.as_deref(),
         skew_ns: replica.skew,
@@ -338,7 +338,7 @@ impl VersionJson {
                 count: version.stamp.count,
             },
             dot: DotJson {
-                actor: names.scenario().actor_name(version.dot.node),
+                actor: names.actor(version.dot.node),
                 counter: version.dot.counter,
             },
             context: vector_json(&version.context, names),
@@ -375,7 +375,7 @@ impl FaultJson {
         match fault.kind {
             FaultKind::Healed { killed, .. } => json.killed = Some(killed),
             FaultKind::Node { fault, count, .. } => json.count = fault_count(fault, count),
-            FaultKind::Partition { .. } | FaultKind::Turned(_) => {}
+            FaultKind::Membership { .. } | FaultKind::Partition { .. } | FaultKind::Turned(_) => {}
         }
         json
     }

@@ -36,9 +36,12 @@ type VectorClock = BTreeMap<usize, u64>;
 /// Turns the facts of a run into events.
 #[derive(Debug, Default)]
 pub(super) struct ShivizLog {
-    /// The unique names of the replicas and then of the clients, without spaces.
+    /// The unique names of the replicas and the clients, without spaces.
     hosts: Vec<String>,
-    replicas: usize,
+    /// The host of each replica.
+    replicas: Vec<usize>,
+    /// The host of each client.
+    clients: Vec<usize>,
     clocks: Vec<VectorClock>,
     events: Vec<ShivizEvent>,
     /// The index of the send event of each message in flight.
@@ -65,15 +68,24 @@ struct PendingOperation {
 
 impl ShivizLog {
     pub(super) fn new(scenario: &Scenario) -> Self {
-        let mut log = Self {
-            replicas: scenario.replicas.len(),
-            ..Self::default()
-        };
-        let replicas = scenario.replicas.iter().map(|replica| &replica.name);
-        for name in replicas.chain(scenario.clients.iter().map(|client| &client.name)) {
-            log.add_host(name);
+        let mut log = Self::default();
+        for replica in &scenario.replicas {
+            log.add_replica(&replica.name);
+        }
+        for client in &scenario.clients {
+            log.add_client(&client.name);
         }
         log
+    }
+
+    fn add_replica(&mut self, name: &str) {
+        self.replicas.push(self.hosts.len());
+        self.add_host(name);
+    }
+
+    fn add_client(&mut self, name: &str) {
+        self.clients.push(self.hosts.len());
+        self.add_host(name);
     }
 
     fn add_host(&mut self, name: &str) {
@@ -100,7 +112,7 @@ impl ShivizLog {
     }
 
     fn client_host(&self, client: ClientId) -> usize {
-        self.replicas + usize::from(client.0)
+        self.clients[client.index()]
     }
 
     /// Adds an event on `host` that causally follows the event `after`. Returns its index.
@@ -146,11 +158,11 @@ impl ShivizLog {
     pub(super) fn observe(&mut self, fact: &Fact, timeline: &Timeline) {
         let simulation = timeline.simulation();
         let line = || Narrator { timeline }.line(fact).map(|line| line.text);
-        let name = |node: &NodeId| {
-            simulation.scenario().replicas[node.index()]
-                .name
-                .to_string()
-        };
+        let name = |node: &NodeId| simulation.replicas()[node.index()].name.to_string();
+        for added in simulation.replicas().iter().skip(self.replicas.len()) {
+            self.add_replica(&added.name);
+        }
+
         match &fact.kind {
             EventKind::Asked {
                 op,
@@ -205,7 +217,7 @@ impl ShivizLog {
             | EventKind::CoordinatorActed { op, node, .. } => {
                 if let Some(text) = line() {
                     let after = self.take_request_event(*op, *node);
-                    self.add_event(node.index(), &text, after);
+                    self.add_event(self.replicas[node.index()], &text, after);
                 }
             }
             EventKind::Sent {
@@ -220,7 +232,7 @@ impl ShivizLog {
                 let after = op.and_then(|op| self.take_request_event(op, *from));
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
                 let text = format!("sends {}: {}{cargo}", name(to), kind.name());
-                let sending = self.add_event(from.index(), &text, after);
+                let sending = self.add_event(self.replicas[from.index()], &text, after);
                 self.sent.insert(*message, sending);
             }
             EventKind::Delivered {
@@ -234,7 +246,7 @@ impl ShivizLog {
                 let after = self.sent.remove(message);
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
                 let text = format!("receives from {}: {}{cargo}", name(from), kind.name());
-                self.add_event(to.index(), &text, after);
+                self.add_event(self.replicas[to.index()], &text, after);
             }
             EventKind::Dropped {
                 message, reason, ..
@@ -244,6 +256,7 @@ impl ShivizLog {
                     DropReason::Partition(id) => format!("dropped at {}", partition_name(*id)),
                     DropReason::Down => "its target was down".to_owned(),
                     DropReason::InboxFull => "its target was frozen and its queue full".to_owned(),
+                    DropReason::NoMember => "one end had left the cluster".to_owned(),
                     DropReason::Expired => "its target dropped it, too late".to_owned(),
                 };
                 let event = self
@@ -257,7 +270,7 @@ impl ShivizLog {
             EventKind::Answered { op, outcome } => self.record_answer(*op, outcome),
             EventKind::ConfigChanged(command) => {
                 if let Command::Join(newcomer) = &**command {
-                    self.add_host(&newcomer.name);
+                    self.add_client(&newcomer.name);
                     let text = format!("joins, at {}", name(&newcomer.node));
                     self.add_event(self.hosts.len() - 1, &text, None);
                 } else if let Command::Leave(client) = **command {
@@ -268,7 +281,7 @@ impl ShivizLog {
                 if let Some(node) = node_of(other)
                     && let Some(text) = line()
                 {
-                    self.add_event(node.index(), &text, None);
+                    self.add_event(self.replicas[node.index()], &text, None);
                 }
             }
         }
@@ -307,7 +320,7 @@ impl ShivizLog {
             let asked = self.take_request_event(op, node);
             let client_name = self.hosts[client].clone();
             after = Some(self.add_event(
-                node.index(),
+                self.replicas[node.index()],
                 &format!("answers {client_name}: {text}"),
                 asked,
             ));

@@ -24,7 +24,7 @@ pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
 pub(super) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Vec<(String, u32)> {
     vector
         .entries()
-        .map(|(actor, counter)| (names.scenario().actor_name(actor), counter))
+        .map(|(actor, counter)| (names.actor(actor), counter))
         .collect()
 }
 
@@ -56,6 +56,7 @@ pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'stati
         ),
         FaultKind::Healed { id, .. } => ("heal", partition_name(*id)),
         FaultKind::Node { node, fault, .. } => (fault.info().name, names.node(*node).to_owned()),
+        FaultKind::Membership { node, news } => (news.name(), names.node(*node).to_owned()),
         FaultKind::Turned(command) => {
             let kind = if matches!(**command, Command::Skew { .. }) {
                 "skew"

@@ -174,6 +174,7 @@ impl Breach<'_> {
                     node, write, why, ..
                 } if write == loss.write && !destroyed.contains(&node) => match why {
                     DiscardReason::Crashed => (node, &mut crashed),
+                    DiscardReason::CleanedUp => continue,
                     DiscardReason::Resynced | DiscardReason::RolledBack => (node, &mut followers),
                 },
                 _ => continue,
@@ -418,7 +419,7 @@ impl Breach<'_> {
     }
 
     fn name(&self, node: NodeId) -> &str {
-        &self.timeline.simulation().scenario().replicas[node.index()].name
+        &self.timeline.simulation().replicas()[node.index()].name
     }
 
     fn names(&self, nodes: &[NodeId]) -> String {

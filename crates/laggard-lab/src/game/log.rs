@@ -207,6 +207,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
                 DropReason::Lost => "it was dropped",
                 DropReason::Partition(_) => "the link is cut",
                 DropReason::Down => "that replica is down",
+                DropReason::NoMember => "one of them has left the cluster",
                 DropReason::InboxFull | DropReason::Expired => "that replica was frozen",
             };
             let message = message_text(from, kind, carries, timeline);

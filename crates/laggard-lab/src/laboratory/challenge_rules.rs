@@ -62,6 +62,7 @@ fn action_name(command: &Command) -> &'static str {
         Command::Message { .. } => "message",
         Command::Admin(..) => "admin",
         Command::Cache(_) => "cache",
+        Command::Members(change) => change.step_name(),
     }
 }
 

@@ -87,9 +87,7 @@ impl ActiveDiagnoses {
         }
 
         let simulation = timeline.simulation();
-        if node.index() >= simulation.scenario().replicas.len()
-            || key.index() >= simulation.keys().len()
-        {
+        if node.index() >= simulation.replicas().len() || key.index() >= simulation.keys().len() {
             return None;
         }
         Some(match self.explained_read() {

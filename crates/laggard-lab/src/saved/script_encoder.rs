@@ -14,12 +14,13 @@ use laggard_sim::{
     ClientId, NodeId,
     action::{
         AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
-        ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
-        MissHandling, PromotionMethod, ReplicaWait, ReplicationFactor, RoutingPolicy,
-        SettingChange, WritePrecondition,
+        ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MemberChange,
+        MessageFault, MissHandling, NewReplica, PromotionMethod, ReplicaWait, ReplicationFactor,
+        RoutingPolicy, SettingChange, WritePrecondition,
     },
     data::{CrdtUpdate, Value},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+    protocol::{ActorIds, actor_name},
     scenario::Scenario,
 };
 
@@ -27,6 +28,8 @@ use laggard_sim::{
 /// set.
 pub(super) struct ScriptEncoder<'a> {
     scenario: &'a Scenario,
+    replicas: Vec<Arc<str>>,
+    actors: ActorIds,
     keys: Vec<Arc<str>>,
     clients: Vec<Arc<str>>,
     /// How far each replica's clock is ahead. A command has the absolute skew, but a step has the
@@ -48,6 +51,12 @@ impl<'a> ScriptEncoder<'a> {
             .collect();
         Self {
             scenario,
+            replicas: scenario
+                .replicas
+                .iter()
+                .map(|replica| Arc::clone(&replica.name))
+                .collect(),
+            actors: ActorIds::new(scenario.replicas.len()),
             keys: scenario.keys.clone(),
             clients,
             skews,
@@ -115,6 +124,7 @@ impl<'a> ScriptEncoder<'a> {
                 step.set = Some(self.client_change(client, change)?);
             }
             Command::Cache(command) => step.cache = Some(self.cache_step(command)?),
+            Command::Members(change) => self.member_change(&change, &mut step),
             Command::Workload(switch) => step.workload = Some(switch),
             Command::Message { id, fault } => {
                 let (fault, by) = match fault {
@@ -134,8 +144,54 @@ impl<'a> ScriptEncoder<'a> {
         Some(step)
     }
 
+    fn member_change(&mut self, change: &MemberChange, step: &mut StepConfig) {
+        match *change {
+            MemberChange::Add(ref replica) => {
+                let name = replica.name.to_string();
+                step.add_replica = Some(if **replica == NewReplica::named(&name) {
+                    file::AddReplicaStep::Named(name)
+                } else {
+                    file::AddReplicaStep::Described(file::NewReplicaConfig {
+                        name,
+                        zone: replica.zone.as_deref().map(Into::into),
+                        bootstrap: (!replica.bootstrap).then_some(false),
+                        before: replica.before.map(|node| self.node(node)),
+                    })
+                });
+                self.replicas.push(Arc::clone(&replica.name));
+                self.skews.push(0);
+                // A preset is read with this numbering, whichever one the run has.
+                self.actors.make_room(0);
+            }
+            MemberChange::Remove { node, force } => {
+                let name = self.node(node);
+                step.remove_replica = Some(if force {
+                    file::RemoveReplicaStep::Described(file::RemovalConfig {
+                        name,
+                        force: Some(true),
+                    })
+                } else {
+                    file::RemoveReplicaStep::Named(name)
+                });
+            }
+            MemberChange::Replace(node) => step.replace_replica = Some(self.node(node)),
+            MemberChange::Cleanup(node) => {
+                step.cleanup = Some(node.map_or_else(|| "all".into(), |node| self.node(node)));
+            }
+        }
+    }
+
+    /// Returns the name of an actor, or a name that no preset accepts if it has no replica.
+    fn actor(&self, actor: NodeId) -> String {
+        let (node, epoch) = self.actors.replica_of(actor);
+        actor_name(
+            self.replicas.get(node.index()).map_or("", |name| name),
+            epoch,
+        )
+    }
+
     fn node(&self, node: NodeId) -> String {
-        self.scenario.replicas[node.index()].name.to_string()
+        self.replicas[node.index()].to_string()
     }
 
     fn client(&self, client: ClientId) -> Option<String> {
@@ -269,7 +325,7 @@ impl<'a> ScriptEncoder<'a> {
         match context {
             CausalContext::None => Some(file::WriteContext::Word(CausalContext::None)),
             CausalContext::Vector(vector) => {
-                let entry = |(actor, count)| (self.scenario.actor_name(actor), count);
+                let entry = |(actor, count)| (self.actor(actor), count);
                 Some(file::WriteContext::Vector(
                     vector.entries().map(entry).collect(),
                 ))
@@ -369,7 +425,7 @@ impl<'a> ScriptEncoder<'a> {
             }
             SettingChange::StandbyNames(names) => {
                 step.synchronous_standby_names =
-                    Some(names.text(|node| &self.scenario.replicas[node.index()].name));
+                    Some(names.text(|node| &self.replicas[node.index()]));
             }
             SettingChange::Timeout(timeout) => step.timeout = Some(timeout),
             SettingChange::MinReplicas(count) => step.min_replicas = Some(count.into()),

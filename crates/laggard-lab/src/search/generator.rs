@@ -7,8 +7,8 @@ use std::{ops::RangeInclusive, sync::Arc};
 use laggard_sim::{
     ClientId, KeyId, NodeId, RandomStream, SimDuration, Simulation,
     action::{
-        ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod,
-        RoutingPolicy,
+        ClientOperation, Command, HealTarget, KeyOperation, MemberChange, NodeFault,
+        PromotionMethod, RoutingPolicy,
     },
     data::{CrdtUpdate, Value, ValueKind},
     net::{LatencyDistribution, PartitionShape},
@@ -348,6 +348,10 @@ impl<'a> ScheduleDraft<'a> {
         let (fault, recovery) = match self.faults[index] {
             FaultKind::Partition => (self.partition(node), Some(Command::Heal(HealTarget::All))),
             FaultKind::Crash => until(NodeFault::Crash, NodeFault::Restart),
+            FaultKind::Destroy if self.generator.cluster.follows_cassandra() => (
+                Command::Fault(NodeFault::Destroy, node),
+                Some(Command::Members(MemberChange::Replace(node))),
+            ),
             FaultKind::Destroy => until(NodeFault::Destroy, NodeFault::Restart),
             FaultKind::Freeze => until(NodeFault::Freeze, NodeFault::Thaw),
             FaultKind::Promote => (Command::Promote(node, PromotionMethod::Hand), None),

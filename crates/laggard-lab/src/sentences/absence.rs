@@ -12,6 +12,20 @@ pub(super) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
         AbsenceCause::Gap(GapKind::BecameReplica, _) => {
             "became a replica when the replication factor changed"
         }
+        AbsenceCause::Gap(GapKind::Joined, _) => "is new, and no copy has brought it the write",
+        AbsenceCause::Gap(GapKind::JoinedEmpty, _) => {
+            "joined without bootstrap, so it copied nothing"
+        }
+        AbsenceCause::Gap(GapKind::TookOver, _) => {
+            "took the key over without the write when the members changed"
+        }
+        AbsenceCause::Gap(GapKind::Replaced, _) => {
+            "replaced a lost machine, and its copy lacked the write"
+        }
+        AbsenceCause::Gap(GapKind::CleanedUp, _) => "deleted the key in a cleanup",
+        AbsenceCause::MembersChanged(_) => {
+            "stayed a replica when the members changed, and those with the write did not"
+        }
         AbsenceCause::HoldersRemoved(_) => {
             "stayed a replica when the replication factor changed, and those with the write did not"
         }
@@ -32,7 +46,9 @@ pub(super) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
 /// Returns the time of a cause that is an event, or `None` for a cause that is a state.
 pub(super) fn absence_time(cause: AbsenceCause) -> Option<SimTime> {
     match cause {
-        AbsenceCause::Gap(_, at) | AbsenceCause::HoldersRemoved(at) => Some(at),
+        AbsenceCause::Gap(_, at)
+        | AbsenceCause::HoldersRemoved(at)
+        | AbsenceCause::MembersChanged(at) => Some(at),
         _ => None,
     }
 }

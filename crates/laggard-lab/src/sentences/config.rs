@@ -12,7 +12,6 @@ use laggard_sim::{
         LinkChange::{Delay, Duplicate, Loss, Order},
         LinkSelector,
     },
-    scenario::Scenario,
 };
 
 use super::{cache_events::cache_change_text, protocols::option_text, text::guarantee_text};
@@ -39,7 +38,16 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
                 Order(DeliveryOrder::Unordered) => format!("{links} may reorder"),
             }
         }
-        Command::Set(setting) => setting_text(setting, names.scenario()),
+        Command::Set(setting @ SettingChange::Copies(_))
+            if names.scenario().follows_cassandra() =>
+        {
+            format!(
+                "{}; no data moves, so a new replica of a key needs a full repair",
+                setting_text(setting, names)
+            )
+        }
+        Command::Set(setting) => setting_text(setting, names),
+
         Command::Join(ClientSpec {
             name, node, policy, ..
         }) => {
@@ -108,13 +116,13 @@ fn client_text(change: &ClientChange, names: &DisplayNames) -> String {
 }
 
 /// Returns the name of a setting with its new value.
-pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
-    let name = |node: NodeId| &*scenario.replicas[node.index()].name;
+pub fn setting_text(setting: &SettingChange, names: &DisplayNames) -> String {
+    let name = |node: NodeId| names.node(node);
     match setting {
         SettingChange::LatencyPercent(percent) => format!("latency ×{}", ratio(*percent)),
         SettingChange::Copies(ReplicationFactor::InAll(n)) => format!("N = {n}"),
         SettingChange::Copies(ReplicationFactor::PerZone(counts)) => {
-            let topology = scenario.topology();
+            let topology = names.scenario().topology();
             let each = topology
                 .zones()
                 .iter()

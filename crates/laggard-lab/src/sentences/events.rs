@@ -34,6 +34,7 @@ use laggard_sim::{
 use super::{
     cache_events::cache_event_text,
     config::config_text,
+    members::member_news_text,
     outcomes::{effect_text, outcome_text},
     partitions::partition_name,
     sql::sql_event_text,
@@ -334,6 +335,9 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                         "{node} rolled back {gone}{whither}: {others} did not have it; now {now}"
                     )
                 }
+                DiscardReason::CleanedUp => {
+                    format!("{node} deleted {gone}: it no longer replicates the key")
+                }
                 DiscardReason::Crashed => {
                     format!("{node} lost {gone} from its memory; the disk has {now}")
                 }
@@ -422,6 +426,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 DropReason::Partition(id) => format!("{} stopped it", partition_name(*id)),
                 DropReason::Down => format!("{to} is down"),
                 DropReason::InboxFull => format!("{to} is frozen and its queue is full"),
+                DropReason::NoMember => "one of them has left the cluster".to_owned(),
                 DropReason::Expired => format!("{to} dropped it after too long a wait"),
             };
             format!("{}→{to} {cargo}: {why}", name(from))
@@ -449,6 +454,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 MessageFault::Delay(span) => format!("the user delayed {message} by {span}"),
             }
         }
+        EventKind::Membership { node, news } => member_news_text(name(node), *news),
         ConfigChanged(command) => config_text(command, names),
         EventKind::Cache(event) => cache_event_text(event, names),
         Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => String::new(),

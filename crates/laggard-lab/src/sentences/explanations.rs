@@ -7,7 +7,7 @@ use std::fmt;
 use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, pluralize};
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
-    action::{Command, MessageFault, NodeStatus},
+    action::{Command, MemberChange, MessageFault, NodeStatus},
     cache::CacheCommand,
     data::Version,
 };
@@ -193,6 +193,9 @@ fn copy_text(node: &str, trace: &MissingWriteTrace, now: SimTime) -> String {
                 DropReason::InboxFull => {
                     format!("the queue of {node} was full when the copy arrived at {at}")
                 }
+                DropReason::NoMember => format!(
+                    "the copy was refused at {at}: its sender or receiver had left the cluster"
+                ),
                 DropReason::Expired => {
                     format!("{node} dropped the copy at {at}: it had waited too long")
                 }
@@ -266,6 +269,7 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
         Command::Repair(Some(node)) => format!("repair {} now", names.node(*node)),
         Command::Promote(node, _) => format!("promote {}", names.node(*node)),
         Command::Repair(None) => "repair each replica".into(),
+        Command::Members(MemberChange::Replace(node)) => format!("replace {}", names.node(*node)),
         Command::Message {
             fault: MessageFault::Deliver,
             ..

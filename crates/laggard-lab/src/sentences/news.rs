@@ -5,11 +5,12 @@ use laggard_run::check::pluralize;
 use laggard_sim::{
     SimDuration, SimTime,
     action::{NodeFault, SessionGuarantee},
-    protocol::primary::PromotionCause,
+    protocol::{MemberNews, primary::PromotionCause},
 };
 
 use super::{
     RetryNews, RetryStage,
+    members::{member_consequence, member_headline},
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
         ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, mid_sentence,
@@ -217,6 +218,15 @@ pub enum News {
         replica: String,
         /// What happened to it.
         fault: NodeFault,
+    },
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The name of the replica.
+        replica: String,
+        /// What happened.
+        news: MemberNews,
+        /// True in a leaderless cluster, whose keys are placed on a ring.
+        has_ring: bool,
     },
     /// A partition cuts this replica off from all others.
     Isolated(String),
@@ -444,6 +454,7 @@ impl News {
             } => {
                 format!("{first} and {second} both believe that they are the {role}.")
             }
+            Self::Membership { replica, news, .. } => member_headline(replica, *news),
             Self::Fault { replica, fault } => match fault {
                 NodeFault::Crash => format!("{replica} has crashed."),
                 NodeFault::Stop => format!("{replica} was shut down."),
@@ -530,6 +541,7 @@ impl News {
                 fault: NodeFault::Crash | NodeFault::Stop | NodeFault::Destroy,
                 ..
             } => "It answers nothing until it restarts.".into(),
+            Self::Membership { news, has_ring, .. } => member_consequence(*news, *has_ring).into(),
             Self::Fault {
                 fault: NodeFault::Freeze,
                 ..

@@ -165,6 +165,11 @@ fn general_outcome_text(
             format!("{replica} is down{}", mariadb_code(2002)),
             "Ask another replica (?at=NAME), or restart it.",
         ),
+        OperationOutcome::StillJoining => text(
+            "still joining",
+            format!("{replica} is still joining"),
+            "Ask another replica (?at=NAME), or wait until it has its copy.",
+        ),
         NotFresh(guarantee) => text(
             "session unmet",
             format!(
@@ -316,6 +321,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         RevisionConflict => "revision_conflict",
         Throttled { .. } => "throttled",
         CoordinatorDown => "coordinator_down",
+        OperationOutcome::StillJoining => "still_joining",
         NotFresh(_) => "not_fresh",
         TimedOut { .. } => "timed_out",
         CoordinatorCrashed => "coordinator_crashed",

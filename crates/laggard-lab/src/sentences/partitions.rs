@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_sim::{DisplayNames, NodeId, PartitionId, net::PartitionShape, scenario::Scenario};
+use laggard_sim::{DisplayNames, NodeId, PartitionId, net::PartitionShape};
 
 /// Returns `partition 1` for the first partition of a run.
 pub fn partition_name(id: PartitionId) -> String {
@@ -17,14 +17,14 @@ pub fn partition_text(
     names: &DisplayNames,
 ) -> String {
     let name = name.map_or_else(String::new, |name| format!(" ({name})"));
-    let scenario = names.scenario();
+
     let sides = match shape {
         PartitionShape::Groups(groups) => {
             let mut sides: Vec<String> = groups
                 .iter()
-                .map(|group| partition_side(scenario, group))
+                .map(|group| partition_side(names, group))
                 .collect();
-            let mut all = (0..scenario.replicas.len()).map(NodeId::at);
+            let mut all = (0..names.replicas().len()).map(NodeId::at);
             if all.any(|node| !groups.iter().flatten().any(|named| *named == node)) {
                 sides.push("all others".into());
             }
@@ -41,12 +41,12 @@ pub fn partition_text(
 
 /// Names one side of a partition: by its zone if it is exactly one zone, and otherwise as `{ams
 /// lon}`.
-pub fn partition_side(scenario: &Scenario, nodes: &[NodeId]) -> String {
-    let replica = |node: &NodeId| scenario.replicas.get(node.index());
+pub fn partition_side(names: &DisplayNames, nodes: &[NodeId]) -> String {
+    let replica = |node: &NodeId| names.replicas().get(node.index());
     let zone = |node: &NodeId| replica(node).and_then(|replica| replica.zone.as_ref());
     let is_whole = |name: &&Arc<str>| {
-        let all = scenario
-            .replicas
+        let all = names
+            .replicas()
             .iter()
             .filter(|replica| replica.zone.as_ref() == Some(name));
         all.count() == nodes.len() && nodes.iter().all(|node| zone(node) == Some(name))

@@ -134,6 +134,9 @@ impl CopyState {
             Self::Dropped(DropReason::InboxFull | DropReason::Expired, _) => {
                 format!("{replica} dropped its copy while it was frozen.")
             }
+            Self::Dropped(DropReason::NoMember, _) => {
+                format!("{replica} refused a copy from a replica that has left.")
+            }
             Self::JobWaits(left) => format!(
                 "Replication to {replica} broke off, and resumes in {}.",
                 short_duration(left)

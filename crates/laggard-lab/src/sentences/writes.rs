@@ -101,6 +101,8 @@ pub enum WriteEnding {
     Purged,
     /// The replica lost its disk.
     DiskLost,
+    /// The replica was removed from the cluster.
+    Left,
 }
 
 impl WriteFinding {
@@ -268,6 +270,10 @@ impl WriteEnding {
             Self::Discarded(DiscardReason::Crashed) => {
                 format!("{places} lost it in a crash: it was only in memory.")
             }
+            Self::Discarded(DiscardReason::CleanedUp) => {
+                format!("{places} deleted it in a cleanup.")
+            }
+            Self::Left => format!("{places} left the cluster with it."),
             Self::Purged => format!("{places} forgot the deletion: the grace period was over."),
             Self::DiskLost => format!("{places} lost it when the disk failed."),
         }

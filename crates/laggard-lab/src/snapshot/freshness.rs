@@ -38,7 +38,7 @@ pub enum ReplicaFreshness<'a> {
 pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness>> {
     let simulation = timeline.simulation();
     let ledger = timeline.ledger();
-    let mut behind = vec![None; simulation.scenario().replicas.len()];
+    let mut behind = vec![None; simulation.replicas().len()];
     for node in simulation.owners(key) {
         behind[node.index()] = ledger.staleness(key, simulation.held(node, key), simulation);
     }
@@ -84,7 +84,7 @@ pub(crate) fn conflicts_in(
     ledger: &Ledger,
     key: KeyId,
 ) -> Vec<Option<VersionConflict>> {
-    let mut conflicts = vec![None; simulation.scenario().replicas.len()];
+    let mut conflicts = vec![None; simulation.replicas().len()];
     if simulation.settings().is_crdt(key) {
         return conflicts;
     }

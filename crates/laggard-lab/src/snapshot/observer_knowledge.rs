@@ -115,7 +115,7 @@ fn replica_knows(simulation: &Simulation, by: NodeId, focus: KeyId) -> Vec<LastK
 /// Returns what a client has learned from the answers to its own operations, as far as they are
 /// still recorded.
 fn client_knows(timeline: &Timeline, client: ClientId, focus: KeyId) -> Vec<LastKnownState> {
-    let mut all = vec![LastKnownState::default(); timeline.simulation().scenario().replicas.len()];
+    let mut all = vec![LastKnownState::default(); timeline.simulation().replicas().len()];
     let operations = timeline.history().operations.iter();
     let mut own: Vec<&RunOperation> = operations
         .filter(|operation| operation.client == client)

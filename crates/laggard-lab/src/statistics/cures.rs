@@ -3,7 +3,7 @@
 use laggard_preset::systems::profile_of;
 use laggard_sim::{
     SharedSort,
-    action::{ClientSpec, Command, RoutingPolicy, SessionGuarantee},
+    action::{ClientSpec, Command, MemberChange, RoutingPolicy, SessionGuarantee},
     scenario::{PresetChange, Scenario, StepAction},
 };
 use strum::IntoStaticStr;
@@ -216,6 +216,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     // With one key and correct clocks, the conflict rule already keeps a client's writes in order.
     let can_reorder = scenario.keys.len() > 1 || clocks.is_some();
     changes.extend(clocks);
+    changes.extend(with_bootstrap(commands()));
     let sticky = "sticky sessions: one replica for each client";
     changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
     // A SQL database has its own setting for session guarantees: `wait_for_own_write`.
@@ -260,6 +261,19 @@ pub fn right_clocks<'a>(
         .any(|replica| replica.skew != 0 || replica.drift != 0)
         || commands.any(|command| matches!(command, Command::Skew { .. }));
     is_wrong.then(|| PresetChange::new("clocks=right", "correct clocks"))
+}
+
+/// Returns the change that makes new replicas copy their keys, or `None` if all of them do.
+pub(crate) fn with_bootstrap<'a>(
+    mut commands: impl Iterator<Item = &'a Command>,
+) -> Option<PresetChange> {
+    let joins_empty = |command: &Command| matches!(command, Command::Members(MemberChange::Add(replica)) if !replica.bootstrap);
+    commands.any(joins_empty).then(|| {
+        PresetChange::new(
+            "bootstrap=true",
+            "a new replica copies its keys first (bootstrap)",
+        )
+    })
 }
 
 /// True if the client's requests do not always go to the same replica.

@@ -14,6 +14,7 @@ use super::{
     client::ClientConfig,
     condition::ConditionConfig,
     either::either,
+    members::{AddReplicaStep, RemoveReplicaStep},
     precondition::VersionPrecondition,
     settings::{ConsistencyLevelConfig, ReplicaWaitConfig, SettingsStep},
     value::{ExpectedValues, Literal, PauseDuration, present},
@@ -94,9 +95,22 @@ pub struct StepConfig {
     /// Starts a crashed replica again.
     pub restart: Option<String>,
     /// Destroys a replica's machine with its disk: all that it held is gone. `restart` brings it back empty.
+    /// Under Cassandra it needs `replace_replica` instead.
     pub destroy: Option<String>,
     /// One replica, or `all` of them one after the other, makes all replicas of its keys agree, now.
     pub repair: Option<String>,
+    /// Adds a replica, which first copies the data. Later steps may name it. `until: settled` waits
+    /// until it has joined.
+    pub add_replica: Option<AddReplicaStep>,
+    /// Removes a replica for good. In a leaderless cluster, one that runs hands its keys over first
+    /// (`nodetool decommission`), and those of one that is down are copied from the survivors
+    /// (`nodetool removenode`).
+    pub remove_replica: Option<RemoveReplicaStep>,
+    /// Leaderless: an empty machine takes the place of a replica that is down, and copies its keys
+    /// from the survivors (Cassandra: `replace_address`).
+    pub replace_replica: Option<String>,
+    /// Leaderless: one replica, or `all` that run, deletes the keys that it no longer replicates.
+    pub cleanup: Option<String>,
     /// Halts a replica without losing anything; messages wait.
     pub freeze: Option<String>,
     /// Lets a frozen replica go on.

@@ -11,7 +11,7 @@ use laggard_sim::{
     },
     data::{CrdtUpdate, Timestamp, Value, VersionVector},
     net::PartitionShape,
-    protocol::actor,
+    protocol::ActorIds,
     scenario::limits::MAX_KEYS,
 };
 
@@ -92,6 +92,8 @@ impl PresetResolver<'_> {
             self.heal(name, &at.key("heal"))
         } else if let Some(name) = &step.repair {
             self.repair(name, &at.key("repair"))
+        } else if let Some(change) = self.member_change(step, at) {
+            Command::Members(change)
         } else if let Some(skew) = &step.skew {
             self.skew_clock(skew, state, &at.key("skew"))
         } else if let Some(message) = &step.message {
@@ -185,14 +187,17 @@ impl PresetResolver<'_> {
 
     /// Resolves a version vector whose keys are replica names. `ams#2` is the second disk of `ams`.
     fn vector_context(&mut self, vector: &BTreeMap<String, u32>, at: PathRef) -> CausalContext {
-        let nodes = self.replica_count();
+        let mut actors = ActorIds::new(self.founders);
+        if self.replicas.list().len() > self.founders {
+            actors.make_room(0);
+        }
         let mut entries = Vec::new();
         for (name, count) in vector {
             let (replica, disk) = name.split_once('#').unwrap_or((name.as_str(), "1"));
             let node = self.node(replica, at);
             let disk = disk.parse().unwrap_or(0);
             if disk > 0 {
-                entries.push((actor(node, nodes, disk - 1), *count));
+                entries.push((actors.actor(node, disk - 1), *count));
             } else {
                 let help = "write ams#2 for what ams wrote on its second disk";
                 self.add_error(at, "a disk has a number from 1", help);

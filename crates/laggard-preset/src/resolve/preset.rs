@@ -9,7 +9,7 @@ use std::{
 use laggard_sim::{
     KeyId, Seed,
     action::ClusterSettings,
-    scenario::{Expectation, Scenario, limits::MAX_EXPECTATIONS},
+    scenario::{DatabaseSystem, Expectation, Scenario, limits::MAX_EXPECTATIONS},
 };
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
@@ -55,6 +55,8 @@ fn resolve(preset: &Preset, document: &DocumentTree) -> Result<Scenario, Documen
     let mut resolver = PresetResolver {
         report: ErrorCollector::new(document),
         replicas: NameTable::default(),
+        founders: 0,
+        is_cassandra: preset.system == Some(DatabaseSystem::Cassandra),
         zones: BTreeMap::new(),
         clients: NameTable::default(),
         departed: BTreeSet::new(),
@@ -95,6 +97,7 @@ impl PresetResolver<'_> {
         }
 
         let replicas = self.replicas(preset.cluster.replicas.as_ref(), &top);
+        self.founders = replicas.len();
         self.cluster(&preset.cluster, &top.key("cluster"));
         let network = self.network(&preset.network, &top.key("network"));
         if let Some(cache) = &preset.cache {
@@ -119,6 +122,8 @@ impl PresetResolver<'_> {
         // The script changes the settings and adds keys, so the initial state is copied first.
         let settings = self.settings.clone();
         let keys = self.keys.list().to_vec();
+        let replica_names = self.replicas.clone();
+        let zones = self.zones.clone();
 
         // The goal is resolved before the script, because a player starts without the keys and
         // clients that the script adds.
@@ -129,6 +134,9 @@ impl PresetResolver<'_> {
         let goal = goal.map(|goal| self.goal(goal, &replicas, &top.key("lesson").key("goal")));
         let goal = self.challenge(preset, &replicas).or(goal).map(Arc::new);
 
+        // The script does not have the replicas that the solution of the goal adds.
+        self.replicas = replica_names;
+        self.zones = zones;
         self.declare_new_keys(preset);
         let script = self.script(&preset.script, &replicas, &top.key("script"));
         let expect = self.expectations(preset, &top.key("expect"));

@@ -17,7 +17,6 @@ use crate::{
     document::{DocumentPath, PathRef},
     file::{Literal, SignedDuration, VersionVectorConfig},
     problem::{ErrorCollector, RelatedRange, quoted, suggestion},
-    suggest::unmodelled_settings::NEW_REPLICA_HELP,
 };
 
 /// The timeout of a client if the preset states none.
@@ -30,6 +29,10 @@ const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(2);
 pub(crate) struct PresetResolver<'a> {
     pub(crate) report: ErrorCollector<'a>,
     pub(crate) replicas: NameTable,
+    /// The number of replicas before the script adds any.
+    pub(super) founders: usize,
+    /// True under `system: cassandra`.
+    pub(super) is_cassandra: bool,
     pub(crate) zones: BTreeMap<Arc<str>, Vec<NodeId>>,
     /// All clients so far, including the clients that have left.
     pub(super) clients: NameTable,
@@ -62,7 +65,7 @@ pub(crate) trait ProtocolConfig {
 }
 
 /// Assigns consecutive indices to names, in the order of their declaration.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct NameTable {
     list: Vec<Arc<str>>,
     index: BTreeMap<Arc<str>, usize>,
@@ -139,7 +142,7 @@ impl PresetResolver<'_> {
                 "{} is a client, because `join` adds no replica",
                 quoted(name)
             );
-            self.add_error(at, message, NEW_REPLICA_HELP);
+            self.add_error(at, message, "write `add_replica` instead of `join`");
             return NodeId(0);
         }
         NodeId::at(

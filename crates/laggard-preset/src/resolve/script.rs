@@ -309,6 +309,7 @@ impl PresetResolver<'_> {
     ) -> Command {
         let node = self.node(&skew.replica, &at.key("replica"));
         let by = self.offset(skew.by, &at.key("by"));
+        state.skews.resize(self.replicas.list().len(), 0);
         let offset = &mut state.skews[node.index()];
         *offset = offset.saturating_add(by);
         if offset.unsigned_abs() > MAX_SPAN.0 {

@@ -62,7 +62,7 @@ impl PresetResolver<'_> {
         }
         if let Some(n) = &step.n {
             let at = at.key("n");
-            let copies = self.replication_factor(Some(n), &at);
+            let copies = self.new_replication_factor(n, &at);
             let was_one_number = self.settings.per_zone.is_empty();
             let is_one_number = matches!(copies, ReplicationFactor::InAll(_));
             if was_one_number == is_one_number {
@@ -185,6 +185,22 @@ impl PresetResolver<'_> {
             }
         }
         commands
+    }
+
+    /// Resolves the N of a `set` step. Cassandra accepts one above the number of replicas.
+    fn new_replication_factor(
+        &mut self,
+        n: &ReplicationFactorConfig,
+        at: PathRef,
+    ) -> ReplicationFactor {
+        if self.is_cassandra
+            && let ReplicationFactorConfig::InAll(n) = *n
+            && let Ok(n) = u16::try_from(n)
+            && (1..=MAX_REPLICAS).contains(&usize::from(n))
+        {
+            return ReplicationFactor::InAll(n);
+        }
+        self.replication_factor(Some(n), at)
     }
 
     pub(crate) fn replication_factor(

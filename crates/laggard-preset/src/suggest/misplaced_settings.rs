@@ -14,6 +14,30 @@ use crate::{
 /// first.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["nodes", "servers", "machines", "hosts"], &["replicas"]),
+    (
+        &[
+            "add_node",
+            "add_member",
+            "add_server",
+            "new_replica",
+            "new_node",
+            "scale_out",
+        ],
+        &["add_replica"],
+    ),
+    (
+        &[
+            "remove_node",
+            "removenode",
+            "remove_member",
+            "remove_server",
+            "decommission",
+            "scale_in",
+        ],
+        &["remove_replica"],
+    ),
+    (&["replace_node", "replace_address"], &["replace_replica"]),
+    (&["auto_bootstrap"], &["bootstrap"]),
     (&["users", "people"], &["clients"]),
     (&["name", "heading"], &["title"]),
     (&["description", "summary"], &["about", "note"]),

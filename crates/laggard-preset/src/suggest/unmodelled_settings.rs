@@ -4,19 +4,8 @@
 
 use crate::problem::normalized;
 
-/// The help for a preset that tries to add a replica during a run.
-pub(crate) const NEW_REPLICA_HELP: &str = "the replicas are fixed: list the new one in `cluster.replicas`, and let `destroy` and `restart` start it empty";
-
 /// Each entry has a list of names, separated by spaces, and the help text for them.
 const UNMODELLED: &[(&str, &str)] = &[
-    (
-        "add_replica add_replicas add_node add_nodes add_member add_server new_replica new_node scale_out bootstrap",
-        NEW_REPLICA_HELP,
-    ),
-    (
-        "remove_replica remove_node remove_member remove_server decommission scale_in",
-        "the replicas are fixed: `destroy` takes one away, but it still counts as a member",
-    ),
     (
         "index indexes indices secondary_index gsi lsi view views materialized_view",
         "clients find a value only by its key: a second key can stand for an index",
@@ -39,7 +28,7 @@ const UNMODELLED: &[(&str, &str)] = &[
     ),
     (
         "shard shards sharding vnodes num_tokens rebalance",
-        "the cluster has fixed replicas, and a preset does not say which of them hold a key",
+        "each replica has one token on the ring, and a preset does not say which replicas hold a key",
     ),
     (
         "watch subscribe publish trigger notify",

@@ -299,6 +299,12 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "cache",
     ];
     let settings = ["set", "promote", "admin", "workload"];
+    let members = [
+        "add_replica",
+        "remove_replica",
+        "replace_replica",
+        "cleanup",
+    ];
     let faults = NodeFault::ALL.map(|fault| fault.info().name);
     [
         &OPERATIONS[..],
@@ -306,6 +312,7 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         &settings,
         &PASSIVE_ACTIONS,
         &faults,
+        &members,
     ]
     .concat()
 });

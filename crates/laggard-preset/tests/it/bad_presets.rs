@@ -181,27 +181,39 @@ fn steps_and_expectations_quote_the_file() {
 
 #[test]
 fn caches_new_replicas_and_acks_each_get_their_own_help() {
-    let new_replica = "list the new one in `cluster.replicas`";
     for (preset, expected) in [
         (
             "script: [{cache: {do: fail_over}}]",
             ["there is no cache at this step", "add `cache: {}`"],
         ),
+        ("script: [{add_node: d}]", ["`add_node`", "`add_replica`"]),
         (
-            "script: [{add_node: d}]",
-            ["`add_node` is not modelled", new_replica],
-        ),
-        (
-            "script: [{add_replica: d}]",
-            ["`add_replica` is not modelled", new_replica],
+            "script: [{add_replica: c}]",
+            ["`c` is taken", "a name of its own"],
         ),
         (
             "script: [{decommission: c}]",
-            ["is not modelled", "`destroy` takes one away"],
+            ["`decommission`", "`remove_replica`"],
+        ),
+        (
+            "system: redis\nscript: [{add_replica: {name: d, bootstrap: false}}]",
+            ["only a leaderless cluster has a ring", "leave it out"],
+        ),
+        (
+            "system: cosmos\nscript: [{add_replica: z}]",
+            ["the service chooses the replicas", "remove the step"],
+        ),
+        (
+            "script: [{add_replica: {name: d, zone: eu}}]",
+            ["no replica is in zone `eu`", "`cluster.replicas`"],
+        ),
+        (
+            "script: [{crash: d}, {add_replica: d}]",
+            ["no replica is called `d`", "help"],
         ),
         (
             "script: [{join: {name: d}}, {read: {key: x, at: d}}]",
-            ["`d` is a client", new_replica],
+            ["`d` is a client", "`add_replica`"],
         ),
         (
             "cluster: {replication: {primary: {acks: 3}}}",

@@ -102,6 +102,7 @@ fn command_error(
         Command::Skew { .. }
         | Command::Workload(_)
         | Command::Repair(_)
+        | Command::Members(_)
         | Command::Message { .. } => false,
         _ => true,
     };

@@ -30,6 +30,24 @@ pub enum GapKind {
     RolledBack,
     /// A change of the replication factor made the node a replica of the key.
     BecameReplica,
+    /// The replica was added under a protocol with a leader.
+    Joined,
+    /// The replica was added without bootstrap, so it copied nothing.
+    JoinedEmpty,
+    /// The replica took the key over when a replica joined or left.
+    TookOver,
+    /// The replica replaced a lost machine, and copied the key from a survivor.
+    Replaced,
+    /// The replica deleted the key, which it no longer replicated.
+    CleanedUp,
+}
+
+/// A change of the replicas of a key.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct OwnerChange {
+    pub(super) at: RunPosition,
+    /// The gap of the replicas that the change has added.
+    pub(super) kind: GapKind,
 }
 
 /// A time during which a replica was down.
@@ -47,6 +65,8 @@ pub enum AbsenceCause {
     Gap(GapKind, SimTime),
     /// The replication factor changed at this time, and only former replicas have the write.
     HoldersRemoved(SimTime),
+    /// A replica joined or left at this time, and only former replicas have the write.
+    MembersChanged(SimTime),
     /// Another replica keeps the write as a hint for this one.
     Hinted,
     /// The replica was down when the write was made.
@@ -98,10 +118,13 @@ pub(super) fn absence_cause(
         !holders.is_empty() && holders.iter().all(|holder| holds(*holder))
     };
     if let Some(changed) = ledger.last_change_of_owners(key)
-        && is_later(changed)
+        && is_later(changed.at)
         && all_holders(&|holder| !simulation.is_owner(holder, key))
     {
-        return Some(AbsenceCause::HoldersRemoved(changed.at));
+        return Some(match changed.kind {
+            GapKind::BecameReplica => AbsenceCause::HoldersRemoved(changed.at.at),
+            _ => AbsenceCause::MembersChanged(changed.at.at),
+        });
     }
     if last_drop.is_some() || simulation.status(node) == NodeStatus::Frozen {
         return None;

@@ -412,6 +412,7 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         }
         Outcome::Throttled { .. } => "another region is as far behind as the bound allows".into(),
         Outcome::CoordinatorDown => "it is down".into(),
+        Outcome::StillJoining => "it is still joining".into(),
         Outcome::NotFresh(guarantee) => sentence!(
             "that would break the client's {}",
             guarantee.name().replace('_', " ")

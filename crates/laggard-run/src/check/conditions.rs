@@ -159,6 +159,9 @@ impl<'a> ConditionJudge<'a> {
     }
 
     fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
+        if node.index() >= self.simulation.replicas().len() {
+            return Verdict::Unknown("that replica has not been added yet".into());
+        }
         let held = self.simulation.held(node, key);
         let other = || {
             let names = self.simulation.names();

@@ -24,6 +24,7 @@ mod guarantees;
 mod initial_value;
 mod key_history;
 mod losses;
+mod members;
 mod observe;
 mod operations;
 mod queries;

@@ -256,9 +256,7 @@ fn coordinators(
             .min_by_key(|node| zone(*node) != zone(asked));
         nearest.unwrap_or(asked)
     };
-    (0..scenario.replicas.len())
-        .map(|index| coordinator_for(NodeId::at(index)))
-        .collect()
+    simulation.member_ids().map(coordinator_for).collect()
 }
 
 /// Returns the quorums for each replica of the cluster in the role of coordinator.
@@ -284,7 +282,7 @@ fn quorums_by_coordinator(
             read_targets,
         }
     };
-    (0..simulation.scenario().replicas.len())
+    (0..simulation.replicas().len())
         .map(|index| quorums(NodeId::at(index)))
         .collect()
 }

@@ -75,10 +75,7 @@ impl SideAvailability {
                 _ if index + 1 == count => " and ",
                 _ => ", ",
             };
-            text.extend([
-                separator,
-                &simulation.scenario().replicas[node.index()].name,
-            ]);
+            text.extend([separator, &simulation.replicas()[node.index()].name]);
         }
         if named < count {
             sentence!("{text} and {} more", count - named)

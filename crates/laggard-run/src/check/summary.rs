@@ -357,7 +357,7 @@ impl Ledger {
 /// Returns what must happen before it is clear whether differing replicas will agree, or `None` if
 /// that is already clear.
 pub fn convergence_blocker(simulation: &Simulation) -> Option<String> {
-    let node = |node: NodeId| &simulation.scenario().replicas[node.index()].name;
+    let node = |node: NodeId| &simulation.replicas()[node.index()].name;
     Some(match simulation.convergence_blocker()? {
         ConvergenceBlocker::Partition => "every partition is healed".into(),
         ConvergenceBlocker::AbsentReplica(absent) => sentence!("{} is back", node(absent)),

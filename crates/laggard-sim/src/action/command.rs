@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{
-    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind,
+    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, MemberChange, NodeFault, OperationKind,
     PromotionMethod, ReplicaWait, SettingChange,
 };
 use crate::{
@@ -79,6 +79,8 @@ pub enum Command {
     Admin(NodeId, AdminOrder),
     /// Acts on the cache or on one of its messages.
     Cache(CacheCommand),
+    /// Adds, removes or replaces a replica.
+    Members(MemberChange),
 }
 
 impl Command {
@@ -127,6 +129,7 @@ impl Command {
             Self::Cache(CacheCommand::Fault(_)) => "cache message fault",
             Self::Cache(CacheCommand::Evict(_)) => "eviction",
             Self::Cache(CacheCommand::FailOver) => "cache failover",
+            Self::Members(change) => change.step_name(),
         }
     }
 

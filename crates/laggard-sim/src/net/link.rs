@@ -145,6 +145,30 @@ impl Network {
         }
     }
 
+    /// Adds a node with the next id to the zone of `neighbours`. Its links are those of the first
+    /// of them, and without neighbours they have the profile that links have by default.
+    pub(crate) fn add_node(&mut self, neighbours: &[NodeId]) {
+        let added = NodeId::at(self.nodes);
+        if !self.table.is_empty() {
+            let nodes = || (0..=self.nodes).map(NodeId::at);
+            let links = nodes().flat_map(|from| nodes().map(move |to| (from, to)));
+            // The link between the new node and its model is like that between two neighbours.
+            let model = |node: NodeId, other: NodeId| {
+                if node == added {
+                    neighbours.iter().copied().find(|model| *model != other)
+                } else {
+                    Some(node)
+                }
+            };
+            let profiles = links.map(|(from, to)| match (model(from, to), model(to, from)) {
+                (Some(from), Some(to)) => self.table[self.cell(from, to)],
+                _ => 0,
+            });
+            self.table = profiles.collect();
+        }
+        self.nodes += 1;
+    }
+
     /// Returns the profile of the link from `from` to `to`.
     pub fn profile(&self, from: NodeId, to: NodeId) -> &LinkProfile {
         &self.profiles[self.profile_index(self.cell(from, to))]

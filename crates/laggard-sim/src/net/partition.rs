@@ -111,6 +111,12 @@ impl ActivePartitions {
         }
     }
 
+    /// Adds a node with the next id. It belongs to the nodes that no partition names.
+    pub(crate) fn add_node(&mut self) {
+        self.nodes += 1;
+        self.rebuild_table();
+    }
+
     /// Returns the partitions that exist now, oldest first.
     pub fn active(&self) -> &[Partition] {
         &self.active

@@ -110,6 +110,9 @@ pub enum OperationOutcome {
     },
     /// The replica that the client asked is down. The operation did not happen.
     CoordinatorDown,
+    /// The replica that the client asked is joining, and serves no clients until it has copied the
+    /// data. The operation did not happen.
+    StillJoining,
     /// No replica that the client asked can meet the session guarantee, because each lacks writes
     /// that the client depends on. The operation did not happen.
     NotFresh(SessionGuarantee),

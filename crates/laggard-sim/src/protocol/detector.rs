@@ -87,12 +87,26 @@ impl FailureDetector {
             return;
         }
         let round = (u64::from(ctx.me.0) << 40) | u64::from(self.counters[own]);
-        let other = self.turn;
-        self.turn = (other + 1) % others;
-        let to = NodeId::at(if other >= own { other + 1 } else { other });
+        let topology = ctx.inputs.placement.topology();
+        let mut turns = (0..others).map(|_| {
+            let other = self.turn;
+            self.turn = (other + 1) % others;
+            NodeId::at(if other >= own { other + 1 } else { other })
+        });
+        let Some(to) = turns.find(|node| !topology.has_left(*node)) else {
+            return;
+        };
         let counters = Arc::from(self.counters.as_slice());
         let message = ProtocolMessage::Heartbeat(Heartbeat { round, counters });
         ctx.send(to, message);
+    }
+
+    /// Watches one more node, if the detector runs.
+    pub(super) fn add_node(&mut self, now: SimTime) {
+        if !self.counters.is_empty() {
+            self.counters.push(0);
+            self.last_heard.push(now);
+        }
     }
 
     /// Returns the number of the last heartbeat sent, or 0 without failure detection.

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::{
-    CoordinatorAction, Liveness, MessageKind, OperationOutcome,
+    CoordinatorAction, Liveness, MemberNews, MessageKind, OperationOutcome,
     primary::{DiscardReason, ReplicationEvent},
 };
 use crate::{
@@ -339,6 +339,13 @@ pub enum EventKind {
     ConfigChanged(Arc<Command>),
     /// Something happened at the cache, or to an operation that uses it.
     Cache(Arc<CacheEvent>),
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The replica.
+        node: NodeId,
+        /// What happened.
+        news: MemberNews,
+    },
 }
 
 /// The reason why a message did not arrive.
@@ -354,6 +361,8 @@ pub enum DropReason {
     InboxFull,
     /// The message waited at the frozen receiver for longer than the timeout.
     Expired,
+    /// The sender or the receiver has been removed from the cluster.
+    NoMember,
 }
 
 impl EventKind {

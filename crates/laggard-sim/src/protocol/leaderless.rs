@@ -15,6 +15,7 @@
 //! hints            writes kept for replicas that could not receive them
 //! anti_entropy     background exchange of missing data, in full or by digests first
 //! tombstones       purging old tombstones, and the data that a crash loses
+//! members          pending owners, copies of ranges and cleanup
 //! message          the messages between replicas
 //! policy           the settings
 //! quiescence       whether a message brings new data, and whether a write can still spread
@@ -25,6 +26,7 @@ mod causal;
 mod coordinate;
 pub(super) mod handlers;
 mod hints;
+mod members;
 pub(super) mod message;
 pub mod policy;
 pub(crate) mod quiescence;
@@ -34,6 +36,7 @@ pub(super) mod replica;
 mod tombstones;
 
 pub use coordinate::needs_replica_coordinator;
+pub(crate) use members::pending_requirement;
 pub use message::LeaderlessMessage;
 use message::{DigestComparison, Digests, KeySubset, ReadKind};
 pub use quorum::{is_met, minimal_quorum};
@@ -41,5 +44,5 @@ pub(crate) use replica::LeaderlessReplica;
 
 use super::{
     ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer,
-    owners, primary, replica_of, replica_protocol::ReplicaContext, store::Store,
+    owners, primary, replica_protocol::ReplicaContext, store::Store,
 };

@@ -233,6 +233,9 @@ pub enum MessageKind {
     Connect,
     /// The end of a connection between SQL servers.
     Close,
+    /// The data of some keys, for the replica that takes them over.
+    #[strum(serialize = "copy")]
+    RangeCopy,
 }
 
 impl MessageKind {

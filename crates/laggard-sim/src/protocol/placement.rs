@@ -10,12 +10,13 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
+use super::{ActorIds, Members, Ring};
 use crate::{
-    action::{ClusterSettings, quorum},
+    action::{ClusterSettings, Membership, quorum},
     base::{KeyId, NodeId, ZoneId, mix},
 };
 
-/// The zones of all replicas. They do not change while a cluster runs.
+/// The zones of all replicas, and their tokens once the members have changed.
 #[derive(Debug, Clone, Default)]
 pub struct Topology {
     zone_names: Vec<Arc<str>>,
@@ -23,6 +24,9 @@ pub struct Topology {
     positions: Vec<Option<ZonePosition>>,
     /// The members of each zone.
     members: Vec<Vec<NodeId>>,
+    pub(crate) actors: ActorIds,
+    /// `None` as long as the cluster has the members with which it started.
+    pub(crate) changed: Option<Arc<Members>>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -43,6 +47,16 @@ pub struct Placement<'a> {
     per_zone: &'a [u16],
     /// The nodes that hold no key. If there are any, all other nodes hold every key.
     arbiters: &'a [NodeId],
+}
+
+/// The order in which the nodes of one ring are preferred for a key.
+struct RingWalk<'a> {
+    /// The nodes in ring order, or `None` for all nodes in the order of their ids.
+    members: Option<&'a [NodeId]>,
+    length: u16,
+    copies: u16,
+    /// The index of the key's first replica.
+    first: u16,
 }
 
 impl Topology {
@@ -66,10 +80,49 @@ impl Topology {
             members[zone].push(NodeId::at(node));
         }
         Self {
+            actors: ActorIds::new(positions.len()),
             zone_names,
             positions,
             members,
+            changed: None,
         }
+    }
+
+    /// Adds a node with the next id.
+    pub(crate) fn add_node(&mut self, zone: Option<ZoneId>) {
+        let node = NodeId::at(self.positions.len());
+        let position = zone.map(|zone| ZonePosition {
+            zone,
+            index: NodeId::at(self.members(zone).len()).0,
+        });
+        self.positions.push(position);
+        if let Some(zone) = zone {
+            self.members[zone.index()].push(node);
+        }
+    }
+
+    /// Returns how far `node` belongs to the cluster.
+    #[inline]
+    pub fn membership(&self, node: NodeId) -> Membership {
+        match &self.changed {
+            None => Membership::Member,
+            Some(members) => members.states[node.index()],
+        }
+    }
+
+    /// Returns true if `node` has been removed from the cluster.
+    #[inline]
+    pub fn has_left(&self, node: NodeId) -> bool {
+        self.membership(node) == Membership::Left
+    }
+
+    /// Returns the number of nodes that have not been removed.
+    pub fn member_count(&self) -> usize {
+        let Some(members) = &self.changed else {
+            return self.positions.len();
+        };
+        let states = members.states.iter();
+        states.filter(|state| **state != Membership::Left).count()
     }
 
     /// Returns the zone of `node`, or `None` if it has none.
@@ -119,7 +172,7 @@ impl<'a> Placement<'a> {
 
     /// Returns true if every node holds every key.
     pub(crate) fn is_fully_replicated(self) -> bool {
-        self.copies == self.nodes
+        self.copies == self.nodes && self.topology.changed.is_none()
     }
 
     /// Returns true if `node` is one of the replicas of `key`.
@@ -130,6 +183,9 @@ impl<'a> Placement<'a> {
 
     /// Returns true if `node` is among the first replicas from the position of `key` on its ring.
     fn is_on_ring(self, node: NodeId, key: KeyId) -> bool {
+        if let Some(members) = &self.topology.changed {
+            return self.is_owner_on(&members.present, node, key);
+        }
         if !self.arbiters.is_empty() {
             return !self.arbiters.contains(&node);
         }
@@ -146,6 +202,70 @@ impl<'a> Placement<'a> {
         is_near_key(index, self.per_zone[usize::from(zone.0)], length)
     }
 
+    #[inline(never)]
+    fn is_owner_on(self, rings: &[Ring], node: NodeId, key: KeyId) -> bool {
+        self.owners_on(rings, key).any(|owner| owner == node)
+    }
+
+    /// Returns the replicas that `key` has if the tokens are those of `rings`.
+    pub(crate) fn owners_on(self, rings: &[Ring], key: KeyId) -> impl Iterator<Item = NodeId> {
+        let numbered = rings.iter().enumerate();
+        numbered
+            .flat_map(move |(index, ring)| ring.owners(key, self.copies_on_changed_ring(index)))
+            .filter(move |node| !self.arbiters.contains(node))
+    }
+
+    fn copies_on_changed_ring(self, ring: usize) -> u16 {
+        match &self.topology.changed {
+            Some(members) if members.all_hold_everything => u16::MAX,
+            _ => self.per_zone.get(ring).copied().unwrap_or(self.copies),
+        }
+    }
+
+    /// Returns the node that becomes a replica of `key` once the change of members that is under
+    /// way is complete. Until then it gets the writes of the key, and no reads.
+    #[inline]
+    pub fn pending_owner(self, key: KeyId) -> Option<NodeId> {
+        self.pending_owner_among(self.topology.changed.as_ref()?, key)
+    }
+
+    #[inline(never)]
+    fn pending_owner_among(self, members: &Members, key: KeyId) -> Option<NodeId> {
+        if members.present == members.future {
+            return None;
+        }
+        self.owners_on(&members.future, key)
+            .find(|node| !self.is_owner_on(&members.present, *node, key))
+    }
+
+    /// Returns true if `node` stores the writes of `key`, as a replica or as its pending owner.
+    #[inline]
+    pub fn stores(self, node: NodeId, key: KeyId) -> bool {
+        self.is_owner(node, key) || self.pending_owner(key) == Some(node)
+    }
+
+    /// Returns true if `node` is a replica of `key` once the change that is under way is complete.
+    pub fn will_own(self, node: NodeId, key: KeyId) -> bool {
+        match &self.topology.changed {
+            None => self.is_owner(node, key),
+            Some(members) => self.is_owner_on(&members.future, node, key),
+        }
+    }
+
+    /// Returns the rings with which the run started.
+    pub(crate) fn initial_rings(self) -> Vec<Ring> {
+        if self.per_zone.is_empty() {
+            return vec![Ring::evenly_spaced((0..self.nodes).map(NodeId).collect())];
+        }
+        let zones = self.topology.members.iter().cloned();
+        zones.map(Ring::evenly_spaced).collect()
+    }
+
+    /// Returns the numbering of the actors in version vectors.
+    pub(crate) fn actors(self) -> ActorIds {
+        self.topology.actors
+    }
+
     /// Returns each zone that holds copies, with the size of a majority of those copies.
     pub fn quorums(self) -> impl Iterator<Item = (ZoneId, u16)> + use<'a> {
         let zones = self
@@ -154,6 +274,47 @@ impl<'a> Placement<'a> {
             .enumerate()
             .filter(|(_, copies)| **copies > 0);
         zones.map(|(zone, copies)| (ZoneId(NodeId::at(zone).0), quorum(*copies)))
+    }
+
+    #[inline]
+    fn walk_without_tokens(self, ring: usize, key: KeyId) -> RingWalk<'a> {
+        let members = if self.per_zone.is_empty() {
+            None
+        } else {
+            Some(self.topology.members[ring].as_slice())
+        };
+        let length = members.map_or(self.nodes, |members| {
+            u16::try_from(members.len()).unwrap_or(u16::MAX)
+        });
+        let copies = if self.arbiters.is_empty() {
+            self.per_zone.get(ring).copied().unwrap_or(self.copies)
+        } else {
+            // The walk covers all nodes, and `owners` leaves the arbiters out.
+            length
+        };
+        let first = ring_start(key, copies, length);
+        RingWalk {
+            members,
+            length,
+            copies,
+            first,
+        }
+    }
+
+    #[cold]
+    fn walk_by_tokens(self, members: &'a Members, ring: usize, key: KeyId) -> RingWalk<'a> {
+        let tokens = &members.present[ring];
+        let first = if members.all_hold_everything {
+            0
+        } else {
+            tokens.start_of(key)
+        };
+        RingWalk {
+            members: Some(tokens.nodes()),
+            length: NodeId::at(tokens.nodes().len()).0,
+            copies: self.copies_on_changed_ring(ring),
+            first: NodeId::at(first).0,
+        }
     }
 
     fn ring_count(self) -> usize {
@@ -180,21 +341,15 @@ impl<'a> Placement<'a> {
         ring: usize,
         key: KeyId,
     ) -> impl Iterator<Item = (NodeId, bool)> + Clone + use<'a> {
-        let members = if self.per_zone.is_empty() {
-            None
-        } else {
-            Some(&self.topology.members[ring])
+        let RingWalk {
+            members,
+            length,
+            copies,
+            first,
+        } = match &self.topology.changed {
+            None => self.walk_without_tokens(ring, key),
+            Some(members) => self.walk_by_tokens(members, ring, key),
         };
-        let length = members.map_or(self.nodes, |members| {
-            u16::try_from(members.len()).unwrap_or(u16::MAX)
-        });
-        let copies = if self.arbiters.is_empty() {
-            self.per_zone.get(ring).copied().unwrap_or(self.copies)
-        } else {
-            // The walk covers all nodes, and `owners` leaves the arbiters out.
-            length
-        };
-        let first = ring_start(key, copies, length);
         (0..length).map(move |step| {
             let position = first + step;
             let position = if position < length {

@@ -34,6 +34,7 @@ pub(super) mod handlers;
 mod link;
 mod log;
 mod member_context;
+mod members;
 pub(super) mod message;
 mod mongodb;
 mod monitor;

@@ -4,13 +4,18 @@ use std::sync::LazyLock;
 
 use super::{
     AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput,
-    ReplicaRole, Store, Timer, chain::ChainMaster, detector::FailureDetector,
-    leaderless::LeaderlessReplica, primary::ReplicaSetMember, protocol_state::ProtocolState,
-    replica_protocol::ReplicaContext, sql::SqlServer,
+    ReplicaRole, Store, Timer,
+    chain::ChainMaster,
+    detector::FailureDetector,
+    leaderless::LeaderlessReplica,
+    primary::ReplicaSetMember,
+    protocol_state::ProtocolState,
+    replica_protocol::{Reconfiguration, ReplicaContext},
+    sql::SqlServer,
 };
 use crate::{
     action::ClusterSettings,
-    base::{KeyId, LocalTime, NodeId, OperationId, ProgressVisitor, Seed},
+    base::{KeyId, LocalTime, NodeId, OperationId, ProgressVisitor, Seed, SimTime},
     data::{ClockKind, ConflictResolution, KeyState, Timestamp, TimestampGenerator},
 };
 
@@ -66,6 +71,11 @@ pub enum ReplicaEvent<'a> {
     LoseDisk,
     /// The process is up again after a crash: the replica sets its timers.
     Restart,
+    /// The replica starts for the first time, empty, in a cluster that already runs.
+    Join {
+        /// The primary, under a protocol that has one.
+        primary: Option<NodeId>,
+    },
 }
 
 impl Replica {
@@ -173,6 +183,10 @@ impl Replica {
                 detector.start(ctx);
                 protocol.restart(ctx);
             }
+            ReplicaEvent::Join { primary } => {
+                detector.start(ctx);
+                protocol.join(primary, ctx);
+            }
         }
     }
 
@@ -180,6 +194,23 @@ impl Replica {
     /// counted towards the operation's consistency level.
     pub(crate) fn abandon(&mut self, op: OperationId, placement: Placement<'_>) -> u16 {
         self.protocol.as_protocol_mut().abandon(op, placement)
+    }
+
+    /// Makes the failure detector watch one more node, as if it had sent a heartbeat `now`.
+    pub(crate) fn watch_new_node(&mut self, now: SimTime) {
+        self.detector.add_node(now);
+    }
+
+    /// Takes over a new configuration of the cluster. This changes a file, so it also works while
+    /// the replica is down.
+    pub(crate) fn reconfigure(&mut self, change: &Reconfiguration) {
+        self.protocol.as_protocol_mut().reconfigure(self.id, change);
+    }
+
+    /// Returns how many actors the replica has used so far, at most.
+    pub(crate) fn used_epochs(&self) -> u16 {
+        let leaderships = self.member().map_or(0, ReplicaSetMember::leaderships);
+        leaderships.max(self.store.disks_lost().saturating_add(1))
     }
 
     /// Returns the number of the last heartbeat sent, or 0 without failure detection.

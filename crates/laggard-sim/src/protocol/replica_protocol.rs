@@ -91,6 +91,11 @@ impl ReplicaContext<'_, '_> {
         self.inputs.placement.is_owner(self.me, key)
     }
 
+    /// Returns true if this replica holds `key`, or gets its writes because it is about to.
+    pub(super) fn stores(&self, key: KeyId) -> bool {
+        self.inputs.placement.stores(self.me, key)
+    }
+
     pub(super) fn conflicts(&self, key: KeyId) -> ConflictResolution {
         self.inputs.settings.conflict_resolution(key)
     }
@@ -115,7 +120,7 @@ impl ReplicaContext<'_, '_> {
             inputs,
             ..
         } = self;
-        let dot = store.next_dot(*me, inputs.placement.nodes, key);
+        let dot = store.next_dot(*me, inputs.placement.actors(), key);
         let stamp =
             stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
         let id = *inputs.next_write;
@@ -138,6 +143,22 @@ pub enum AdminCommand {
     Sql(AdminOrder),
     /// The settings of a SQL server have changed.
     Reload,
+    /// Delete the keys that this replica no longer replicates.
+    Cleanup,
+    /// Stop following the primary, and accept writes as a server of its own.
+    Detach,
+}
+
+/// The configuration of a cluster after a replica was added or removed.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Reconfiguration<'a> {
+    /// The settings, with the new members.
+    pub(crate) settings: &'a ClusterSettings,
+    /// The replica that was removed, if any.
+    pub(crate) removed: Option<NodeId>,
+    /// The current primary, if there is one.
+    pub(crate) primary: Option<NodeId>,
+    pub(crate) now: SimTime,
 }
 
 /// The behaviour of one replica under one protocol. The store and the clock are not part of the
@@ -168,6 +189,14 @@ pub(super) trait ReplicaProtocol {
 
     /// Starts the process again after a crash.
     fn restart(&mut self, ctx: &mut ReplicaContext);
+
+    /// Starts a new, empty replica in a running cluster, whose primary is `primary` if it has one.
+    fn join(&mut self, _primary: Option<NodeId>, ctx: &mut ReplicaContext) {
+        self.restart(ctx);
+    }
+
+    /// Takes over a new list of members, unless the protocol always reads it from the settings.
+    fn reconfigure(&mut self, _me: NodeId, _change: &Reconfiguration) {}
 
     /// Forgets an operation after its client has given up. Returns the number of answers that
     /// counted towards the operation's consistency level.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::ActorIds;
 use crate::{
     base::{KeyId, NodeId, mix},
     data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
@@ -132,11 +133,11 @@ impl Store {
         }
     }
 
-    /// Returns the next dot of `key` at `node`, in a cluster of `nodes`. Each disk has its own
+    /// Returns the next dot of `key` at `node`. Each disk has its own
     /// actor, so that no dot names two writes and no context claims to include writes that were
     /// lost with an earlier disk. Riak calls this actor epochs.
-    pub(super) fn next_dot(&mut self, node: NodeId, nodes: u16, key: KeyId) -> Dot {
-        let node = actor(node, nodes, self.disks_lost);
+    pub(super) fn next_dot(&mut self, node: NodeId, actors: ActorIds, key: KeyId) -> Dot {
+        let node = actors.actor(node, self.disks_lost);
         let slot = self.slot(key);
         slot.counter += 1;
         Dot {

@@ -32,6 +32,7 @@ use self::{
     misses::MissState,
     retries::RetryState,
     state::{ClientState, LastCommit, OpenOperation, OperationSource},
+    workload::DrawnOperation,
 };
 use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
@@ -43,6 +44,7 @@ use crate::{
     data::VersionVector,
     protocol::{
         ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaEvent,
+        leaderless::pending_requirement,
         sql::{ServerPool, SqlError},
     },
 };
@@ -119,10 +121,16 @@ impl Simulation {
             self.clients[client.index()].level(request.action.kind(), &self.settings)
         });
         let block_for = self.block_for(level, node);
-        let required = self
+        let mut required = self
             .settings
             .protocol
             .required(block_for.count, request, node);
+        if self.transfer.is_some()
+            && request.action != KeyOperation::Read
+            && pending_requirement(block_for, key, self.placement(), &self.settings).is_some()
+        {
+            required += 1;
+        }
         let connect_timeout =
             Balancer::of(self).and_then(|balancer| balancer.connect_timeout(request, node));
         let action = SharedOperation::from(request.action.clone());
@@ -224,6 +232,9 @@ impl Simulation {
         if status.queues_messages() {
             // The request stays in the socket of a frozen process and times out.
             return;
+        }
+        if self.turns_clients_away(node) {
+            return self.finish(op, OperationOutcome::StillJoining);
         }
         if let Some(guarantee) = guarantees::unmet_by_write(self, op) {
             return self.on_ineligible_replica(op, guarantee);
@@ -600,7 +611,7 @@ impl Simulation {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        if let Some(drawn) = self.workload.next_operation(&self.scenario, &self.clients) {
+        if let Some(drawn) = self.draw_workload_operation() {
             let count = self.workload.submitted;
             let mut request = drawn.request(self.settings.kind(drawn.key), count);
             if self.settings.leaderless().is_none() {
@@ -609,6 +620,30 @@ impl Simulation {
             self.submit(&request, OperationSource::Workload, count);
         }
         self.schedule_workload();
+    }
+
+    /// Draws the next operation of the workload, for one of the replicas that serve clients.
+    #[inline]
+    fn draw_workload_operation(&mut self) -> Option<DrawnOperation> {
+        let mut serving = Vec::new();
+        if self.topology.changed.is_some() {
+            serving.extend(
+                self.node_ids()
+                    .filter(|node| self.is_offered_to_clients(*node)),
+            );
+        }
+        let count = if serving.is_empty() {
+            self.nodes.len()
+        } else {
+            serving.len()
+        };
+        let mut drawn = self
+            .workload
+            .next_operation(&self.scenario, &self.clients, count)?;
+        if !serving.is_empty() {
+            drawn.node = drawn.node.map(|nth| serving[nth.index()]);
+        }
+        Some(drawn)
     }
 
     /// Returns the replica for a workload operation under a protocol with a leader. Real

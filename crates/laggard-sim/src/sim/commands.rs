@@ -5,7 +5,7 @@
 //! error  the reasons for a refusal
 //! ```
 
-mod check;
+pub(super) mod check;
 pub(super) mod error;
 
 use std::sync::Arc;
@@ -39,6 +39,9 @@ impl Simulation {
                 Command::Partition { .. } | Command::Heal(_) | Command::Fault(..)
             ) {
                 simulation.update_jobs();
+            }
+            if simulation.transfer.is_some() && !matches!(command, Command::Submit(_)) {
+                simulation.review_transfer();
             }
             if command.changes_config() {
                 simulation.record(EventKind::ConfigChanged(Arc::new(command.clone())));
@@ -113,6 +116,7 @@ impl Simulation {
                 );
             }
             Command::Cache(command) => self.apply_cache_command(*command),
+            Command::Members(change) => self.change_members(change),
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
         }
@@ -128,7 +132,8 @@ impl Simulation {
 
     fn repair(&mut self, only: Option<NodeId>) {
         for node in self.node_ids() {
-            if only.is_none_or(|only| only == node) && self.is_up(node) {
+            if only.is_none_or(|only| only == node) && self.is_up(node) && !self.is_replacing(node)
+            {
                 self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Repair));
             }
         }
@@ -137,7 +142,13 @@ impl Simulation {
     fn apply_setting(&mut self, setting: &SettingChange) {
         match setting {
             SettingChange::LatencyPercent(percent) => self.network.latency_percent = *percent,
-            SettingChange::Copies(copies) => self.settings.set_copies(copies),
+            SettingChange::Copies(copies) => {
+                if self.scenario.follows_cassandra() || self.topology.changed.is_some() {
+                    // With tokens, the first replica of a key stays the first even if N covers the whole ring.
+                    self.members_mut().all_hold_everything = false;
+                }
+                self.settings.set_copies(copies);
+            }
             SettingChange::WriteLevel(level) => self.settings.write_level = *level,
             SettingChange::ReadLevel(level) => self.settings.read_level = *level,
             SettingChange::AntiEntropy(settings) => {
@@ -161,7 +172,7 @@ impl Simulation {
         }
     }
 
-    fn apply_node_fault(&mut self, fault: NodeFault, node: NodeId) {
+    pub(super) fn apply_node_fault(&mut self, fault: NodeFault, node: NodeId) {
         match fault {
             NodeFault::Crash => self.crash(fault, node),
             NodeFault::Stop => {
@@ -175,6 +186,7 @@ impl Simulation {
                     self.finish_stop(node);
                 }
                 self.nodes[node.index()].status = NodeStatus::Up;
+                self.nodes[node.index()].has_blank_disk = false;
                 self.shared_liveness
                     .set(node, Liveness::Up, self.monotonic());
                 self.record(EventKind::NodeFault {
@@ -195,6 +207,7 @@ impl Simulation {
                     .hints()
                     .count();
                 self.run_replica(node, 0, ReplicaEvent::LoseDisk);
+                self.nodes[node.index()].has_blank_disk = true;
                 let count = u32::try_from(hints).unwrap_or(u32::MAX);
                 self.record(EventKind::NodeFault { node, fault, count });
             }
@@ -222,7 +235,7 @@ impl Simulation {
         self.crash(NodeFault::Stop, node);
     }
 
-    fn crash(&mut self, fault: NodeFault, node: NodeId) {
+    pub(super) fn crash(&mut self, fault: NodeFault, node: NodeId) {
         self.shared_liveness
             .set(node, Liveness::Down, self.monotonic());
         let unread = self.nodes[node.index()].kill_process();

@@ -34,8 +34,11 @@ impl Simulation {
         if !self.partitions.active().is_empty() {
             return Some(ConvergenceBlocker::Partition);
         }
-        if let Some(node) = self.nodes.iter().find(|node| node.status != NodeStatus::Up) {
-            return Some(ConvergenceBlocker::AbsentReplica(node.replica.id));
+        if let Some(node) = self
+            .member_ids()
+            .find(|node| self.status(*node) != NodeStatus::Up)
+        {
+            return Some(ConvergenceBlocker::AbsentReplica(node));
         }
         if self.workload.running || self.open_operations() > 0 {
             return Some(ConvergenceBlocker::Clients);
@@ -66,6 +69,7 @@ impl Simulation {
                 .any(|(_, message)| self.will_arrive(message) && self.carries_new_data(message))
             && !self.has_job_with_work()
             && !self.has_cache_traffic()
+            && !self.is_transfer_scheduled()
             && !self.may_come(AwaitedChange::Data)
     }
 
@@ -155,6 +159,7 @@ impl Simulation {
             || arriving().any(has_data)
             || self.has_pending_deliveries()
             || self.has_hidden_writes()
+            || self.transfer.is_some()
             || replicas_compare() && self.connected_replicas_differ();
         !has_data_to_move
     }

@@ -5,7 +5,8 @@ use std::{fmt, sync::Arc};
 use crate::{
     base::{ChunkedList, ClientId, KeyId, NodeId},
     data::{Version, VersionName},
-    scenario::Scenario,
+    protocol::{ActorIds, actor_name},
+    scenario::{ReplicaSpec, Scenario},
 };
 
 /// The text for a write whose version number the run no longer remembers.
@@ -21,6 +22,14 @@ pub struct DisplayNames {
     scenario: Arc<Scenario>,
     clients: Arc<NameList>,
     keys: Arc<NameList>,
+    /// `None` until a replica is added.
+    grown: Option<Arc<GrownCluster>>,
+}
+
+/// The replicas of a cluster to which some have been added.
+struct GrownCluster {
+    replicas: Vec<ReplicaSpec>,
+    actors: ActorIds,
 }
 
 impl fmt::Debug for DisplayNames {
@@ -38,6 +47,7 @@ impl DisplayNames {
             scenario: Arc::clone(scenario),
             clients: Arc::new(clients.collect()),
             keys: Arc::new(scenario.keys.iter().cloned().collect()),
+            grown: None,
         }
     }
 
@@ -47,6 +57,44 @@ impl DisplayNames {
 
     pub(super) fn add_key(&mut self, name: &Arc<str>) {
         Arc::make_mut(&mut self.keys).push(Arc::clone(name));
+    }
+
+    pub(super) fn add_replica(&mut self, replica: ReplicaSpec, actors: ActorIds) {
+        let mut replicas = self.replicas().to_vec();
+        replicas.push(replica);
+        self.grown = Some(Arc::new(GrownCluster { replicas, actors }));
+    }
+
+    /// Returns every replica that has ever taken part, indexed by [`NodeId`]. The scenario has only
+    /// those with which the run started.
+    pub fn replicas(&self) -> &[ReplicaSpec] {
+        match &self.grown {
+            None => &self.scenario.replicas,
+            Some(grown) => &grown.replicas,
+        }
+    }
+
+    /// Returns the replica with this name, even if it has left.
+    pub fn node_named(&self, name: &str) -> Option<NodeId> {
+        let mut replicas = self.replicas().iter();
+        replicas
+            .position(|replica| &*replica.name == name)
+            .map(NodeId::at)
+    }
+
+    /// Returns the numbering of the actors in version vectors.
+    pub fn actors(&self) -> ActorIds {
+        match &self.grown {
+            None => ActorIds::new(self.scenario.replicas.len()),
+            Some(grown) => grown.actors,
+        }
+    }
+
+    /// Returns the name of an actor in a version vector. For example, `ams#2` stands for the writes
+    /// that the replica `ams` made on its second disk.
+    pub fn actor(&self, actor: NodeId) -> String {
+        let (node, epoch) = self.actors().replica_of(actor);
+        actor_name(self.node(node), epoch)
     }
 
     /// Returns the scenario of the run.
@@ -66,8 +114,7 @@ impl DisplayNames {
 
     /// Returns the name of a replica.
     pub fn node(&self, node: NodeId) -> &str {
-        self.scenario
-            .replicas
+        self.replicas()
             .get(node.index())
             .map_or("?", |replica| &replica.name)
     }

@@ -57,7 +57,7 @@ impl Simulation {
 
     /// Sends a replica's message. `cause` identifies the event that made the replica send it.
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, body: ProtocolMessage, cause: u64) {
-        if self.waits_for_job(from, to, &body) {
+        if self.waits_for_job(from, to, &body) || self.topology.has_left(to) {
             return;
         }
         let MessageHeader {
@@ -238,7 +238,16 @@ impl Simulation {
         });
     }
 
+    #[inline]
     pub(super) fn deliver(&mut self, message: &NetworkMessage) {
+        if self.topology.changed.is_some() {
+            self.deliver_among_members(message);
+        } else {
+            self.hand_to_replica(message);
+        }
+    }
+
+    pub(super) fn hand_to_replica(&mut self, message: &NetworkMessage) {
         if self.tracks_knowledge {
             self.nodes[message.to.index()].learn_from(message, self.now);
         }

@@ -14,7 +14,7 @@ use crate::{
     data::{KeyState, Version},
     net::{ActivePartitions, MessageSeedKey, Network},
     protocol::{LogView, Placement, Replica, Topology, sql::ServerPool},
-    scenario::Scenario,
+    scenario::{ReplicaSpec, Scenario},
 };
 
 /// The largest cluster in which knowledge can be tracked.
@@ -70,6 +70,11 @@ impl Simulation {
     /// Returns the current names of replicas, clients and keys.
     pub fn names(&self) -> DisplayNames {
         self.names.clone()
+    }
+
+    /// Returns every replica that has ever taken part, indexed by [`NodeId`].
+    pub fn replicas(&self) -> &[ReplicaSpec] {
+        self.names.replicas()
     }
 
     /// Returns the names of the keys, indexed by [`KeyId`].
@@ -195,7 +200,15 @@ impl Simulation {
     /// Returns true if `node` is one of the replicas of `key`.
     #[inline]
     pub fn is_owner(&self, node: NodeId, key: KeyId) -> bool {
-        usize::from(self.settings.copies) == self.nodes.len() || self.is_placed(node, key)
+        usize::from(self.settings.copies) == self.nodes.len() && self.topology.changed.is_none()
+            || self.is_placed(node, key)
+    }
+
+    /// Returns true if `node` is a replica of `key`, or gets its writes because it is about to be.
+    #[inline]
+    pub fn stores(&self, node: NodeId, key: KeyId) -> bool {
+        self.is_owner(node, key)
+            || self.transfer.is_some() && self.placement().pending_owner(key) == Some(node)
     }
 
     #[inline(never)]

@@ -75,7 +75,7 @@ impl Simulation {
         until: SimTime,
         is_dispensable: IsDispensable,
     ) -> Option<IdleTraffic> {
-        if self.tracks_knowledge || self.open_operations() > 0 {
+        if self.tracks_knowledge || self.open_operations() > 0 || self.is_transfer_scheduled() {
             return None;
         }
         let rhythm = self.idle_rhythm()?;
@@ -101,7 +101,10 @@ impl Simulation {
 
     fn idle_rhythm(&self) -> Option<IdleRhythm> {
         let others = self.nodes.len() as u64 - 1;
-        let mut rhythm = self.settings.protocol.idle_rhythm(others)?;
+        let mut rhythm = self
+            .settings
+            .protocol
+            .idle_rhythm(self.topology.member_count() as u64 - 1)?;
         if let Some(gossip) = self.settings.anti_entropy {
             let all_peers = gossip.every.0.saturating_mul(others.max(1));
             rhythm.periods.push(SimDuration(all_peers));

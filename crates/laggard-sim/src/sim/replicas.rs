@@ -59,7 +59,7 @@ impl Simulation {
         };
         self.queue
             .push(self.now + settings.every, ScheduledEvent::Gossip(node));
-        if self.is_up(node) {
+        if self.is_up(node) && !self.is_replacing(node) {
             self.run_replica(
                 node,
                 0,
@@ -127,6 +127,9 @@ impl Simulation {
             self.apply_output(node, output, cause);
         }
         self.outputs = outputs;
+        if self.transfer.is_some() {
+            self.finish_join_if_copied();
+        }
         if (stored || has_committed) && self.waiting_operations > 0 {
             self.resume_operations(node);
         }
@@ -194,6 +197,9 @@ impl Simulation {
     }
 
     pub(super) fn set_liveness(&mut self, by: NodeId, about: NodeId, belief: Liveness) {
+        if self.topology.has_left(about) {
+            return;
+        }
         let now = self.monotonic();
         if let Some(opinion) = &mut self.nodes[by.index()].liveness {
             opinion.set(about, belief, now);

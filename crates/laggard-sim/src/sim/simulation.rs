@@ -14,6 +14,7 @@ use super::{
         workload::WorkloadGenerator,
     },
     convergence::forecast::ForecastCache,
+    members::transfer::Transfer,
     network::{
         connections::StalledConnections,
         index::LazyMessageIndex,
@@ -81,6 +82,8 @@ pub struct Simulation {
     pub(super) version_counts: VersionCounts,
     /// See [`Self::track_knowledge`].
     pub(super) tracks_knowledge: bool,
+    /// The change of members that is under way.
+    pub(super) transfer: Option<Box<Transfer>>,
 
     // The clients.
     pub(super) clients: Vec<ClientState>,
@@ -146,6 +149,8 @@ pub(super) enum ScheduledEvent {
     JobTry(JobEnds),
     /// A message of the cache arrives, or one of its timers fires.
     Cache(CacheTimer),
+    /// A change of members takes its next step.
+    Transfer,
 }
 
 impl Simulation {
@@ -197,6 +202,7 @@ impl Simulation {
             workload: WorkloadGenerator::new(workload_seed),
             master: ChainMaster::new(count),
             tracks_knowledge: false,
+            transfer: None,
             waiting_operations: 0,
             has_driver_check: false,
             attempts: None,
@@ -348,6 +354,7 @@ impl Simulation {
             ScheduledEvent::DriverCheck => self.check_drivers(),
             ScheduledEvent::JobTry(ends) => self.try_job(ends),
             ScheduledEvent::Cache(timer) => self.on_cache_timer(timer),
+            ScheduledEvent::Transfer => self.continue_transfer(),
         }
     }
 

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::{
-    DisplayNames, MemberView, NetworkMessage, Simulation, SqlServerView,
+    DisplayNames, MemberView, NetworkMessage, RingView, Simulation, SqlServerView, TransferView,
     clients::state::ClientState,
 };
 use crate::{
-    action::{ClientPolicy, ClientSpec, ClusterSettings, NodeStatus},
+    action::{ClientPolicy, ClientSpec, ClusterSettings, Membership, NodeStatus},
     base::{
         ClientId, KeyId, MessageId, NodeId, OperationId, Probability, RunPosition, SimDuration,
         SimTime, WriteId, ZoneId,
@@ -38,6 +38,10 @@ pub struct ClusterView {
     pub sides: Vec<Vec<NodeId>>,
     /// The zone of each replica.
     pub zones: Vec<Option<ZoneId>>,
+    /// The rings of a leaderless cluster. The list is empty under other protocols.
+    pub rings: Vec<RingView>,
+    /// The change of members that is under way, if any.
+    pub transfer: Option<TransferView>,
     /// The current settings.
     pub settings: ClusterSettings,
     /// The percentage by which all delays are multiplied.
@@ -75,6 +79,8 @@ impl ClusterView {
             partitions: simulation.partitions.active().to_vec(),
             sides: simulation.partitions.sides(),
             zones: zones.collect(),
+            rings: simulation.rings(),
+            transfer: simulation.transfer(),
             settings: simulation.settings.clone(),
             latency_percent: simulation.network.latency_percent,
             links: links_view(&simulation.network),
@@ -158,6 +164,10 @@ pub struct ReplicaView {
     pub held: Vec<KeyState>,
     /// Whether it is a replica of each key, indexed by [`KeyId`].
     pub owns: Vec<bool>,
+    /// The same, once the change of members that is under way is complete.
+    pub will_own: Vec<bool>,
+    /// How far it belongs to the cluster.
+    pub membership: Membership,
     /// The number of messages that wait until it thaws.
     pub inbox: usize,
     /// The number of messages that were dropped because it was down.
@@ -311,7 +321,7 @@ fn links_view(network: &Network) -> LinksView {
 
 fn replica_view(simulation: &Simulation, id: NodeId) -> ReplicaView {
     let node = &simulation.nodes[id.index()];
-    let spec = &simulation.scenario.replicas[id.index()];
+    let spec = &simulation.replicas()[id.index()];
     let mut role = node
         .replica
         .current_role(&simulation.settings, &simulation.master);
@@ -326,15 +336,25 @@ fn replica_view(simulation: &Simulation, id: NodeId) -> ReplicaView {
     let owns = simulation
         .key_ids()
         .map(|key| simulation.placement().is_owner(id, key));
+    let owns: Vec<bool> = owns.collect();
+    let will_own = if simulation.transfer.is_some() {
+        let keys = simulation.key_ids();
+        keys.map(|key| simulation.placement().will_own(id, key))
+            .collect()
+    } else {
+        owns.clone()
+    };
     let believes_down = simulation
-        .node_ids()
+        .member_ids()
         .filter(|about| !simulation.believes_up(id, *about));
     ReplicaView {
         name: Arc::clone(&spec.name),
         zone: spec.zone.clone(),
         status: node.status,
         held: held.collect(),
-        owns: owns.collect(),
+        owns,
+        will_own,
+        membership: simulation.membership(id),
         inbox: node.inbox.len(),
         dropped: node.dropped,
         skew: simulation.skew(id),

@@ -18,6 +18,7 @@ fn the_complete_presets_in_the_docs_meet_their_expectations() {
     for path in [
         "README.md",
         "docs/first-preset.md",
+        "docs/members.md",
         "docs/presets.md",
         "docs/tutorials/stale-read.md",
     ] {

@@ -6,7 +6,10 @@ use std::sync::Arc;
 use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, PartitionId, Simulation,
-    action::{CausalContext, Command, HealTarget, KeyOperation, SettingChange, WritePrecondition},
+    action::{
+        CausalContext, Command, HealTarget, KeyOperation, MemberChange, SettingChange,
+        WritePrecondition,
+    },
     cache::CacheCommand,
     net::{LinkSelector, PartitionShape},
     scenario::ReplicaSpec,
@@ -18,6 +21,8 @@ use crate::sentences::SkipReason;
 #[derive(Debug, Default)]
 pub(crate) struct CommandTranslator {
     replicas: Vec<ReplicaSpec>,
+    /// The number of `replicas` with which the old run started.
+    founders: usize,
     clients: Vec<Arc<str>>,
     keys: Vec<Arc<str>>,
     partitions: Vec<(Option<Arc<str>>, PartitionShape)>,
@@ -33,9 +38,11 @@ impl CommandTranslator {
             .collect();
         let mut keys = scenario.keys.clone();
         let mut partitions = Vec::new();
+        let mut replicas = scenario.replicas.clone();
         for logged in old.log() {
             match &logged.command {
                 Command::Join(client) => clients.push(Arc::clone(&client.name)),
+                Command::Members(MemberChange::Add(replica)) => replicas.push(replica.spec()),
                 Command::AddKey(key) => keys.push(Arc::clone(key)),
                 Command::Partition { name, shape } => {
                     partitions.push((name.clone(), shape.clone()));
@@ -44,7 +51,8 @@ impl CommandTranslator {
             }
         }
         Self {
-            replicas: scenario.replicas.clone(),
+            replicas,
+            founders: scenario.replicas.len(),
             clients,
             keys,
             partitions,
@@ -58,8 +66,9 @@ impl CommandTranslator {
         new: &Simulation,
     ) -> Result<Command, SkipReason> {
         let mut command = logged.command.clone();
-        let is_same_run =
-            || new.position() == logged.at && new.scenario().replicas == self.replicas;
+        let is_same_run = || {
+            new.position() == logged.at && new.scenario().replicas == self.replicas[..self.founders]
+        };
         if names_an_event(&command) && !is_same_run() {
             return Err(SkipReason::OtherRun);
         }
@@ -95,7 +104,7 @@ impl CommandTranslator {
         for node in nodes {
             let name = &self.replicas[node.index()].name;
             *node = new
-                .scenario()
+                .names()
                 .node_named(name)
                 .ok_or_else(|| unknown("replica", name))?;
         }
@@ -172,6 +181,11 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         }
         Command::Set(SettingChange::Cache(Some(change))) => change.nodes_mut(),
         Command::Join(client) => vec![&mut client.node],
+        Command::Members(change) => match change {
+            MemberChange::Add(replica) => Arc::make_mut(replica).before.iter_mut().collect(),
+            MemberChange::Remove { node, .. } | MemberChange::Replace(node) => vec![node],
+            MemberChange::Cleanup(node) => node.iter_mut().collect(),
+        },
         Command::SetClient { change, .. } => change.node.iter_mut().collect(),
         Command::Admin(node, order) => order.primary.iter_mut().chain([node]).collect(),
         Command::AddKey(_)

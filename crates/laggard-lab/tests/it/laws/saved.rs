@@ -136,6 +136,7 @@ pub(super) fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bo
         | Command::SetClient { .. }
         | Command::Promote(..)
         | Command::Workload(_)
+        | Command::Members(_)
         | Command::Repair(_)
         | Command::Cache(_)
         | Command::Message { .. } => true,

@@ -17,7 +17,7 @@ use super::{
         LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage,
     },
 };
-use crate::check::{DataGap, GapKind, LossReason};
+use crate::check::{DataGap, GapKind, LossReason, absence::OwnerChange};
 
 #[derive(Debug, Clone)]
 pub(super) struct KeyHistory {
@@ -54,7 +54,7 @@ pub(super) struct KeyHistory {
     /// The latest gap of each replica that has had one.
     pub(super) gaps: Vec<DataGap>,
     /// When the key last got other replicas.
-    pub(super) owners_changed: Option<RunPosition>,
+    pub(super) owners_changed: Option<OwnerChange>,
     /// The digest of a state that misses no write. A new write resets it.
     pub(super) fresh_digest: Option<u64>,
     pub(super) atomicity: Atomicity,
@@ -98,7 +98,7 @@ impl KeyHistory {
             acks: Acknowledgements::default(),
             open_reads: 0,
             owner_set: owners.iter().copied().collect(),
-            digests: vec![held.digest(); simulation.scenario().replicas.len()],
+            digests: vec![held.digest(); simulation.replicas().len()],
             common_digest: held.digest(),
             common_holders: owners.len(),
             owners,
@@ -374,11 +374,15 @@ impl KeyHistory {
     /// Records that a member of a replica set has rolled back the writes that `held` does not
     /// reflect.
     pub(super) fn roll_back(&mut self, node: NodeId, held: &KeyState) {
+        let is_owner = self.is_owner(node);
         for record in &mut self.writes {
             if record.reflected(node).is_some()
                 && !held.reflects(&record.version, ConflictResolution::LogOrder)
             {
                 record.reflected.set(node, None);
+                if !is_owner {
+                    continue;
+                }
                 if record.missing == 0 {
                     self.spreading += 1;
                 }
@@ -402,6 +406,28 @@ impl KeyHistory {
             record.reflected.set(node, None);
         }
         self.first_active = 0;
+    }
+
+    /// Makes room for the replicas that have been added, so that there are `count` in all.
+    pub(super) fn add_replicas(&mut self, count: usize) {
+        self.digests.resize(count, 0);
+        for record in &mut self.writes {
+            record.reflected.grow(count);
+        }
+    }
+
+    /// Follows from now on which of the older writes `node` reflects, because it is about to
+    /// become a replica of the key.
+    pub(super) fn expect_owner(&mut self, node: NodeId) {
+        if !self.wiped.contains(&node) {
+            self.wiped.push(node);
+        }
+    }
+
+    /// Records that a node which is no replica of the key has deleted its data.
+    pub(super) fn drop_former_owner(&mut self, node: NodeId) {
+        self.digests[node.index()] = 0;
+        self.wipe(node);
     }
 
     pub(super) fn record_gap(&mut self, node: NodeId, at: RunPosition, kind: GapKind) {
@@ -436,10 +462,10 @@ impl KeyHistory {
         }
     }
 
-    /// Updates the key's replicas after N has changed, because other replicas may hold the key now.
+    /// Updates the key's replicas after N or the members have changed, because other replicas may hold the key now.
     pub(super) fn change_owners(
         &mut self,
-        position: RunPosition,
+        change: OwnerChange,
         simulation: &Simulation,
         times: &mut ConsistencyTimes,
     ) {
@@ -447,11 +473,12 @@ impl KeyHistory {
         if owners == self.owners {
             return;
         }
+        let position = change.at;
         let at = position.at;
-        self.owners_changed = Some(position);
+        self.owners_changed = Some(change);
         for node in owners.iter() {
             if !self.owner_set.contains(*node) {
-                self.record_gap(*node, position, GapKind::BecameReplica);
+                self.record_gap(*node, position, change.kind);
             }
         }
         // A new replica lacks old writes, just like a replica that has lost its disk.
@@ -466,7 +493,13 @@ impl KeyHistory {
         self.owners
             .iter()
             .for_each(|node| self.digests[node.index()] = held(node).digest());
-        for record in self.writes.iter_mut().filter(|record| record.missing > 0) {
+        // In a log, a rollback makes a write spread again, so its count must always be exact.
+        let is_counted =
+            |record: &&mut WriteRecord| record.missing > 0 || self.conflicts.uses_log_order();
+        for record in self.writes.iter_mut().filter(is_counted) {
+            if record.missing == 0 {
+                self.spreading += 1;
+            }
             for node in self.owners.iter() {
                 if record.reflected(*node).is_none()
                     && held(node).reflects(&record.version, self.conflicts)

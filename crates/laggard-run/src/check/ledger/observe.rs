@@ -16,7 +16,10 @@ use super::{
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
-use crate::check::{GapKind, LossReason, absence::Outage};
+use crate::check::{
+    GapKind, LossReason,
+    absence::{Outage, OwnerChange},
+};
 
 /// The limit for remembered dropped copies of one write.
 const MAX_DROPPED_COPIES: usize = 64;
@@ -231,7 +234,7 @@ impl Ledger {
                 let history = &mut self.keys[key.index()];
                 history.record_gap(node, at, gap_after(why));
                 history.note_dropped_data(node, loss_after(why));
-                if why != DiscardReason::Crashed
+                if loss_after(why) == LossReason::RolledBack
                     && let Some(record) = history.record_mut(write)
                 {
                     record.removal = Some(LossReason::RolledBack);
@@ -256,6 +259,7 @@ impl Ledger {
                 }
             }
             EventKind::Cache(ref event) => self.on_cache_event(event, at, simulation),
+            EventKind::Membership { node, news } => self.on_membership(node, news, at, simulation),
             EventKind::PartitionHealed { .. } => self.disturbed = at.at,
             EventKind::NodeFault { node, fault, count } => {
                 self.on_fault(node, fault, count, at, simulation);
@@ -265,7 +269,9 @@ impl Ledger {
                     self.add_keys_and_clients(simulation);
                     self.anomalies.set_names(simulation.names());
                 }
-                Command::Set(SettingChange::Copies(_)) => self.on_owners_changed(at, simulation),
+                Command::Set(SettingChange::Copies(_)) => {
+                    self.on_owners_changed(GapKind::BecameReplica, at, simulation)
+                }
                 _ => {}
             },
             _ => {}
@@ -279,14 +285,23 @@ impl Ledger {
         }
     }
 
-    fn on_owners_changed(&mut self, position: RunPosition, simulation: &Simulation) {
+    pub(super) fn on_owners_changed(
+        &mut self,
+        kind: GapKind,
+        position: RunPosition,
+        simulation: &Simulation,
+    ) {
         let at = position.at;
         // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
         self.pasts_are_incomplete = true;
         for key in &mut self.keys {
-            key.change_owners(position, simulation, &mut self.times_to_consistency);
+            key.change_owners(
+                OwnerChange { at: position, kind },
+                simulation,
+                &mut self.times_to_consistency,
+            );
         }
         self.set_diverged(
             self.keys.iter().filter(|key| key.replicas_differ()).count(),
@@ -355,7 +370,10 @@ impl Ledger {
         match copy.reason {
             DropReason::Lost => self.tally.lost += 1,
             DropReason::Partition(_) => self.tally.partition += 1,
-            DropReason::Down | DropReason::InboxFull | DropReason::Expired => self.tally.down += 1,
+            DropReason::Down
+            | DropReason::InboxFull
+            | DropReason::Expired
+            | DropReason::NoMember => self.tally.down += 1,
         }
         let Some((write, key)) = write.and_then(|write| Some((write, self.key_of(write)?))) else {
             return;
@@ -420,18 +438,17 @@ impl Ledger {
 }
 
 fn gap_after(discard: DiscardReason) -> GapKind {
-    if discard == DiscardReason::Crashed {
-        GapKind::MemoryLost
-    } else {
-        GapKind::RolledBack
+    match discard {
+        DiscardReason::Crashed => GapKind::MemoryLost,
+        DiscardReason::CleanedUp => GapKind::CleanedUp,
+        DiscardReason::Resynced | DiscardReason::RolledBack => GapKind::RolledBack,
     }
 }
 
 /// Returns why a value is lost if its last copy is discarded for this reason.
 fn loss_after(why: DiscardReason) -> LossReason {
-    if why == DiscardReason::Crashed {
-        LossReason::StorageLost
-    } else {
-        LossReason::RolledBack
+    match why {
+        DiscardReason::Crashed | DiscardReason::CleanedUp => LossReason::StorageLost,
+        DiscardReason::Resynced | DiscardReason::RolledBack => LossReason::RolledBack,
     }
 }

@@ -3,8 +3,7 @@
 use std::cell::LazyCell;
 
 use laggard_sim::{
-    ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, RunPosition, SimDuration, Simulation,
-    WriteId,
+    ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, SimDuration, Simulation, WriteId,
     action::SessionGuarantee,
     data::{KeyState, Version, VersionName},
 };
@@ -18,7 +17,9 @@ use super::{
 };
 use crate::check::{
     Anomalies, DataGap, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome,
-    WriteOutcomeCounts, absence::Outage, sentence::sentence,
+    WriteOutcomeCounts,
+    absence::{Outage, OwnerChange},
+    sentence::sentence,
 };
 
 impl Ledger {
@@ -101,7 +102,7 @@ impl Ledger {
         gaps.iter().copied().find(|gap| gap.node == node)
     }
 
-    pub(in crate::check) fn last_change_of_owners(&self, key: KeyId) -> Option<RunPosition> {
+    pub(in crate::check) fn last_change_of_owners(&self, key: KeyId) -> Option<OwnerChange> {
         self.keys[key.index()].owners_changed
     }
 

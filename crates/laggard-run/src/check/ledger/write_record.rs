@@ -115,6 +115,18 @@ impl ReflectionTimes {
         }
     }
 
+    /// Makes room for `nodes` replicas.
+    pub(super) fn grow(&mut self, nodes: usize) {
+        let times: &[SimTime] = match self {
+            Self::Inline(times) => times,
+            Self::Shared(times) => times,
+        };
+        if times.len() < nodes {
+            let padded = times.iter().copied().chain(std::iter::repeat(NEVER));
+            *self = Self::Shared(padded.take(nodes).collect());
+        }
+    }
+
     #[inline]
     pub(super) fn set(&mut self, node: NodeId, since: Option<SimTime>) {
         let times: &mut [SimTime] = match self {

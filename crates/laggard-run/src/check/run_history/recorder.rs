@@ -228,6 +228,9 @@ impl Recorder {
                     },
                 );
             }
+            &EventKind::Membership { node, news } => {
+                self.record_fault(at, FaultKind::Membership { node, news });
+            }
             EventKind::NodeFault { node, fault, count } => {
                 self.record_fault(
                     at,

@@ -12,6 +12,7 @@ use laggard_sim::{
     },
     data::Version,
     net::PartitionShape,
+    protocol::MemberNews,
 };
 
 use super::{Attempts, nodes::Nodes};
@@ -106,6 +107,13 @@ pub enum FaultKind {
         id: PartitionId,
         /// The number of messages that it had dropped.
         killed: u64,
+    },
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The replica.
+        node: NodeId,
+        /// What happened.
+        news: MemberNews,
     },
     /// A replica failed or recovered.
     Node {

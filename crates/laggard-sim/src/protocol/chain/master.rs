@@ -116,6 +116,17 @@ impl ChainMaster {
         self.configuration += 1;
     }
 
+    /// Watches one more node, which is not in the chain yet.
+    pub(crate) fn add_node(&mut self, now: SimTime) {
+        self.last_heard.push(Some(now));
+    }
+
+    /// Removes `node` for good.
+    pub(crate) fn remove_node(&mut self, node: NodeId) {
+        self.order.retain(|other| *other != node);
+        self.configuration += 1;
+    }
+
     /// Makes `node` the tail. It must have all data.
     pub(super) fn append(&mut self, node: NodeId) {
         self.order.push(node);

@@ -32,7 +32,7 @@ use super::{
     replica::Calm,
 };
 use crate::{
-    action::{AntiEntropy, AntiEntropyMode, DigestKind},
+    action::{AntiEntropy, AntiEntropyMode, DigestKind, Membership},
     base::{KeyId, NodeId, NodeSet, RandomPurpose, SimDuration, mix},
     data::KeyState,
 };
@@ -246,6 +246,15 @@ fn choose_peers(
     let others = usize::from(ctx.inputs.placement.nodes - 1);
     let mut draws = ctx.draws(RandomPurpose::GossipPeers, round.id);
     let mut selected = NodeSet::default();
+    let mut available = others;
+    if let Some(members) = &ctx.inputs.placement.topology().changed {
+        for (index, state) in members.states.iter().enumerate() {
+            if *state == Membership::Left {
+                selected.insert(NodeId::at(index));
+                available -= 1;
+            }
+        }
+    }
     let next = move || match turn {
         Some(other) => {
             turn = Some((other + 1) % others);
@@ -256,7 +265,7 @@ fn choose_peers(
     std::iter::repeat_with(next)
         .map(move |other| NodeId::at(if other >= own { other + 1 } else { other }))
         .filter(move |node| selected.insert(*node))
-        .take(usize::from(count).min(others))
+        .take(usize::from(count).min(available))
 }
 
 /// Sends everything that this replica holds.

@@ -24,7 +24,6 @@ use std::{collections::BTreeSet, sync::Arc};
 use super::{
     EventKind, LeaderlessReplica, Placement, ReplicaContext, Store,
     replica::{HeldBackVersion, PendingAck},
-    replica_of,
     tombstones::is_purgeable,
 };
 use crate::{
@@ -82,7 +81,7 @@ impl DependencyCheck<'_> {
     pub(crate) fn is_unmet(self, dependency: &Version) -> bool {
         let includes = |held: &KeyState| has_seen(held, dependency, self.settings);
         let purged = self.store.purged_tombstone(dependency.key);
-        self.placement.is_owner(self.store.me, dependency.key)
+        self.placement.stores(self.store.me, dependency.key)
             && !includes(self.store.held(dependency.key))
             && !purged.is_some_and(|tombstone| includes(&KeyState::One(Arc::clone(tombstone))))
     }
@@ -167,7 +166,7 @@ impl DependencyCheck<'_> {
         incoming: impl Iterator<Item = (KeyId, &'a KeyState)>,
     ) -> Vec<(KeyId, KeyState)> {
         let parts: Vec<(KeyId, KeyState)> = incoming
-            .filter(|(key, _)| self.placement.is_owner(self.store.me, *key))
+            .filter(|(key, _)| self.placement.stores(self.store.me, *key))
             .flat_map(|(key, held)| parts(held).into_iter().map(move |part| (key, part)))
             .collect();
         if parts.iter().all(|(_, part)| has_no_dependencies(part)) {
@@ -278,7 +277,7 @@ impl LeaderlessReplica {
         // N may have changed since: the replica drops versions of keys that it no longer
         // replicates.
         self.held_back
-            .retain(|waiting| ctx.inputs.placement.is_owner(ctx.me, waiting.key));
+            .retain(|waiting| ctx.inputs.placement.stores(ctx.me, waiting.key));
         loop {
             while let Some(index) = self
                 .held_back
@@ -333,7 +332,7 @@ impl LeaderlessReplica {
         ctx: &mut ReplicaContext,
     ) -> bool {
         let is_known = !self.holds_back() && ctx.store.held(key).is_same_write(held);
-        if is_known || !ctx.owns(key) {
+        if is_known || !ctx.stores(key) {
             return true;
         }
         if let Some(rest) = plausible_part(key, held, ctx) {
@@ -365,7 +364,7 @@ pub(super) fn plausible_part(
     }
     let is_plausible = |version: &Arc<Version>| {
         clocks.accepts(version.stamp, ctx.inputs.clock)
-            || replica_of(version.dot.node, ctx.inputs.placement.nodes).0 == ctx.me
+            || ctx.inputs.placement.actors().replica_of(version.dot.node).0 == ctx.me
             || ctx.store.held(key).contains(version)
     };
     if held.as_crdt().is_some() || held.all_versions().iter().all(is_plausible) {

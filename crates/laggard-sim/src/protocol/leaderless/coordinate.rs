@@ -15,7 +15,9 @@ use std::sync::Arc;
 
 use super::{
     ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome,
-    Placement, ReplicaContext, Timer, owners,
+    Placement, ReplicaContext, Timer,
+    members::{counting_nodes, pending_shortage, requirement_of},
+    owners,
     quorum::{
         Shortage, StandIn, accepts_hint, count_eligible, counting_stand_ins, is_enough_alone,
         is_met, nearest_replicas, shortage, stand_ins,
@@ -57,6 +59,13 @@ impl LeaderlessReplica {
                 let answer = OperationOutcome::Unavailable { required, alive };
                 return reply(op, client, answer, ctx);
             }
+        }
+
+        if let Some(required) = requirement_of(request, ctx)
+            && let Some(Shortage { required, alive }) = pending_shortage(required, key, ctx)
+        {
+            let answer = OperationOutcome::Unavailable { required, alive };
+            return reply(op, client, answer, ctx);
         }
 
         if let Some(earlier) = ctx.recognise(request) {
@@ -158,12 +167,17 @@ impl LeaderlessReplica {
             ..
         } = *request;
         let answer = OperationOutcome::Written(id);
-        if is_applied && is_enough_alone(request, ctx) {
+        let with_pending = requirement_of(request, ctx);
+        if is_applied && with_pending.is_none() && is_enough_alone(request, ctx) {
             reply(op, client, answer, ctx);
         } else {
-            let stand_ins = counting_stand_ins(key, ctx);
+            let stand_ins = match with_pending {
+                None => counting_stand_ins(key, ctx),
+                Some(_) => counting_nodes(key, ctx),
+            };
             // The coordinator counts itself only if it has stored the write.
-            let is_stored_here = ctx.owns(key) && is_applied;
+            let counts_here = ctx.owns(key) || with_pending.is_some() && ctx.stores(key);
+            let is_stored_here = counts_here && is_applied;
             let answered = if is_stored_here {
                 vec![ctx.me]
             } else {
@@ -173,6 +187,7 @@ impl LeaderlessReplica {
                 key,
                 client,
                 block_for,
+                with_pending,
                 stand_ins,
                 answered,
                 answer,
@@ -194,7 +209,13 @@ impl LeaderlessReplica {
         let is_tracked = rules.hints().is_some() || rules.retransmit().is_some();
 
         let mut sent_to = Vec::new();
-        for to in owners(ctx.inputs.placement, key).filter(|to| *to != me) {
+        let placement = ctx.inputs.placement;
+        let mut replicas = owners(placement, key);
+        let mut pending = placement.pending_owner(key);
+        while let Some(to) = replicas.next().or_else(|| pending.take()) {
+            if to == me {
+                continue;
+            }
             if !ctx.is_available(to) && self.hand_off(to, request, held, &stand_ins, ctx) {
                 continue;
             }
@@ -272,7 +293,9 @@ impl LeaderlessReplica {
             return;
         }
         write.answered.push(from);
-        if is_met(write.block_for, write.answered.iter().copied(), placement)
+        let meets = |required| is_met(required, write.answered.iter().copied(), placement);
+        if meets(write.block_for)
+            && write.with_pending.is_none_or(meets)
             && let Some(write) = self.pending_writes.remove(op)
         {
             reply(op, write.client, write.answer, ctx);
@@ -294,7 +317,9 @@ impl LeaderlessReplica {
             let cause = held.newest().map_or(0, |write| u64::from(write.0));
             self.store_hint(target, cause, key, held, ctx)
         } else if self.apply_version(key, held, ctx) {
-            ctx.owns(key)
+            // A replica that has just handed the key over still answers. Its answer counts only for
+            // a write that needs one acknowledgement more than its level.
+            ctx.owns(key) || ctx.inputs.placement.topology().changed.is_some()
         } else {
             self.acknowledge_later(key, held, ack);
             false
@@ -308,7 +333,18 @@ impl LeaderlessReplica {
     /// counted towards its level.
     pub(super) fn abandon_write(&mut self, op: OperationId, placement: Placement) -> u16 {
         self.pending_writes.remove(op).map_or(0, |write| {
-            count_eligible(write.block_for, write.answered.iter().copied(), placement)
+            let answered = write.answered.iter().copied();
+            let is_short = |required| !is_met(required, answered.clone(), placement);
+            let count = count_eligible(write.block_for, answered.clone(), placement);
+            match write.with_pending {
+                Some(required)
+                    if write.block_for.counted == CountedReplicas::EachZone
+                        && !is_short(required) =>
+                {
+                    count + 1
+                }
+                _ => count,
+            }
         })
     }
 
@@ -394,7 +430,9 @@ fn new_version(
             // This actor's previous write lost a conflict or is held back. The new write must not
             // appear to descend from it, so a new actor epoch begins.
             ctx.store.start_actor_epoch();
-            version.dot = ctx.store.next_dot(ctx.me, ctx.inputs.placement.nodes, key);
+            version.dot = ctx
+                .store
+                .next_dot(ctx.me, ctx.inputs.placement.actors(), key);
         }
     }
 

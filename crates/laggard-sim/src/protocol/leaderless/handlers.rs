@@ -10,7 +10,7 @@ use crate::{
     protocol::{
         ProtocolMessage, ReplicaRole,
         chain::ChainMaster,
-        replica_protocol::{AdminCommand, ReplicaProtocol},
+        replica_protocol::{AdminCommand, Reconfiguration, ReplicaProtocol},
     },
 };
 
@@ -67,6 +67,7 @@ impl ReplicaProtocol for LeaderlessReplica {
                     ctx.send(from, ack);
                 }
             }
+            Message::RangeCopy { contents, .. } => self.on_range_copy(contents, ctx),
             Message::Forward(request) => self.on_forward(request, ctx),
             Message::ForwardReply { op, answer } => ctx.reply(*op, answer.clone()),
             Message::Sync { .. } | Message::SyncReply { .. } | Message::Compare(_) => {
@@ -115,7 +116,11 @@ impl ReplicaProtocol for LeaderlessReplica {
         match order {
             AdminCommand::Exchange(settings) => self.start_round(settings, ctx),
             AdminCommand::Repair => self.repair(ctx),
-            AdminCommand::Promote(_) | AdminCommand::Sql(_) | AdminCommand::Reload => {}
+            AdminCommand::Cleanup => self.clean_up(ctx),
+            AdminCommand::Detach
+            | AdminCommand::Promote(_)
+            | AdminCommand::Sql(_)
+            | AdminCommand::Reload => {}
         }
     }
 
@@ -154,6 +159,12 @@ impl ReplicaProtocol for LeaderlessReplica {
     fn restart(&mut self, ctx: &mut ReplicaContext) {
         self.start(ctx);
         self.schedule_replay(ctx);
+    }
+
+    fn reconfigure(&mut self, _: NodeId, change: &Reconfiguration) {
+        if let Some(removed) = change.removed {
+            self.forget_member(removed);
+        }
     }
 
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16 {

@@ -166,6 +166,9 @@ impl LeaderlessReplica {
         };
         let mut is_kept = false;
         for target in write.replicas {
+            if ctx.inputs.placement.topology().has_left(target) {
+                continue;
+            }
             is_kept |= self.store_hint(target, write.cause, write.key, &write.held, ctx);
         }
         // At level ANY the hint is enough, as in Cassandra's `StorageProxy.mutate`.

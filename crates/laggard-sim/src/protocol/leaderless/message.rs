@@ -115,6 +115,13 @@ pub enum LeaderlessMessage {
         /// The keys that the sender lacks, after a comparison of digests.
         wanted: Option<Box<KeySubset>>,
     },
+    /// The data of keys that the receiver takes over in a change of members.
+    RangeCopy {
+        /// The number of the batch, which is unique in the run.
+        batch: u64,
+        /// The sender's state of each key, even if that is empty.
+        contents: KeyContents,
+    },
     /// One step of a round that compares digests first.
     Compare(Arc<DigestComparison>),
     /// A write that the sender kept while it could not reach the receiver.
@@ -161,6 +168,7 @@ impl MessageInfo for LeaderlessMessage {
             Self::ForwardReply { op, .. } => (Kind::ForwardReply, Some(*op), None, 0),
             Self::Sync { round, .. } => (Kind::Sync, None, Some(*round), 0),
             Self::SyncReply { round, .. } => (Kind::SyncReply, None, Some(*round), 0),
+            Self::RangeCopy { batch, .. } => (Kind::RangeCopy, None, Some(*batch), 0),
             Self::Compare(comparison) => (
                 Kind::Compare,
                 None,
@@ -244,9 +252,9 @@ impl LeaderlessMessage {
             Self::Digest { op, content, .. } => {
                 MessageContents::Digest(CorrelationId::Op(*op), *content)
             }
-            Self::Sync { contents, .. } | Self::SyncReply { contents, .. } => {
-                MessageContents::ManyKeys(contents)
-            }
+            Self::Sync { contents, .. }
+            | Self::SyncReply { contents, .. }
+            | Self::RangeCopy { contents, .. } => MessageContents::ManyKeys(contents),
             Self::Read { .. } | Self::Forward(_) | Self::ForwardReply { .. } | Self::Compare(_) => {
                 MessageContents::Nothing
             }
@@ -280,7 +288,8 @@ impl LeaderlessMessage {
                 contents,
                 ..
             }
-            | Self::SyncReply { contents, .. } => contents,
+            | Self::SyncReply { contents, .. }
+            | Self::RangeCopy { contents, .. } => contents,
             _ => &[],
         }
     }

@@ -49,7 +49,9 @@ pub(crate) fn brings_new_data(
         | Message::Hint { key, held, .. }
         | Message::Repair { key, held, .. } => is_new(to, *key, held),
         Message::Forward(request) => !request.is_read(),
-        Message::SyncReply { contents, .. } => are_new(contents),
+        Message::SyncReply { contents, .. } | Message::RangeCopy { contents, .. } => {
+            are_new(contents)
+        }
         Message::Sync {
             exchange, contents, ..
         } => exchange.pushes() && are_new(contents),
@@ -68,7 +70,7 @@ impl Simulation {
     /// Returns true if `node` would store anything of `held`, with the dependencies that it has
     /// now.
     pub(crate) fn is_new_to(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
-        self.is_owner(node, key)
+        self.stores(node, key)
             && self.would_store(node, key, &self.dependency_check(node).deliverable(held))
     }
 
@@ -187,13 +189,18 @@ impl Simulation {
             KeyState::One(held) => held.last_write_order(write).is_gt(),
             _ => false,
         };
-        is_last_write_wins && self.owners(write.key).all(holds_later_write)
+        is_last_write_wins
+            && self.owners(write.key).all(holds_later_write)
+            && self
+                .placement()
+                .pending_owner(write.key)
+                .is_none_or(holds_later_write)
     }
 
     /// Returns true if `node` would store anything of `held` once all its dependencies have
     /// arrived.
     fn would_store_eventually(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
-        self.is_owner(node, key) && self.would_store(node, key, held)
+        self.stores(node, key) && self.would_store(node, key, held)
     }
 
     /// Returns true if `message` carries `write` towards a replica that would store it.
@@ -212,8 +219,10 @@ impl Simulation {
             // An exchange of many keys may bring new data to a replica that has no use for this
             // write.
             ProtocolMessage::Leaderless(
-                Message::Sync { contents, .. } | Message::SyncReply { contents, .. },
-            ) if self.reflects(message.to, write) || !self.is_owner(message.to, write.key) => {
+                Message::Sync { contents, .. }
+                | Message::SyncReply { contents, .. }
+                | Message::RangeCopy { contents, .. },
+            ) if self.reflects(message.to, write) || !self.stores(message.to, write.key) => {
                 contents
                     .iter()
                     .any(|(key, held)| *key == write.key && is_new(message.to, *key, held))

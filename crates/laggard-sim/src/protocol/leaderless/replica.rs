@@ -87,6 +87,8 @@ pub(super) struct PendingWrite {
     /// The replica that the client asked.
     pub(super) client: NodeId,
     pub(super) block_for: RequiredResponses,
+    /// What the write must also meet because its key has a pending owner.
+    pub(super) with_pending: Option<RequiredResponses>,
     /// The stand-ins that count.
     pub(super) stand_ins: Vec<NodeId>,
     /// The replicas that have acknowledged. Each counts once, even if its link duplicates the
@@ -362,7 +364,7 @@ impl LeaderlessReplica {
         // If N has shrunk, a node that no longer replicates the key would never acknowledge.
         write
             .replicas
-            .retain(|node| ctx.inputs.placement.is_owner(*node, write.key));
+            .retain(|node| ctx.inputs.placement.stores(*node, write.key));
         if write.replicas.is_empty() {
             return;
         }

@@ -8,7 +8,7 @@ use crate::{
     protocol::{
         AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         chain::ChainMaster,
-        replica_protocol::{ReplicaContext, ReplicaProtocol},
+        replica_protocol::{Reconfiguration, ReplicaContext, ReplicaProtocol},
     },
 };
 
@@ -67,8 +67,10 @@ impl ReplicaProtocol for ReplicaSetMember {
     }
 
     fn on_admin(&mut self, order: AdminCommand, ctx: &mut ReplicaContext) {
-        if let AdminCommand::Promote(how) = order {
-            self.act(ctx, |member, ctx| member.promote(how, ctx));
+        match order {
+            AdminCommand::Promote(how) => self.act(ctx, |member, ctx| member.promote(how, ctx)),
+            AdminCommand::Detach => self.act(ctx, Self::detach),
+            _ => {}
         }
     }
 
@@ -93,6 +95,14 @@ impl ReplicaProtocol for ReplicaSetMember {
 
     fn restart(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, Self::restart);
+    }
+
+    fn join(&mut self, primary: Option<NodeId>, ctx: &mut ReplicaContext) {
+        self.act(ctx, |member, ctx| member.join(primary, ctx));
+    }
+
+    fn reconfigure(&mut self, me: NodeId, change: &Reconfiguration) {
+        self.set_members(me, change);
     }
 
     /// Returns how many members are known to have the operation's write.

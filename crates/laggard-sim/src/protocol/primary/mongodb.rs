@@ -109,6 +109,11 @@ pub(super) struct MongoState {
 }
 
 impl MongoState {
+    /// Forgets the last heartbeat of a member that has left the set.
+    pub(super) fn forget_member(&mut self, removed: NodeId) {
+        self.heartbeats.remove(&removed);
+    }
+
     /// Returns the state at the start of a run, when all members know the commit point.
     pub(super) fn new() -> Self {
         Self {

@@ -22,7 +22,7 @@ use std::cmp::Reverse;
 use crate::{
     action::MonitorRules,
     base::{NodeId, ProgressVisitor, RandomPurpose, SimDuration, SimTime},
-    protocol::{Liveness, MonitorView},
+    protocol::{Liveness, MonitorView, Reconfiguration},
 };
 
 use super::{
@@ -125,6 +125,24 @@ impl Monitor {
         self.forget_failover();
         self.not_before = now;
         self.last_run = now;
+    }
+
+    /// Watches the members of `group` from now on.
+    pub(super) fn set_members(&mut self, group: &[NodeId], change: &Reconfiguration) {
+        self.members.retain(|member| group.contains(&member.node));
+        for &node in &group[self.members.len()..] {
+            self.members.push(MonitoredMember {
+                node,
+                last_heard: change.now,
+                ..Default::default()
+            });
+        }
+        if change.removed == Some(self.primary)
+            && let Some(primary) = change.primary
+        {
+            self.primary = primary;
+            self.forget_failover();
+        }
     }
 
     /// Returns what the monitor believes.

@@ -178,6 +178,7 @@ impl Simulation {
     pub fn is_primary(&self, node: NodeId) -> bool {
         let is_member = || self.member(node).is_some_and(ReplicaSetMember::is_primary);
         self.is_up(node)
+            && !self.topology().has_left(node)
             && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))
     }
 

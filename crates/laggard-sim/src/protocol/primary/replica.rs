@@ -6,7 +6,7 @@ use crate::{
     action::{Durability, FailoverMode, PrimaryPolicy},
     base::{NodeId, OperationTable, RandomPurpose, Seed, SimDuration, SimTime, WriteId},
     data::Version,
-    protocol::{ClientRequest, DiscardedBranch, actor},
+    protocol::{ClientRequest, DiscardedBranch},
 };
 
 use super::{
@@ -486,7 +486,11 @@ impl ReplicaSetMember {
     /// Returns a new actor, and the id of the data set that begins with that actor. Each period as
     /// primary has its own actor, so that the member never reuses the dots of discarded writes.
     pub(super) fn next_leadership(&mut self, ctx: &MemberContext) -> (NodeId, ReplicationId) {
-        let actor = actor(ctx.me, ctx.inputs.placement.nodes, self.leaderships);
+        let actor = ctx
+            .inputs
+            .placement
+            .actors()
+            .actor(ctx.me, self.leaderships);
         self.leaderships = self.leaderships.saturating_add(1);
         (actor, ReplicationId::of(ctx.inputs.seed, actor))
     }

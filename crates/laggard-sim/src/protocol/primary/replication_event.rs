@@ -158,6 +158,8 @@ pub enum DiscardReason {
     RolledBack,
     /// The write was only in memory when the replica crashed.
     Crashed,
+    /// The replica no longer replicates the key, and an operator has cleaned it up.
+    CleanedUp,
 }
 
 /// The role that a member of a replica set believes it has.

@@ -12,7 +12,7 @@ use crate::{
     base::{OperationId, SimDuration, WriteId},
     data::{ConflictResolution, Version},
     protocol::{
-        ClientRequest, OperationOutcome, actor,
+        ClientRequest, OperationOutcome,
         in_order::{failed_condition, next_version},
     },
 };
@@ -176,11 +176,11 @@ impl ReplicaSetMember {
     fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
         let mut version = next_version(request, ctx)?;
         version.expires = request.action.ttl().map(|ttl| deadline(ttl, ctx));
-        version.dot.node = actor(
-            ctx.me,
-            ctx.inputs.placement.nodes,
-            self.leaderships.saturating_sub(1),
-        );
+        version.dot.node = ctx
+            .inputs
+            .placement
+            .actors()
+            .actor(ctx.me, self.leaderships.saturating_sub(1));
         if ctx.uses_timestamps() {
             // The leader's previous write precedes this one, even if that write lost to a write
             // from another region.

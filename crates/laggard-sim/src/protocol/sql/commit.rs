@@ -161,9 +161,9 @@ impl SqlServer {
             // The server has lost some of its own writes. The new write must not claim to follow
             // them, so it gets a new actor.
             ctx.store.start_actor_epoch();
-            let nodes = ctx.inputs.placement.nodes;
+            let actors = ctx.inputs.placement.actors();
             let me = ctx.me;
-            version.dot = ctx.store.next_dot(me, nodes, request.key);
+            version.dot = ctx.store.next_dot(me, actors, request.key);
         }
 
         let version = ctx.accept(op, version);

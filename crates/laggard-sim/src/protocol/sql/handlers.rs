@@ -165,7 +165,14 @@ impl ReplicaProtocol for SqlServer {
             (AdminCommand::Promote(_), None) => server.promote(ctx),
             // After a reload, `act` completes the commits that the new settings no longer hold
             // back.
-            (AdminCommand::Reload | AdminCommand::Exchange(_) | AdminCommand::Repair, _) => {}
+            (
+                AdminCommand::Reload
+                | AdminCommand::Exchange(_)
+                | AdminCommand::Repair
+                | AdminCommand::Cleanup
+                | AdminCommand::Detach,
+                _,
+            ) => {}
         });
     }
 
@@ -203,6 +210,15 @@ impl ReplicaProtocol for SqlServer {
                 server.start_database(ctx);
             }
         });
+    }
+
+    /// Starts a host whose database stays down until it has a copy of the primary's files.
+    fn join(&mut self, primary: Option<NodeId>, ctx: &mut ReplicaContext) {
+        self.lose_data();
+        self.process = ProcessState::Stopped;
+        self.upstream.primary = primary;
+        self.upstream.state = ReceiverState::Idle;
+        self.restart(ctx);
     }
 
     /// Forgets a waiting request. A pending commit keeps waiting without its client, and counts as

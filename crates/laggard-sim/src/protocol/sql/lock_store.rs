@@ -62,6 +62,13 @@ impl LockStore {
         }
     }
 
+    /// Makes room for the key of one more member, if Patroni runs.
+    pub(crate) fn add_member(&mut self) {
+        if !self.member_keys.is_empty() {
+            self.member_keys.push(SimTime::ZERO);
+        }
+    }
+
     /// Returns the holder of the lock, unless it has expired.
     pub(super) fn leader(&self, now: SimTime) -> Option<NodeId> {
         self.valid_lock(now).map(|lock| lock.holder)

@@ -278,6 +278,12 @@ impl SqlPolicy {
         }
     }
 
+    /// Adds a standby, which applies the log as fast as the last server in the list.
+    pub(crate) fn add_server(&mut self, node: NodeId) {
+        self.servers.members.push(node);
+        self.apply.extend(self.apply.last().cloned());
+    }
+
     /// Sets the apply delay of one standby, or of all.
     pub fn set_apply(&mut self, standby: Option<NodeId>, delay: &LatencyDistribution) {
         for (index, own) in self.apply.iter_mut().enumerate() {

@@ -3,8 +3,8 @@
 
 use crate::{
     action::{
-        CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
-        SettingChange, TimeoutHandling, WritePrecondition,
+        CausalContext, ClientOperation, Command, KeyOperation, MemberChange, NewReplica, NodeFault,
+        PromotionMethod, SettingChange, TimeoutHandling, WritePrecondition,
     },
     base::NodeId,
     cache::CacheChange,
@@ -40,6 +40,15 @@ impl PresetChange {
             Command::Promote(node, method) => self
                 .promoted_instead_of(*node, scenario)
                 .map(|other| Command::Promote(other, *method)),
+            Command::Members(MemberChange::Add(replica))
+                if self.value_of("bootstrap").is_some() =>
+            {
+                let replica = NewReplica {
+                    bootstrap: true,
+                    ..NewReplica::clone(replica)
+                };
+                Some(Command::Members(MemberChange::Add(replica.into())))
+            }
             Command::Fault(NodeFault::Restart, node) => self
                 .promoted_instead_of(*node, scenario)
                 .map(|other| Command::Promote(other, PromotionMethod::Hand)),

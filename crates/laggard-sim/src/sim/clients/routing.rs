@@ -61,6 +61,7 @@ pub(super) fn nearest_up(
 fn accepts_connections(simulation: &Simulation, node: NodeId) -> bool {
     // A MongoDB driver selects no member that would refuse its reads.
     simulation.status(node) != NodeStatus::Crashed
+        && simulation.is_offered_to_clients(node)
         && simulation
             .member(node)
             .is_none_or(ReplicaSetMember::has_usable_data)

@@ -59,6 +59,7 @@ impl WorkloadGenerator {
         &mut self,
         scenario: &Scenario,
         clients: &[ClientState],
+        replicas: usize,
     ) -> Option<DrawnOperation> {
         let spec = scenario.workload.as_ref()?;
         let count = scenario.clients.len();
@@ -71,7 +72,7 @@ impl WorkloadGenerator {
             OperationKind::Write
         };
         let drawn = stream.index(count);
-        let node = NodeId::at(stream.index(scenario.replicas.len()));
+        let node = NodeId::at(stream.index(replicas));
 
         // If the drawn client has left, the next client takes its place.
         let client = if clients[drawn].has_left {

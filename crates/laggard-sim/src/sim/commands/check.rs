@@ -17,7 +17,9 @@ use crate::{
         ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape,
     },
     protocol::primary::MemberRole,
-    scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_SPAN, MAX_TOTAL_CLIENTS},
+    scenario::limits::{
+        MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_REPLICAS, MAX_SPAN, MAX_TOTAL_CLIENTS,
+    },
     sim::{CommandError, Simulation},
 };
 
@@ -27,7 +29,7 @@ const MAX_DISKS: usize = 32;
 
 /// Returns true for names that people can see and use: no line breaks, and no characters that
 /// change the direction of the text around them.
-fn is_valid_name(name: &str) -> bool {
+pub(in crate::sim) fn is_valid_name(name: &str) -> bool {
     name.width() > 0
         && !name.trim().is_empty()
         && name.chars().count() <= MAX_NAME_LENGTH
@@ -107,6 +109,7 @@ impl<'a> CommandChecker<'a> {
             Command::Cache(command) => self.check_cache_command(*command),
             Command::Promote(node, how) => self.check_promotion(*node, *how),
             Command::Admin(node, order) => self.check_order(*node, *order),
+            Command::Members(change) => self.simulation.check_member_change(change),
             Command::Skew { node, .. } => self.check_node(*node),
             Command::SetLink { scope, .. } => self.check_scope(*scope),
             Command::Set(setting) => self.check_setting(setting),
@@ -274,10 +277,10 @@ impl<'a> CommandChecker<'a> {
     fn check_setting(&self, setting: &SettingChange) -> Result<(), CommandError> {
         let protocol = &self.simulation.settings.protocol;
         let needs_a_primary = setting.needs_a_primary();
-        let error = match (needs_a_primary, protocol.group_of(NodeId(0))) {
+        let error = match (needs_a_primary, protocol.has_primary()) {
             (false, _) => CommandError::LeaderlessOnly,
-            (true, None) => CommandError::NoPrimary,
-            (true, Some(_)) => CommandError::NoSuchSetting,
+            (true, false) => CommandError::NoPrimary,
+            (true, true) => CommandError::NoSuchSetting,
         };
         ensure(protocol.has_setting(setting), error)?;
         match setting {
@@ -350,13 +353,17 @@ impl<'a> CommandChecker<'a> {
     /// Checks a new replication factor N. The change must not switch between a single ring and a
     /// ring for each zone, because the consistency levels in use depend on that layout.
     fn check_copies(&self, copies: &ReplicationFactor) -> Result<(), CommandError> {
+        self.simulation.expect_no_transfer()?;
+        // Cassandra only warns about an N above the number of nodes.
+        let limit = if self.simulation.scenario.follows_cassandra() {
+            MAX_REPLICAS
+        } else {
+            self.simulation.topology.member_count()
+        };
         let (fits, zones) = match copies {
-            ReplicationFactor::InAll(n) => (
-                (1..=self.simulation.nodes.len()).contains(&usize::from(*n)),
-                0,
-            ),
+            ReplicationFactor::InAll(n) => ((1..=limit).contains(&usize::from(*n)), 0),
             ReplicationFactor::PerZone(zones) => {
-                let members = |zone| self.simulation.topology.members(ZoneId::at(zone)).len();
+                let members = |zone| self.simulation.zone_members(ZoneId::at(zone)).len();
                 let fits = zones
                     .iter()
                     .enumerate()
@@ -388,8 +395,8 @@ impl<'a> CommandChecker<'a> {
             .is_some_and(|client| Some(client) != leaving)
             || self
                 .simulation
-                .scenario
-                .replicas
+                .names
+                .replicas()
                 .iter()
                 .any(|replica| replica.name == *name || replica.zone.as_ref() == Some(name));
         ensure(is_valid_name(name), CommandError::InvalidName)?;
@@ -515,6 +522,7 @@ impl<'a> CommandChecker<'a> {
 
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
+        self.simulation.check_member_fault(fault, node)?;
         if fault == NodeFault::Restart && self.simulation.replica_at(node).is_stopping() {
             // The restart cuts the shutdown short.
             return Ok(());

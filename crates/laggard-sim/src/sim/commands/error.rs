@@ -9,6 +9,7 @@ use crate::{
     base::NodeId,
     data::ValueKind,
     scenario::limits::{MAX_CLIENTS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
+    sim::MemberError,
 };
 
 /// The reason why a command was refused.
@@ -80,6 +81,9 @@ pub enum CommandError {
     /// The consistency level cannot be used.
     #[error(transparent)]
     Level(#[from] LevelError),
+    /// The rules for adding and removing replicas do not allow the command.
+    #[error(transparent)]
+    Members(#[from] MemberError),
     /// The command needs the leaderless protocol.
     #[error("this is only for leaderless clusters; here the replicas follow one order of writes")]
     LeaderlessOnly,

@@ -44,6 +44,7 @@ const CENTURY: i64 = 100 * 365 * 86_400 * 1_000_000_000;
 impl AwaitedChange {
     fn matches(self, fact: &Fact) -> bool {
         match self {
+            _ if matches!(fact.kind, EventKind::Membership { .. }) => true,
             Self::Data => fact.kind.changes_data(),
             Self::Status => matches!(
                 fact.kind,
@@ -199,6 +200,7 @@ impl LookAhead {
             | ScheduledEvent::Gossip(_)
             | ScheduledEvent::WorkloadOperation { .. }
             | ScheduledEvent::DriverCheck
+            | ScheduledEvent::Transfer
             | ScheduledEvent::HealthCheck => false,
         }
     }
@@ -233,7 +235,7 @@ impl LookAhead {
             ..gossip
         });
         for node in self.copy.node_ids() {
-            if !self.copy.is_up(node) {
+            if !self.copy.is_up(node) || self.copy.is_replacing(node) {
                 continue;
             }
             self.copy

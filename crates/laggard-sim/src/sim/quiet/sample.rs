@@ -181,7 +181,7 @@ fn idle_message(fact: &EventKind) -> Option<IdleMessage> {
         EventKind::Dropped { kind, reason, .. } if kind.is_gossip() => match reason {
             DropReason::Partition(_) => Some(IdleMessage::Partitioned),
             DropReason::Down | DropReason::InboxFull => Some(IdleMessage::Down),
-            DropReason::Lost | DropReason::Expired => None,
+            DropReason::Lost | DropReason::Expired | DropReason::NoMember => None,
         },
         _ => None,
     }
@@ -423,7 +423,7 @@ impl ScheduledEvent {
             }
             (Self::JobTry(one), Self::JobTry(other)) => one == other,
             (Self::Cache(one), Self::Cache(other)) => one == other,
-            (Self::HealthCheck, Self::HealthCheck) => true,
+            (Self::HealthCheck, Self::HealthCheck) | (Self::Transfer, Self::Transfer) => true,
             _ => false,
         }
     }

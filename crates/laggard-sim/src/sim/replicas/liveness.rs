@@ -22,6 +22,12 @@ impl PeerLiveness {
         }
     }
 
+    /// Adds a node that is believed to be up.
+    pub(in crate::sim) fn add_node(&mut self) {
+        self.up.push(true);
+        self.down_since.push(SimDuration::ZERO);
+    }
+
     /// Sets the belief about `node`. If the node is already believed to be down, `down_since` keeps
     /// its earlier time.
     pub(in crate::sim) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {

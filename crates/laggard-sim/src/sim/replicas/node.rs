@@ -2,7 +2,7 @@
 
 use super::{knowledge::ReplicaKnowledge, liveness::PeerLiveness};
 use crate::{
-    action::NodeStatus,
+    action::{ClusterSettings, NodeStatus},
     base::{LocalTime, NodeId, Seed, SimTime},
     protocol::{Replica, Timer},
     scenario::Scenario,
@@ -29,25 +29,54 @@ pub(crate) struct SimulatedNode {
     /// Messages that were dropped because it was down.
     pub(in crate::sim) dropped: u64,
     pub(super) has_gossip_timer: bool,
+    /// True from the loss of its disk until it starts again.
+    pub(in crate::sim) has_blank_disk: bool,
     pub(in crate::sim) knowledge: ReplicaKnowledge,
 }
 
 impl SimulatedNode {
     pub(in crate::sim) fn new(id: NodeId, scenario: &Scenario, seed: Seed) -> Self {
         let spec = &scenario.replicas[id.index()];
-        let detects = scenario.settings.protocol.failure_detector().is_some();
+        let count = scenario.replicas.len();
         Self {
-            replica: Replica::new(id, scenario.keys.len(), &scenario.settings, seed),
-            status: NodeStatus::Up,
-            frozen_at: SimTime::ZERO,
             skew: spec.skew,
             drift: spec.drift,
+            ..Self::one_of(count, id, scenario.keys.len(), &scenario.settings, seed)
+        }
+    }
+
+    /// Creates the machine that becomes the last of a running cluster.
+    pub(in crate::sim) fn added(
+        id: NodeId,
+        keys: usize,
+        settings: &ClusterSettings,
+        seed: Seed,
+    ) -> Self {
+        Self::one_of(id.index() + 1, id, keys, settings, seed)
+    }
+
+    /// Creates one of `count` machines, with a clock that is right.
+    fn one_of(
+        count: usize,
+        id: NodeId,
+        keys: usize,
+        settings: &ClusterSettings,
+        seed: Seed,
+    ) -> Self {
+        let detects = settings.protocol.failure_detector().is_some();
+        Self {
+            replica: Replica::new(id, keys, settings, seed),
+            status: NodeStatus::Up,
+            frozen_at: SimTime::ZERO,
+            skew: 0,
+            drift: 0,
             inbox: Vec::new(),
             fired_timers: Vec::new(),
             life: 0,
-            liveness: detects.then(|| Box::new(PeerLiveness::all_up(scenario.replicas.len()))),
+            liveness: detects.then(|| Box::new(PeerLiveness::all_up(count))),
             dropped: 0,
             has_gossip_timer: false,
+            has_blank_disk: false,
             knowledge: ReplicaKnowledge::default(),
         }
     }

@@ -62,7 +62,7 @@ pub(crate) fn command_kind(command: &Command) -> usize {
         Command::Message { .. } => {
             unreachable!("which messages there are depends on the run: see its own tests")
         }
-        Command::Join(_) | Command::Leave(_) => {
+        Command::Members(_) | Command::Join(_) | Command::Leave(_) => {
             unreachable!("see `joining` and `saved`: who is there depends on the run")
         }
         Command::Cache(_) => unreachable!("only some runs have a cache: see `caches`"),

@@ -1,0 +1,70 @@
+//! How the ledger follows replicas that join and leave.
+
+use laggard_sim::{
+    NodeId, RunPosition, Simulation,
+    protocol::{MemberNews, Placement},
+};
+
+use super::state::Ledger;
+use crate::check::{GapKind, LossReason};
+
+impl Ledger {
+    #[cold]
+    pub(super) fn on_membership(
+        &mut self,
+        node: NodeId,
+        news: MemberNews,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        match news {
+            MemberNews::BeganJoining => {
+                self.add_replicas(simulation);
+                self.on_owners_changed(GapKind::Joined, at, simulation);
+                self.expect_pending_owners(simulation);
+            }
+            MemberNews::JoinedEmpty => {
+                self.add_replicas(simulation);
+                self.on_owners_changed(GapKind::JoinedEmpty, at, simulation);
+            }
+            MemberNews::BeganLeaving | MemberNews::BeganRemoval => {
+                self.expect_pending_owners(simulation);
+            }
+            MemberNews::Joined | MemberNews::HandedOver | MemberNews::Detached => {
+                self.on_owners_changed(GapKind::TookOver, at, simulation);
+            }
+            MemberNews::Left => {
+                self.on_owners_changed(GapKind::TookOver, at, simulation);
+                for history in &mut self.keys {
+                    history.drop_former_owner(node);
+                    history.note_dropped_data(node, LossReason::StorageLost);
+                }
+            }
+            MemberNews::Replaced => {
+                for history in self.keys.iter_mut().filter(|it| it.is_owner(node)) {
+                    history.record_gap(node, at, GapKind::Replaced);
+                }
+            }
+            MemberNews::BeganReplacing
+            | MemberNews::CopyBegan
+            | MemberNews::ReplacementFailed
+            | MemberNews::CleanedUp => {}
+        }
+    }
+
+    fn add_replicas(&mut self, simulation: &Simulation) {
+        self.anomalies.set_names(simulation.names());
+        for history in &mut self.keys {
+            history.add_replicas(simulation.replicas().len());
+        }
+    }
+
+    fn expect_pending_owners(&mut self, simulation: &Simulation) {
+        let placement = Placement::new(simulation.topology(), simulation.settings());
+        for history in &mut self.keys {
+            if let Some(pending) = placement.pending_owner(history.key) {
+                history.expect_owner(pending);
+            }
+        }
+    }
+}

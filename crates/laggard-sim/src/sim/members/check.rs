@@ -1,0 +1,255 @@
+//! Checks a change of members, and the faults whose rules depend on membership.
+
+use std::sync::Arc;
+
+use thiserror::Error;
+
+use super::transfer::TransferKind;
+use crate::{
+    action::{FailoverMode, MemberChange, Membership, NewReplica, NodeFault, NodeStatus, Protocol},
+    base::NodeId,
+    scenario::limits::{MAX_ADDED_REPLICAS, MAX_REPLICAS},
+    sim::{CommandError, Simulation, commands::check::is_valid_name},
+};
+
+/// The reason why the rules for changing members refuse a command.
+#[derive(Debug, Clone, PartialEq, Eq, Error)]
+pub enum MemberError {
+    /// The replica with this name is joining or leaving.
+    #[error("{0} is still {state}: wait until that is done", state = .1.name())]
+    Busy(Arc<str>, Membership),
+    /// The replica with this name has been removed.
+    #[error("{0} has left the cluster for good: add a new replica instead")]
+    HasLeft(Arc<str>),
+    /// The run has reached the limit of replicas.
+    #[error("a run adds at most {MAX_ADDED_REPLICAS} replicas, up to {MAX_REPLICAS} in all")]
+    TooMany,
+    /// The zone of a new replica is missing or does not exist.
+    #[error("the new replica needs one of the zones that the cluster has: give it as `zone`")]
+    UnknownZone,
+    /// The replica that `before` names is on another ring than the new one.
+    #[error("`before` must name a replica in the zone of the new one")]
+    OtherRing,
+    /// The cluster is a table in several regions.
+    #[error("the service chooses the replicas of each region, so none can be added or removed")]
+    ManagedRegions,
+    /// The change needs a ring.
+    #[error("only a leaderless cluster has a ring; here every replica copies all data")]
+    NeedsRing,
+    /// No primary runs that could take the new configuration.
+    #[error("no primary runs: restart or promote one first")]
+    NoPrimary,
+    /// The replica to remove is the primary.
+    #[error("that replica is the primary: promote another one first")]
+    IsPrimary,
+    /// Too few members have the committed writes for the change to be safe.
+    #[error("a majority of the members must first catch up with the primary")]
+    NotCaughtUp,
+    /// No replica would be left to hold the keys.
+    #[error("no other replica could hold the keys: add one first")]
+    LastReplica,
+    /// Cassandra would be left with fewer replicas than this N.
+    #[error("fewer than N = {0} replicas would remain: lower N first, or write `force: true`")]
+    TooFewRemain(u16),
+    /// A Cassandra node without its data is to start as if nothing had happened.
+    #[error(
+        "Cassandra does not start a node that has lost its disk, except with replace_address: use `replace_replica`"
+    )]
+    NeedsReplacement,
+}
+
+impl Simulation {
+    pub(in crate::sim) fn check_member_change(
+        &self,
+        change: &MemberChange,
+    ) -> Result<(), CommandError> {
+        if self.settings.regions().is_some() {
+            return Err(MemberError::ManagedRegions.into());
+        }
+        match *change {
+            MemberChange::Add(ref replica) => self.check_addition(replica),
+            MemberChange::Remove { node, force } => self.check_removal(node, force),
+            MemberChange::Replace(node) => {
+                self.expect_ring()?;
+                self.expect_member(node)?;
+                self.expect_no_transfer()?;
+                match self.status(node) {
+                    NodeStatus::Crashed => Ok(()),
+                    _ => Err(CommandError::NotInStatus(NodeStatus::Crashed)),
+                }
+            }
+            MemberChange::Cleanup(None) => Ok(self.expect_ring()?),
+            MemberChange::Cleanup(Some(node)) => {
+                self.expect_ring()?;
+                self.expect_member(node)?;
+                match self.status(node) {
+                    NodeStatus::Up => Ok(()),
+                    status => Err(CommandError::ReplicaUnavailable(status)),
+                }
+            }
+        }
+    }
+
+    fn check_addition(&self, replica: &NewReplica) -> Result<(), CommandError> {
+        if !is_valid_name(&replica.name) {
+            return Err(CommandError::InvalidName);
+        }
+        if self.is_name_taken(&replica.name) {
+            return Err(CommandError::NameTaken(Arc::clone(&replica.name)));
+        }
+        let added = self.nodes.len() - self.scenario.replicas.len();
+        if added >= usize::from(MAX_ADDED_REPLICAS) || self.nodes.len() >= MAX_REPLICAS {
+            return Err(MemberError::TooMany.into());
+        }
+        if !replica.bootstrap || replica.before.is_some() {
+            self.expect_ring()?;
+        }
+
+        let zone = replica.zone.as_ref().and_then(|name| self.zone_named(name));
+        let needs_zone = replica.zone.is_some() || !self.settings.per_zone.is_empty();
+        if needs_zone && zone.is_none() {
+            return Err(MemberError::UnknownZone.into());
+        }
+        if let Some(before) = replica.before {
+            self.expect_member(before)?;
+            if self.ring_of(self.topology.zone_of(before)) != self.ring_of(zone) {
+                return Err(MemberError::OtherRing.into());
+            }
+        }
+        self.expect_no_transfer()?;
+        self.reconfiguring_primary()?;
+        Ok(())
+    }
+
+    fn check_removal(&self, node: NodeId, force: bool) -> Result<(), CommandError> {
+        self.expect_member(node)?;
+        let is_down = self.status(node) == NodeStatus::Crashed;
+        match self.transfer.as_deref() {
+            Some(it) if it.node == node && it.kind == TransferKind::Join => return Ok(()),
+            // The survivors finish what the leaving node has begun.
+            Some(it) if it.node == node && it.kind == TransferKind::Decommission && is_down => {
+                return Ok(());
+            }
+            _ => self.expect_no_transfer()?,
+        }
+        if self.reconfiguring_primary()? == Some(node) {
+            return Err(MemberError::IsPrimary.into());
+        }
+
+        match &self.settings.protocol {
+            Protocol::Chain(_) if self.master.order() == [node] => {
+                Err(MemberError::LastReplica.into())
+            }
+            Protocol::Leaderless(_) => self.check_leaving_ring(node, force),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_leaving_ring(&self, node: NodeId, force: bool) -> Result<(), CommandError> {
+        if self.status(node) == NodeStatus::Frozen {
+            return Err(CommandError::ReplicaUnavailable(NodeStatus::Frozen));
+        }
+        let ring_of = |node| self.ring_of(self.topology.zone_of(node));
+        let ring = ring_of(node);
+        let copies = self
+            .settings
+            .per_zone
+            .get(ring)
+            .copied()
+            .unwrap_or(self.settings.copies);
+        let remaining = self
+            .member_ids()
+            .filter(|other| ring_of(*other) == ring)
+            .count()
+            - 1;
+
+        if remaining == 0 && copies > 0 {
+            return Err(MemberError::LastReplica.into());
+        }
+        if self.scenario.follows_cassandra()
+            && self.is_up(node)
+            && !force
+            && remaining < usize::from(copies)
+        {
+            return Err(MemberError::TooFewRemain(copies).into());
+        }
+        Ok(())
+    }
+
+    /// Returns the primary that takes a new configuration, or `None` if the protocol has none.
+    fn reconfiguring_primary(&self) -> Result<Option<NodeId>, MemberError> {
+        if !self.settings.protocol.has_primary() {
+            return Ok(None);
+        }
+        let primary = self.current_primary().ok_or(MemberError::NoPrimary)?;
+        let failover = self.settings.primary().map(|policy| &policy.failover);
+        if matches!(failover, Some(FailoverMode::Members { .. }))
+            && !self.is_committed_among_members(primary)
+        {
+            return Err(MemberError::NotCaughtUp);
+        }
+        Ok(Some(primary))
+    }
+
+    /// Checks that the rules for members allow `fault` at `node`, which exists.
+    pub(in crate::sim) fn check_member_fault(
+        &self,
+        fault: NodeFault,
+        node: NodeId,
+    ) -> Result<(), MemberError> {
+        let is_blank = self.nodes[node.index()].has_blank_disk;
+        if is_blank && self.topology.has_left(node) {
+            return Err(MemberError::HasLeft(self.replica_name(node)));
+        }
+        if fault != NodeFault::Restart || self.status(node) != NodeStatus::Crashed {
+            return Ok(());
+        }
+        if self
+            .transfer
+            .as_ref()
+            .is_some_and(|it| it.node == node && it.kind == TransferKind::Removal)
+        {
+            return Err(MemberError::HasLeft(self.replica_name(node)));
+        }
+        // A joining node has no place on the ring yet, so it may begin again.
+        if is_blank
+            && self.scenario.follows_cassandra()
+            && self.membership(node) != Membership::Joining
+        {
+            return Err(MemberError::NeedsReplacement);
+        }
+        Ok(())
+    }
+
+    pub(in crate::sim) fn expect_no_transfer(&self) -> Result<(), MemberError> {
+        match self.transfer.as_deref() {
+            None => Ok(()),
+            Some(it) => Err(MemberError::Busy(
+                self.replica_name(it.node),
+                self.membership(it.node),
+            )),
+        }
+    }
+
+    fn expect_ring(&self) -> Result<(), MemberError> {
+        if self.settings.protocol.has_no_leader() {
+            Ok(())
+        } else {
+            Err(MemberError::NeedsRing)
+        }
+    }
+
+    fn expect_member(&self, node: NodeId) -> Result<(), CommandError> {
+        if node.index() >= self.nodes.len() {
+            return Err(CommandError::NoSuchReplica(node));
+        }
+        if self.topology.has_left(node) {
+            return Err(MemberError::HasLeft(self.replica_name(node)).into());
+        }
+        Ok(())
+    }
+
+    fn replica_name(&self, node: NodeId) -> Arc<str> {
+        self.names.node(node).into()
+    }
+}
