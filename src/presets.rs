@@ -38,7 +38,7 @@ presets! {
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"
-    "cassandra-hints" "cassandra-zombie" "cassandra-undead" "cassandra-multi-dc"
+    "cassandra-hints" "cassandra-zombie" "cassandra-undead" "cassandra-multi-dc" "cassandra-new-node"
     "dynamodb-stale-read"
     "clock-skew" "hlc"
     "sessions" "user-profile" "comments"

@@ -1,6 +1,6 @@
 title: Cassandra
 reference: "Apache Cassandra 5: manual, conf/cassandra.yaml, TableParams.java"
-presets: [cassandra-hints, cassandra-zombie, cassandra-undead, cassandra-multi-dc]
+presets: [cassandra-hints, cassandra-zombie, cassandra-undead, cassandra-multi-dc, cassandra-new-node]
 
 own_settings:
   levels=one: "CONSISTENCY ONE"
@@ -18,6 +18,7 @@ own_settings:
   anti_entropy: "nodetool repair on a schedule; a real repair takes far longer"
   tombstones.gc_grace: "ALTER TABLE NAME WITH gc_grace_seconds = {s}"
   n: "replication_factor {}"
+  bootstrap: "auto_bootstrap: true"
 
 cluster:
   replication:
