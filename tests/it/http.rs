@@ -6,6 +6,7 @@ mod expiry;
 mod identity;
 mod journal;
 mod log_file;
+mod members;
 mod truth;
 
 use std::{

@@ -69,6 +69,15 @@
 //! hints are lost       convergence::handoff::hints_do_not_converge_…
 //! ```
 //!
+//! **Changes of members.** A replica that joins with a copy, or hands its keys over when it leaves,
+//! breaks no guarantee of its protocol.
+//!
+//! ```text
+//! it holds             members::joining_and_leaving_…
+//! no bootstrap         members::joining_without_bootstrap_breaks_overlap
+//! the checkers agree   honesty::members::…
+//! ```
+//!
 //! **No going back.** Hints, repair and anti-entropy never replace a version by an older one.
 //!
 //! ```text
@@ -147,6 +156,7 @@ mod instants;
 mod joining;
 mod lanes;
 mod linearizable;
+mod members;
 mod merging;
 mod network;
 mod overlap;

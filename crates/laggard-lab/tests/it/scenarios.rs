@@ -19,6 +19,7 @@ mod initial_values;
 mod joining;
 mod level_any;
 mod level_changes;
+mod members;
 mod misses;
 mod mongodb;
 mod one_log;

@@ -31,6 +31,16 @@ fn assert_cause(preset: &str, words: &str) {
     }
 }
 
+#[test]
+fn a_read_that_is_stale_because_a_replica_joined_gets_that_cause() {
+    let script = |replica| {
+        format!("data: {{x: 1}}\nscript: [{{add_replica: {replica}}}, {{read: {{key: x, at: d}}}}]")
+    };
+    let without_bootstrap = script("{name: d, bootstrap: false, before: b}");
+    assert_cause(&without_bootstrap, "d joined without bootstrap");
+    assert_cause(&format!("system: redis\n{}", script("d")), "d is new");
+}
+
 /// Returns steps that read `x` at each of three replicas.
 fn read_everywhere() -> String {
     ["a", "b", "c"]

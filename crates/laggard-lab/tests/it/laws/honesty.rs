@@ -23,6 +23,7 @@ use crate::laws::generate::{
     Move, Plan, durable, for_plans, min_coverage, quiesce_with_gossip, run_moves, with_exact_clocks,
 };
 
+mod members;
 mod oracle;
 
 /// A simulation whose ledger is compared with the oracle after every step.

@@ -11,6 +11,7 @@ use laggard_sim::{
     SimDuration, SimTime, Simulation, WriteId,
     action::{KeyOperation, NodeFault, SessionGuarantee},
     data::{ConflictResolution, KeyState, Version},
+    protocol::MemberNews,
 };
 
 #[derive(Debug)]
@@ -276,6 +277,10 @@ impl Oracle {
                     fault: NodeFault::Destroy,
                     node,
                     ..
+                }
+                | EventKind::Membership {
+                    node,
+                    news: MemberNews::Left,
                 } => {
                     for write in &mut self.writes {
                         write.reflected.retain(|reflecting| reflecting != node);

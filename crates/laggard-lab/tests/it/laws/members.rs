@@ -1,0 +1,227 @@
+//! Replicas join and leave at random under every protocol, while clients work and faults come and
+//! go (`docs/rules.md#changes-of-members`).
+
+use std::sync::Arc;
+
+use laggard_lab::{
+    encode_session,
+    export::{ExportFormat, ExportedRun},
+    run,
+};
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    NodeId, NodeStatus, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,
+    action::{
+        Command, HealTarget, MemberChange, Membership, NewReplica, NodeFault, WorkloadSwitch,
+    },
+    net::PartitionShape,
+};
+use laggard_testkit::runs;
+
+const QUORUMS: &str =
+    "cluster: {replicas: 4, replication: {leaderless: {n: 3, write: quorum, read: quorum}}}";
+const CASSANDRA: &str = "system: cassandra
+cluster: {replicas: 4, replication: {leaderless: {write: quorum, read: quorum}}}";
+const CHAIN: &str = "cluster: {replication: {chain: {}}}";
+const MONGODB: &str = "system: mongodb";
+
+/// The protocols that promise nothing but convergence.
+const OTHERS: [&str; 7] = [
+    "system: dynamo\ncluster: {replicas: 4}",
+    "system: couchdb",
+    "cluster: {replication: {primary: {}}}",
+    "system: redis",
+    "system: postgres",
+    "system: postgres\ncluster: {replication: {postgres: {failover: patroni}}}",
+    "system: mariadb",
+];
+
+/// Returns a command that adds or removes a replica, or begins or ends a fault. In a leaderless
+/// cluster only replicas that run are removed, because only they hand their keys over.
+fn any_command(
+    random: &mut RandomStream,
+    simulation: &Simulation,
+    bootstrap: bool,
+) -> Option<Command> {
+    let node = NodeId::at(random.index(simulation.replicas().len()));
+    let is_ring = simulation.settings().protocol.has_no_leader();
+    let change = match random.index(10) {
+        0 | 1 => MemberChange::Add(
+            NewReplica {
+                bootstrap,
+                ..simulation.proposed_replica()
+            }
+            .into(),
+        ),
+        2 | 3 if is_ring && simulation.status(node) != NodeStatus::Up => return None,
+        2 | 3 => MemberChange::Remove { node, force: false },
+        4 => return Some(Command::Fault(NodeFault::Crash, node)),
+        5 => return Some(Command::partition(PartitionShape::Isolate(node))),
+        6 | 7 => return Some(Command::Heal(HealTarget::All)),
+        _ => {
+            return simulation
+                .node_ids()
+                .find_map(|node| simulation.recovery(node));
+        }
+    };
+    Some(Command::Members(change))
+}
+
+/// Applies a command that may be refused.
+fn attempt(timeline: &mut Timeline, command: Command) {
+    drop(timeline.apply(command, CommandSource::Program));
+}
+
+fn wait(timeline: &mut Timeline, span: SimDuration) {
+    timeline.advance_to(timeline.position().at + span);
+}
+
+/// Plays random commands with pauses of up to `max_pause`, under a workload.
+fn play(settings: &str, seed: u64, max_pause: SimDuration, bootstrap: bool) -> Timeline {
+    let text = format!(
+        "title: Members come and go
+{settings}
+network: {{latency: {{uniform: {{min: 5ms, max: 150ms}}}}}}
+data: {{a1: 0, a2: 0, a3: 0, a4: 0, a5: 0, a6: 0}}
+workload: {{rate: 4/s, reads: 75%}}
+"
+    );
+    let scenario = laggard_preset::parse("members", text.as_bytes())
+        .unwrap_or_else(|errors| panic!("{errors}"));
+    let mut timeline = Timeline::new(Arc::new(scenario), Seed(seed));
+    let mut random = Seed(seed).stream(RandomPurpose::Workload, [u64::MAX, 0]);
+    for _ in 0..24 {
+        if let Some(command) = any_command(&mut random, timeline.simulation(), bootstrap) {
+            attempt(&mut timeline, command);
+        }
+        wait(&mut timeline, SimDuration(random.below(max_pause.0)));
+    }
+    timeline
+}
+
+/// Ends the workload and all faults, and gives the cluster time to recover.
+fn recover(timeline: &mut Timeline) {
+    attempt(timeline, Command::Workload(WorkloadSwitch::Stop));
+    attempt(timeline, Command::Heal(HealTarget::All));
+    for node in timeline.simulation().node_ids() {
+        if let Some(command) = timeline.simulation().recovery(node) {
+            attempt(timeline, command);
+        }
+    }
+    wait(timeline, SimDuration::secs(300));
+    attempt(timeline, Command::Repair(None));
+    wait(timeline, SimDuration::secs(5));
+}
+
+/// Checks `law` on random runs, each of which must recover in the end.
+fn for_runs(settings: &str, seeds: u32, law: impl Fn(&Timeline) -> bool) {
+    let max_pause = SimDuration::secs(if settings == CASSANDRA { 20 } else { 6 });
+    let mut joined = 0;
+    let mut left = 0;
+    for seed in 0..u64::from(seeds) {
+        let mut timeline = play(settings, seed, max_pause, true);
+        recover(&mut timeline);
+        let simulation = timeline.simulation();
+        let case = || {
+            let log = timeline.log();
+            let end = timeline.position();
+            encode_session(simulation.scenario(), Seed(seed), log, end).expect("a session")
+        };
+        assert!(law(&timeline), "{}", case());
+        assert_eq!(simulation.transfer(), None, "{}", case());
+        assert!(simulation.converged() && simulation.settled(), "{}", case());
+        assert!(timeline.ledger().converged_since.is_some(), "{}", case());
+
+        let founders = simulation.scenario().replicas.len();
+        joined += simulation
+            .member_ids()
+            .filter(|node| node.index() >= founders)
+            .count();
+        left += simulation
+            .node_ids()
+            .filter(|node| simulation.membership(*node) == Membership::Left)
+            .count();
+    }
+    assert!(
+        joined > 0 && left > 0,
+        "{settings}: {joined} joined, {left} left"
+    );
+}
+
+fn has_no_stale_read(timeline: &Timeline) -> bool {
+    timeline.ledger().tally.stale_reads == 0
+}
+
+fn has_lost_nothing(timeline: &Timeline) -> bool {
+    timeline.ledger().lost_writes(timeline.simulation()) == 0
+}
+
+#[test]
+fn joining_and_leaving_keeps_the_overlap_of_quorums() {
+    for_runs(QUORUMS, runs(40, 400), has_no_stale_read);
+    for_runs(CASSANDRA, runs(10, 100), has_no_stale_read);
+}
+
+#[test]
+fn joining_without_bootstrap_breaks_overlap() {
+    let mut timelines = (0..40).map(|seed| play(QUORUMS, seed, SimDuration::secs(6), false));
+    assert!(!timelines.all(|timeline| has_no_stale_read(&timeline)));
+}
+
+#[test]
+fn joining_and_leaving_a_chain_loses_nothing_and_reads_nothing_stale() {
+    for_runs(CHAIN, runs(30, 300), |timeline| {
+        has_no_stale_read(timeline) && has_lost_nothing(timeline)
+    });
+}
+
+#[test]
+fn joining_and_leaving_a_replica_set_loses_no_write_of_a_majority() {
+    for_runs(MONGODB, runs(20, 200), has_lost_nothing);
+}
+
+#[test]
+fn joining_and_leaving_ends_in_convergence_under_every_protocol() {
+    for settings in OTHERS {
+        for_runs(settings, runs(4, 60), |_| true);
+    }
+}
+
+fn state(timeline: &Timeline) -> String {
+    format!(
+        "{:?}\n{:?}",
+        timeline.simulation().view(),
+        timeline.ledger()
+    )
+}
+
+#[test]
+fn joining_and_leaving_can_be_saved_exported_rewound_and_undone() {
+    for settings in [QUORUMS, CASSANDRA, CHAIN, MONGODB]
+        .into_iter()
+        .chain(OTHERS)
+    {
+        let mut timeline = play(settings, 1, SimDuration::secs(3), true);
+        let end = timeline.position();
+        let expected = state(&timeline);
+        let scenario = Arc::clone(timeline.simulation().scenario());
+
+        let text = encode_session(&scenario, Seed(1), timeline.log(), end).expect("a session");
+        assert!(text.contains("add_replica"), "{text}");
+        let saved = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a preset"));
+        let mut loaded = run(&saved, saved.seed, |_, _| {}).timeline;
+        loaded.seek(end);
+        assert!(state(&loaded) == expected, "{text}");
+        for format in [ExportFormat::Json, ExportFormat::Shiviz] {
+            let export = ExportedRun::from_scenario(&saved, saved.seed, format).text(format, None);
+            assert!(export.expect("an export").contains("joining"));
+        }
+
+        timeline.seek(timeline.beginning());
+        assert_eq!(timeline.simulation().replicas(), scenario.replicas);
+        timeline.seek(end);
+        assert!(state(&timeline) == expected, "{text}");
+        while timeline.undo().is_ok() {}
+        assert_eq!(timeline.simulation().replicas(), scenario.replicas);
+    }
+}

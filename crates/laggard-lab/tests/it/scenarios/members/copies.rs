@@ -1,0 +1,162 @@
+//! Changes of Cassandra's replication factor (`docs/members.md#changing-n`).
+
+use laggard_lab::Narrator;
+use laggard_sim::{
+    KeyId, OperationOutcome, SimDuration,
+    action::{
+        Command,
+        ConsistencyLevel::{All, One, Quorum},
+        KeyOperation,
+    },
+    data::Value,
+};
+
+use super::{A, B, C, Cluster, KEYS, cleanup, crash, keys, operation, set_copies};
+use crate::scenarios::support::play;
+
+#[test]
+fn raising_n_moves_no_data_and_warns_of_the_repair() {
+    let mut cluster = Cluster::cassandra(3, 1);
+    cluster.apply(set_copies(3));
+    let fact = cluster.0.journal().facts().last().expect("a fact");
+    let line = Narrator {
+        timeline: &cluster.0,
+    }
+    .line(fact)
+    .expect("a line");
+    assert!(line.text.contains("needs a full repair"), "{}", line.text);
+
+    cluster.wait(SimDuration::secs(60));
+    assert!(keys().all(|key| cluster.owners(key).len() == 3 && cluster.holders(key, "old") == 1));
+}
+
+#[test]
+fn with_n_above_the_number_of_nodes_quorum_works_and_all_is_unavailable() {
+    let report =
+        play("title: Five copies\nsystem: cassandra\ndata: {x: 1}\nscript: [{set: {n: 5}}]");
+    assert_eq!(report.timeline.simulation().settings().copies, 5);
+
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(set_copies(5));
+    assert!(cluster.write(A, KeyId(0), Quorum).is_ok());
+    assert_eq!(cluster.read(B, KeyId(0), Quorum), "new");
+    let unavailable = OperationOutcome::Unavailable {
+        required: 5,
+        alive: 3,
+    };
+    assert_eq!(cluster.write(A, KeyId(0), All), unavailable);
+
+    assert!(Cluster::new("").try_to(set_copies(5)).is_err());
+}
+
+#[test]
+fn from_one_to_three_copies_two_thirds_of_reads_at_one_find_nothing() {
+    let mut cluster = Cluster::cassandra(3, 1);
+    cluster.apply(set_copies(3));
+    let reads = keys().flat_map(|key| [A, B, C].map(|node| (node, key)));
+    let misses = reads.filter(|(node, key)| cluster.read(*node, *key, One).is_empty());
+    assert_eq!(misses.count(), 2 * KEYS);
+
+    for key in keys() {
+        assert_eq!(cluster.holders(key, "old"), 1, "ONE repairs nothing");
+        assert_eq!(cluster.read(A, key, All), "old");
+        assert_eq!(cluster.holders(key, "old"), 3);
+    }
+}
+
+#[test]
+fn after_raising_n_quorum_asks_the_old_owner_and_repairs_one_replica() {
+    for copies in [2, 3] {
+        for coordinator in [A, B, C] {
+            let mut cluster = Cluster::cassandra(3, 1);
+            cluster.apply(set_copies(copies));
+            for key in keys() {
+                assert_eq!(cluster.read(coordinator, key, Quorum), "old");
+                assert_eq!(cluster.holders(key, "old"), 2);
+            }
+        }
+    }
+}
+
+#[test]
+fn after_raising_n_quorum_misses_all_keys_of_an_old_owner_that_is_down() {
+    let mut cluster = Cluster::cassandra(3, 1);
+    let keys_of_c = cluster.keys_of(C);
+    cluster.apply(set_copies(3));
+    cluster.apply(crash(C));
+    cluster.wait(SimDuration::secs(30));
+    let missed: Vec<KeyId> = keys()
+        .filter(|key| cluster.read(A, *key, Quorum).is_empty())
+        .collect();
+    assert_eq!(missed, keys_of_c);
+}
+
+#[test]
+fn one_repair_at_one_node_fills_all_replicas_of_its_keys() {
+    let mut cluster = Cluster::cassandra(4, 1);
+    cluster.apply(set_copies(3));
+    cluster.apply(Command::Repair(Some(A)));
+    cluster.wait(SimDuration::secs(1));
+    for key in keys() {
+        let expected = if cluster.owners(key).contains(&A) {
+            3
+        } else {
+            1
+        };
+        assert_eq!(cluster.holders(key, "old"), expected);
+    }
+}
+
+#[test]
+fn lowering_n_deletes_nothing_until_a_cleanup() {
+    for (cleans_up, former_replicas_give) in [(false, "old"), (true, "")] {
+        let mut cluster = Cluster::cassandra(3, 3);
+        cluster.apply(set_copies(1));
+        for key in keys() {
+            let value = if key.0 % 2 == 0 {
+                Value::text("new")
+            } else {
+                Value::Tombstone
+            };
+            cluster.operate(operation(A, key, KeyOperation::write(value), None));
+        }
+        if cleans_up {
+            cluster.apply(cleanup());
+        }
+        cluster.apply(set_copies(3));
+
+        for key in keys() {
+            let expected = cluster.held(cluster.owners(key)[0], key);
+            let answers = [A, B, C].map(|node| cluster.read(node, key, One));
+            let outdated = answers
+                .iter()
+                .filter(|answer| *answer == former_replicas_give);
+            assert_eq!(outdated.count(), 2);
+            assert_eq!(cluster.read(A, key, All), expected);
+        }
+    }
+}
+
+#[test]
+fn lowering_n_hides_a_write_that_the_remaining_replica_missed() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    for key in keys() {
+        cluster.write_without(key, C);
+    }
+    cluster.apply(set_copies(1));
+    cluster.apply(Command::Repair(None));
+    cluster.wait(SimDuration::secs(1));
+    let hidden: Vec<KeyId> = keys()
+        .filter(|key| cluster.read(A, *key, All) == "old")
+        .collect();
+    assert_eq!(hidden, cluster.keys_of(C));
+    assert_eq!(cluster.0.ledger().lost_writes(cluster.simulation()), 0);
+
+    let mut cleaned = Cluster(cluster.0.fork());
+    cleaned.apply(cleanup());
+    let lost = cleaned.0.ledger().lost_writes(cleaned.simulation());
+    assert_eq!(lost, hidden.len() as u64);
+
+    cluster.apply(set_copies(3));
+    assert!(keys().all(|key| cluster.read(A, key, All) == "new"));
+}

@@ -1,0 +1,287 @@
+//! A replica joins a leaderless cluster (`docs/members.md#joining`).
+
+use laggard_run::check::{AbsenceCause, GapKind, explain};
+use laggard_sim::{
+    EventKind, KeyId, NodeId, OperationOutcome, SimDuration,
+    action::{
+        Command,
+        ConsistencyLevel::{All, EachQuorum, LocalQuorum, One, Quorum},
+        HealTarget, Membership, NewReplica, NodeFault,
+    },
+    net::PartitionShape,
+    protocol::MessageKind,
+};
+
+use super::{A, B, C, Cluster, D, add, add_replica, keys, remove, set_copies};
+use crate::scenarios::support::play;
+
+/// Returns the keys that `node` will own once it has joined.
+fn future_keys(cluster: &Cluster, node: NodeId) -> Vec<KeyId> {
+    let view = cluster.simulation().view();
+    keys()
+        .filter(|key| view.replicas[node.index()].will_own[key.index()])
+        .collect()
+}
+
+/// Returns the number of answers that the last operation waited for.
+fn last_required(cluster: &Cluster) -> u16 {
+    let mut facts = cluster.0.journal().facts().rev();
+    let required = facts.find_map(|fact| match fact.kind {
+        EventKind::Asked { required, .. } => Some(required),
+        _ => None,
+    });
+    required.expect("an operation")
+}
+
+#[test]
+fn a_join_moves_keys_only_to_the_new_replica_and_leaving_moves_them_back() {
+    for (replicas, copies) in [(1, 1), (3, 1), (3, 2), (5, 3), (7, 2)] {
+        let mut cluster = Cluster::cassandra(replicas, copies);
+        let before: Vec<Vec<NodeId>> = keys().map(|key| cluster.owners(key)).collect();
+        let added = NodeId::at(replicas);
+        cluster.apply(add("new"));
+        cluster.finish_change();
+
+        assert!(!cluster.keys_of(added).is_empty());
+        for key in keys() {
+            let mut owners = cluster.owners(key);
+            assert_eq!(owners.len(), usize::from(copies));
+            owners.retain(|node| *node != added);
+            assert!(before[key.index()].starts_with(&owners), "{key}");
+            assert_eq!(cluster.holders(key, "old"), usize::from(copies));
+        }
+
+        cluster.apply(remove(added));
+        cluster.finish_change();
+        assert!(keys().all(|key| cluster.owners(key) == before[key.index()]));
+    }
+}
+
+#[test]
+fn the_ring_shows_the_first_owner_of_each_key_before_and_after_a_join() {
+    let mut cluster = Cluster::cassandra(4, 2);
+    for name in ["e", "f", "g"] {
+        let [ring] = &cluster.simulation().rings()[..] else {
+            panic!("one ring");
+        };
+        for key in keys() {
+            let next = ring
+                .tokens
+                .iter()
+                .find(|(token, _)| *token >= ring.keys[key.index()]);
+            assert_eq!(next.unwrap_or(&ring.tokens[0]).1, cluster.owners(key)[0]);
+        }
+        cluster.apply(add(name));
+        cluster.finish_change();
+    }
+}
+
+#[test]
+fn a_joining_node_gets_the_writes_of_its_future_keys_and_no_reads() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(add("d"));
+    let future = future_keys(&cluster, D);
+    for key in keys() {
+        assert!(cluster.write(A, key, One).is_ok());
+        assert_eq!(cluster.held(D, key) == "new", future.contains(&key));
+        assert_eq!(cluster.read(B, key, All), "new");
+    }
+    let is_read_at_d = |kind: &EventKind| {
+        matches!(
+            kind,
+            EventKind::Sent {
+                to: D,
+                kind: MessageKind::Read,
+                ..
+            }
+        )
+    };
+    assert!(
+        !cluster
+            .0
+            .journal()
+            .facts()
+            .any(|fact| is_read_at_d(&fact.kind))
+    );
+    assert_eq!(
+        cluster.write(D, future[0], One),
+        OperationOutcome::StillJoining
+    );
+}
+
+#[test]
+fn a_write_of_a_key_that_moves_needs_one_more_acknowledgement() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(add("d"));
+    let future = future_keys(&cluster, D);
+    let staying = keys()
+        .find(|key| !future.contains(key))
+        .expect("a key that stays");
+    for (level, usual) in [(One, 1), (Quorum, 2), (All, 3)] {
+        assert!(cluster.write(A, future[0], level).is_ok());
+        assert_eq!(last_required(&cluster), usual + 1);
+        assert!(cluster.write(A, staying, level).is_ok());
+        assert_eq!(last_required(&cluster), usual);
+    }
+
+    // Any three of the four will do.
+    cluster.apply(Command::Fault(NodeFault::Freeze, C));
+    assert!(cluster.write(A, future[0], Quorum).is_ok());
+    cluster.apply(Command::Fault(NodeFault::Thaw, C));
+    cluster.apply(Command::Fault(NodeFault::Freeze, D));
+    assert!(cluster.write(A, future[0], Quorum).is_ok());
+
+    let timed_out = |received, required| OperationOutcome::TimedOut { received, required };
+    assert_eq!(cluster.write(A, future[0], All), timed_out(3, 4));
+    cluster.apply(Command::Fault(NodeFault::Freeze, C));
+    assert_eq!(cluster.write(A, future[0], Quorum), timed_out(2, 3));
+    assert!(cluster.write(A, staying, Quorum).is_ok());
+}
+
+#[test]
+fn with_one_copy_a_frozen_joining_node_makes_writes_time_out() {
+    let mut cluster = Cluster::cassandra(3, 1);
+    cluster.apply(add("d"));
+    cluster.apply(Command::Fault(NodeFault::Freeze, D));
+    let key = future_keys(&cluster, D)[0];
+    assert!(cluster.write(A, key, One).is_uncertain());
+}
+
+#[test]
+fn only_the_zone_of_the_joining_node_needs_one_more_acknowledgement() {
+    let mut cluster = Cluster::new(
+        "system: cassandra
+cluster:
+  replicas: [{name: a, zone: eu}, {name: b, zone: eu}, {name: c, zone: us}]
+  replication: {leaderless: {n: {eu: 2, us: 1}}}",
+    );
+    assert!(cluster.refusal(add("d")).contains("`zone`"));
+    cluster.apply(add_replica(NewReplica {
+        zone: Some("eu".into()),
+        ..NewReplica::named("d")
+    }));
+    let key = future_keys(&cluster, D)[0];
+    assert!(cluster.write(C, key, EachQuorum).is_ok());
+
+    cluster.apply(Command::Fault(NodeFault::Freeze, D));
+    assert!(cluster.write(C, key, LocalQuorum).is_ok());
+    assert!(cluster.write(A, key, LocalQuorum).is_uncertain());
+    let timed_out = OperationOutcome::TimedOut {
+        received: 3,
+        required: 4,
+    };
+    assert_eq!(cluster.write(C, key, EachQuorum), timed_out);
+}
+
+#[test]
+fn a_joining_node_waits_and_then_copies_from_the_replica_that_gives_a_key_up() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.write_on_two_of_three();
+    cluster.apply(add("d"));
+    assert!(
+        cluster
+            .refusal(set_copies(2))
+            .contains("d is still joining")
+    );
+    assert!(cluster.refusal(add("e")).contains("d is still joining"));
+    cluster.wait(SimDuration::millis(29_900));
+    assert!(keys().all(|key| cluster.held(D, key).is_empty()));
+    assert!(!cluster.simulation().settled());
+
+    cluster.finish_change();
+    assert_eq!(cluster.simulation().membership(D), Membership::Member);
+    assert!(keys().all(|key| cluster.holders(key, "new") == 2));
+}
+
+#[test]
+fn a_copy_waits_for_its_source_and_goes_on_after_the_heal() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(add("d"));
+    cluster.apply(Command::partition(PartitionShape::Link(C, D)));
+    cluster.wait(SimDuration::secs(100));
+    assert!(cluster.simulation().settled());
+    for stream in cluster.simulation().transfer().expect("a join").streams {
+        assert_eq!(
+            stream.copied,
+            if stream.from == C { 0 } else { stream.total }
+        );
+    }
+
+    cluster.apply(Command::Heal(HealTarget::All));
+    cluster.finish_change();
+    assert!(keys().all(|key| cluster.holders(key, "old") == 3));
+}
+
+#[test]
+fn removing_a_joining_node_aborts_the_join() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(add("d"));
+    cluster.apply(remove(D));
+    cluster.wait(SimDuration::secs(60));
+    assert_eq!(cluster.simulation().membership(D), Membership::Left);
+    assert!(keys().all(|key| cluster.write(A, key, All).is_ok()));
+}
+
+#[test]
+fn without_bootstrap_a_node_owns_its_keys_at_once_and_is_empty() {
+    let empty = NewReplica {
+        bootstrap: false,
+        ..NewReplica::named("d")
+    };
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(add_replica(empty.clone()));
+    let missed: Vec<KeyId> = keys()
+        .filter(|key| cluster.read(D, *key, One).is_empty())
+        .collect();
+    assert_eq!(missed, cluster.keys_of(D));
+    assert_eq!(cluster.0.ledger().tally.stale_reads, missed.len() as u64);
+    let why = explain(D, missed[0], cluster.simulation(), cluster.0.ledger());
+    assert!(matches!(
+        why.traces[0].absence,
+        Some(AbsenceCause::Gap(GapKind::JoinedEmpty, _))
+    ));
+
+    let missed_through_a = keys()
+        .filter(|key| cluster.read(A, *key, One).is_empty())
+        .count();
+    assert!(missed_through_a < missed.len() / 3);
+    assert!(keys().all(|key| cluster.read(D, key, Quorum) == "old"));
+
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.write_on_two_of_three();
+    cluster.apply(add_replica(empty));
+    let left_on_one = cluster.left_on_one();
+    assert!((20..=45).contains(&left_on_one.len()), "{left_on_one:?}");
+    let missed: Vec<KeyId> = keys()
+        .filter(|key| cluster.read(D, *key, Quorum) != "new")
+        .collect();
+    assert!(!missed.is_empty() && missed.iter().all(|key| left_on_one.contains(key)));
+}
+
+#[test]
+fn a_new_replica_counts_its_updates_apart_from_those_of_a_second_disk() {
+    play(
+        "title: Four actors and a fifth
+cluster: {replication: {leaderless: {n: 3}}}
+data: {likes: {counter: 0}}
+script:
+  - destroy: a
+  - restart: a
+  - increment: {key: likes, at: a}
+  - pause: 1s
+  - add_replica: {name: d, bootstrap: false, before: c}
+  - increment: {key: likes, at: d, amount: 10}
+  - pause: 1s
+  - repair: all
+expect: [{replica: d, key: likes, holds: 11}, converged]
+",
+    );
+}
+
+#[test]
+fn a_new_couchdb_database_gets_every_document() {
+    let mut cluster = Cluster::new("system: couchdb");
+    cluster.apply(add("d"));
+    cluster.finish_change();
+    assert!(keys().all(|key| cluster.holders(key, "old") == 4));
+}

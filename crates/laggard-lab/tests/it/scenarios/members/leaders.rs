@@ -1,0 +1,143 @@
+//! Replicas join and leave under a protocol with a leader (`docs/members.md#under-a-primary`).
+
+use laggard_sim::{
+    KeyId, NodeId, OperationOutcome, SimDuration,
+    action::{
+        ClientOperation, Command, ConsistencyLevel::One, KeyOperation, Membership, ReplicaWait,
+    },
+    data::Value,
+    net::PartitionShape,
+};
+
+use super::{A, B, C, Cluster, D, add, crash, keys, operation, remove};
+
+const KEY: KeyId = KeyId(0);
+
+fn read_at(cluster: &mut Cluster, node: NodeId) -> OperationOutcome {
+    cluster.operate(operation(node, KEY, KeyOperation::Read, None))
+}
+
+fn write_at(node: NodeId) -> ClientOperation {
+    operation(node, KEY, KeyOperation::write(Value::text("new")), None)
+}
+
+#[test]
+fn a_new_replica_copies_first_then_follows_and_can_leave_again() {
+    for settings in [
+        "cluster: {replication: {primary: {}}}",
+        "cluster: {replication: {chain: {}}}",
+        "system: mongodb",
+        "system: postgres",
+        "system: postgres\ncluster: {replication: {postgres: {failover: patroni}}}",
+        "system: mariadb",
+    ] {
+        let mut cluster = Cluster::new(settings);
+        cluster.apply(add("d"));
+        assert!(!cluster.simulation().settled(), "{settings}");
+        let early = read_at(&mut cluster, D);
+        assert!(
+            !matches!(&early, OperationOutcome::Found(held) if held.is_empty()),
+            "{settings}"
+        );
+        cluster.finish_change();
+        assert!(
+            keys().all(|key| cluster.holders(key, "old") == 4),
+            "{settings}"
+        );
+
+        cluster.apply(remove(B));
+        assert!(cluster.operate(write_at(A)).is_ok(), "{settings}");
+        cluster.wait(SimDuration::secs(1));
+        assert_eq!(cluster.owners(KEY), [A, C, D], "{settings}");
+        assert_eq!(cluster.holders(KEY, "new"), 3, "{settings}");
+        assert!(cluster.simulation().converged(), "{settings}");
+        assert_eq!(
+            cluster.simulation().convergence_blocker(),
+            None,
+            "{settings}"
+        );
+    }
+}
+
+#[test]
+fn a_change_needs_a_primary_and_cannot_remove_it() {
+    for settings in ["system: redis", "system: mongodb", "system: postgres"] {
+        let mut cluster = Cluster::new(settings);
+        assert!(cluster.refusal(remove(A)).contains("promote another"));
+        cluster.apply(crash(A));
+        assert!(cluster.refusal(add("d")).contains("no primary runs"));
+    }
+}
+
+#[test]
+fn removing_a_dead_member_lowers_the_majority() {
+    let mut cluster = Cluster::new("system: mongodb\ncluster: {replicas: 4}");
+    cluster.apply(crash(D));
+    let mut unchanged = Cluster(cluster.0.fork());
+    cluster.apply(remove(D));
+    cluster.apply(crash(C));
+    assert!(cluster.operate(write_at(A)).is_ok());
+    unchanged.apply(crash(C));
+    assert!(!unchanged.operate(write_at(A)).is_ok());
+}
+
+#[test]
+fn members_that_hold_the_committed_writes_cannot_all_be_removed() {
+    let mut cluster = Cluster::new("system: mongodb\ncluster: {replicas: 5}");
+    cluster.apply(Command::partition(PartitionShape::Groups(vec![vec![
+        A, B, C,
+    ]])));
+    assert!(cluster.operate(write_at(A)).is_ok());
+    cluster.apply(remove(B));
+    assert!(cluster.refusal(remove(C)).contains("catch up"));
+}
+
+#[test]
+fn a_new_redis_replica_answers_with_nothing_until_it_loads_its_copy() {
+    let mut cluster =
+        Cluster::new("system: redis\ncluster: {replication: {primary: {sync_duration: 2s}}}");
+    cluster.apply(add("d"));
+    cluster.wait(SimDuration::millis(4_900));
+    assert_eq!(cluster.read(D, KEY, One), "");
+    assert_eq!(cluster.0.ledger().tally.stale_reads, 1);
+    cluster.wait(SimDuration::millis(200));
+    assert_eq!(read_at(&mut cluster, D), OperationOutcome::Loading);
+    cluster.finish_change();
+    assert_eq!(cluster.read(D, KEY, One), "old");
+}
+
+#[test]
+fn a_new_redis_replica_follows_at_once_but_counts_for_wait_only_with_its_copy() {
+    let counted = |cluster: &mut Cluster| {
+        let wait = Some(ReplicaWait {
+            replicas: 3,
+            timeout: SimDuration::millis(100),
+        });
+        match cluster.operate(ClientOperation {
+            wait,
+            ..write_at(A)
+        }) {
+            OperationOutcome::Waited { replicas, .. } => replicas,
+            other => panic!("{other:?}"),
+        }
+    };
+    let mut cluster = Cluster::new("system: redis");
+    cluster.apply(add("d"));
+    assert_eq!(cluster.simulation().follows(D), Some(A));
+    assert_eq!(counted(&mut cluster), 2);
+    cluster.finish_change();
+    assert_eq!(counted(&mut cluster), 3);
+}
+
+#[test]
+fn a_removed_redis_replica_keeps_its_data_and_accepts_writes() {
+    let mut cluster = Cluster::new("system: redis");
+    cluster.apply(remove(C));
+    assert_eq!(cluster.simulation().membership(C), Membership::Left);
+    assert_eq!(cluster.read(C, KEY, One), "old");
+    assert!(cluster.operate(write_at(C)).is_ok());
+    cluster.wait(SimDuration::secs(60));
+    assert_eq!(cluster.read(C, KEY, One), "new");
+    assert_eq!(cluster.holders(KEY, "old"), 2);
+    assert_eq!(cluster.simulation().primaries().collect::<Vec<_>>(), [A]);
+}

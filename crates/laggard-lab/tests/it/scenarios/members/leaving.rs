@@ -1,0 +1,218 @@
+//! A replica leaves a leaderless cluster, or is replaced (`docs/members.md#leaving`).
+
+use laggard_run::check::{AbsenceCause, GapKind, explain};
+use laggard_sim::{
+    KeyId, OperationOutcome, SimDuration,
+    action::{
+        Command,
+        ConsistencyLevel::{All, One, Quorum},
+        HealTarget, KeyOperation, MemberChange, Membership, NodeFault,
+    },
+    data::Value,
+    net::PartitionShape,
+};
+
+use super::{A, B, C, Cluster, D, KEYS, add, cleanup, crash, keys, operation, remove};
+
+/// Writes the keys of `D` to it and one other replica, and the other keys to all replicas.
+fn write_on_d_and_one_other(cluster: &mut Cluster) {
+    for key in keys() {
+        let mut others = cluster.owners(key);
+        others.retain(|node| *node != D);
+        if others.len() == 2 {
+            cluster.write_without(key, others[key.index() % 2]);
+        } else {
+            cluster.write(A, key, All);
+        }
+    }
+}
+
+/// Asserts that about half of the `written` keys are left on one replica, and that QUORUM misses
+/// some of those. `gap` is the cause at the replica that copied them.
+fn assert_half_are_left_on_one(cluster: &Cluster, written: usize, gap: GapKind) {
+    let left_on_one = cluster.left_on_one();
+    assert!((written / 3..=2 * written / 3).contains(&left_on_one.len()));
+
+    let key = left_on_one[0];
+    let has_gap = |node| {
+        let why = explain(node, key, cluster.simulation(), cluster.0.ledger());
+        let cause = why.traces.first().and_then(|trace| trace.absence);
+        matches!(cause, Some(AbsenceCause::Gap(kind, _)) if kind == gap)
+    };
+    assert!(cluster.owners(key).into_iter().any(has_gap));
+
+    let mut reader = Cluster(cluster.0.fork());
+    let missed: Vec<KeyId> = keys()
+        .filter(|key| reader.read(A, *key, Quorum) == "old")
+        .collect();
+    assert!(!missed.is_empty() && missed.iter().all(|key| left_on_one.contains(key)));
+    assert!(keys().all(|key| reader.read(A, key, All) == "new"));
+}
+
+#[test]
+fn a_decommission_keeps_the_number_of_copies_and_takes_about_a_minute() {
+    let mut cluster = Cluster::cassandra(4, 3);
+    cluster.write_on_two_of_three();
+    cluster.apply(remove(D));
+    let took = cluster.finish_change();
+    assert!(
+        (SimDuration::secs(60)..SimDuration::secs(66)).contains(&took),
+        "{took}"
+    );
+    assert!(keys().all(|key| cluster.holders(key, "new") == 2));
+    assert_eq!(cluster.simulation().membership(D), Membership::Left);
+    assert_eq!(cluster.simulation().convergence_blocker(), None);
+    assert!(
+        cluster
+            .refusal(Command::Fault(NodeFault::Restart, D))
+            .contains("d has left")
+    );
+}
+
+#[test]
+fn a_decommission_below_n_must_be_forced() {
+    let mut cluster = Cluster::cassandra(3, 3);
+    assert!(cluster.refusal(remove(C)).contains("fewer than N = 3"));
+    cluster.apply(Command::Members(MemberChange::Remove {
+        node: C,
+        force: true,
+    }));
+    cluster.finish_change();
+    assert!(cluster.write(A, KeyId(0), Quorum).is_ok());
+    assert!(cluster.write(A, KeyId(0), All).is_refusal());
+}
+
+#[test]
+fn without_cassandra_n_shrinks_and_the_leaving_replica_hands_its_writes_over() {
+    let mut cluster = Cluster::new("");
+    cluster.apply(Command::partition(PartitionShape::Isolate(C)));
+    assert!(cluster.write(C, KeyId(0), One).is_ok());
+    cluster.apply(Command::Heal(HealTarget::All));
+    for node in [C, B] {
+        cluster.apply(remove(node));
+        cluster.finish_change();
+    }
+    assert_eq!(cluster.simulation().settings().copies, 1);
+    assert_eq!(cluster.read(A, KeyId(0), All), "new");
+    assert!(cluster.refusal(remove(A)).contains("no other replica"));
+}
+
+#[test]
+fn a_former_owner_brings_deleted_keys_back_unless_it_was_cleaned_up() {
+    for (gc_grace, cleans_up, come_back) in [
+        ("5s", false, true),
+        ("5s", true, false),
+        ("1h", false, false),
+    ] {
+        let mut cluster = Cluster::new(&format!(
+            "system: cassandra
+cluster: {{replication: {{leaderless: {{tombstones: {{gc_grace: {gc_grace}, compact_every: 1s}}}}}}}}"
+        ));
+        cluster.apply(add("d"));
+        cluster.finish_change();
+        let moved = cluster.keys_of(D);
+        if cleans_up {
+            cluster.apply(cleanup());
+        }
+        for key in keys() {
+            cluster.operate(operation(
+                A,
+                key,
+                KeyOperation::write(Value::Tombstone),
+                Some(All),
+            ));
+        }
+        cluster.apply(remove(D));
+        cluster.finish_change();
+
+        for key in keys() {
+            let is_back = come_back && moved.contains(&key);
+            assert_eq!(cluster.read(A, key, All) == "old", is_back);
+            assert_eq!(cluster.holders(key, "old"), if is_back { 3 } else { 0 });
+        }
+    }
+}
+
+#[test]
+fn removing_a_dead_node_copies_from_one_survivor_which_may_lack_the_write() {
+    let mut cluster = Cluster::cassandra(4, 3);
+    write_on_d_and_one_other(&mut cluster);
+    let written = cluster.keys_of(D).len();
+    cluster.apply(crash(D));
+    cluster.apply(remove(D));
+    assert!(
+        cluster
+            .try_to(Command::Fault(NodeFault::Restart, D))
+            .is_err()
+    );
+    cluster.finish_change();
+    assert_half_are_left_on_one(&cluster, written, GapKind::TookOver);
+}
+
+#[test]
+fn removing_the_only_holder_of_a_key_loses_it() {
+    let mut cluster = Cluster::cassandra(3, 1);
+    let lost = cluster.keys_of(C).len() as u64;
+    cluster.apply(crash(C));
+    cluster.apply(remove(C));
+    assert_eq!(cluster.0.ledger().lost_writes(cluster.simulation()), 0);
+    cluster.finish_change();
+    assert_eq!(cluster.0.ledger().lost_writes(cluster.simulation()), lost);
+}
+
+#[test]
+fn a_cassandra_node_that_has_lost_its_disk_does_not_restart() {
+    let restart = Command::Fault(NodeFault::Restart, A);
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(Command::Fault(NodeFault::Destroy, A));
+    assert!(cluster.refusal(restart.clone()).contains("replace_address"));
+    let replace = Command::Members(MemberChange::Replace(A));
+    assert_eq!(cluster.simulation().recovery(A), Some(replace));
+
+    let mut cluster = Cluster::new("system: riak");
+    cluster.apply(Command::Fault(NodeFault::Destroy, A));
+    cluster.apply(restart);
+}
+
+#[test]
+fn a_replacement_copies_from_one_survivor_before_it_serves() {
+    let mut cluster = Cluster::cassandra(4, 3);
+    write_on_d_and_one_other(&mut cluster);
+    let written = cluster.keys_of(D).len();
+    cluster.apply(Command::Fault(NodeFault::Destroy, D));
+    cluster.apply(Command::Members(MemberChange::Replace(D)));
+    assert_eq!(
+        cluster.write(D, KeyId(0), One),
+        OperationOutcome::StillJoining
+    );
+    cluster.finish_change();
+    cluster.wait(SimDuration::secs(5));
+    assert_half_are_left_on_one(&cluster, written, GapKind::Replaced);
+
+    cluster.apply(Command::Repair(None));
+    cluster.wait(SimDuration::secs(1));
+    assert_eq!(
+        keys()
+            .filter(|key| cluster.holders(*key, "new") == 3)
+            .count(),
+        KEYS
+    );
+}
+
+#[test]
+fn a_replacement_that_crashes_must_begin_again() {
+    let replace = Command::Members(MemberChange::Replace(C));
+    let mut cluster = Cluster::cassandra(3, 3);
+    cluster.apply(crash(C));
+    cluster.apply(replace.clone());
+    cluster.wait(SimDuration::secs(32));
+    cluster.apply(crash(C));
+    assert!(
+        cluster
+            .try_to(Command::Fault(NodeFault::Restart, C))
+            .is_err()
+    );
+    cluster.apply(replace);
+    cluster.finish_change();
+    assert!(cluster.simulation().converged());
+}
