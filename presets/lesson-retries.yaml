@@ -23,9 +23,7 @@ cluster:
   replicas: [ams, lon, nyc]
   replication: {leaderless: {write: quorum, read: quorum, timeout: 1s, anti_entropy: {every: 1s}}}
 network: {latency: 100ms}
-clients:
-  - {name: ann, at: ams, on_timeout: {retry_after: 1s}}
-  - {name: ben, at: lon, on_timeout: {retry_after: 1s, idempotency_key: true}}
+clients: [{name: ann, at: ams, on_timeout: {retry_after: 1s}}]
 data: {likes: {counter: 10}}
 
 script:
@@ -44,31 +42,35 @@ script:
     answer: b
   - say: 12. Attempt 2 looked like a new like, so Amsterdam counted it too. Ann got one OK, and her like counts twice.
     claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 12}]}
-  - isolate: lon
-  - increment: {by: ben, key: likes}
+  - set: {client: ann, on_timeout: {retry_after: 1s, idempotency_key: true}}
+  - pause: 300ms
+  - isolate: ams
+  - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - predict: Ben's like timed out too. But his app gives all its attempts one idempotency key. He retries at London. What will it show?
+  - predict: Ann's next like timed out too. Now her app gives all its attempts one idempotency key. What will the counter show after the retry?
     choices: {a: 13, b: 14}
   - heal: all
-  - until: {write: last, by: ben, outcome: ok}
-  - until: converged
-  - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
-    answer: a
-  - say: 13. London stored the key with attempt 1. It knew the key of attempt 2, so it said OK and did not count again.
-    claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 13}]}
-  - isolate: lon
-  - increment: {by: ben, key: likes}
   - pause: 1200ms
-  - set: {client: ben, at: nyc}
-  - predict: Ben's next like timed out at London. This time he retries at New York, with the same key. What will the counter show in the end?
-    choices: {a: 14, b: 15}
+  - until: converged
+  - judge: {a: {replica: ams, key: likes, holds: 13}, b: {replica: ams, key: likes, holds: 14}}
+    answer: a
+  - say: 13. Amsterdam stored the key with attempt 1. It knew the key of attempt 2, so it said OK and did not count again.
+    claim: {all: [{counted_twice: 1}, {available: 100%}, {replica: nyc, key: likes, holds: 13}]}
+  - isolate: ams
+  - increment: {by: ann, key: likes}
+  - pause: 1200ms
+  - set: {client: ann, at: lon}
+  - predict: Her third like timed out at Amsterdam. This time she will retry at London, with the same key. Will London count attempt 2?
+    choices: {a: "no", b: "yes"}
     note: Most say a, because the key worked a moment ago. Ask where the key is stored.
-  - until: {write: last, by: ben, outcome: ok}
+  - pause: 1200ms
+  - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
+    answer: b
+  - say: Yes. The key is stored with attempt 1, which only Amsterdam has. Each side of the partition has now counted the like.
+    claim: {all: [{counted_twice: 1}, {replica: ams, key: likes, holds: 14}, {replica: lon, key: likes, holds: 14}]}
   - heal: all
   - until: converged
-  - judge: {a: {replica: nyc, key: likes, holds: 14}, b: {replica: nyc, key: likes, holds: 15}}
-    answer: b
-  - say: 15. Only London had the key, so New York counted attempt 2. The replicas merged their sums, and the like counts twice.
-    claim: {all: [{counted_twice: 2}, {replica: lon, key: likes, holds: 15}]}
+  - say: The partition ends, and the replicas add up what Amsterdam and London have counted. That makes 15, so the like counts twice.
+    claim: {all: [{counted_twice: 2}, {replica: nyc, key: likes, holds: 15}]}
 
 expect: [converged, {counted_twice: 2}, {lost_writes: 0}]

@@ -69,7 +69,7 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
             let mut presses = 0;
             while stage.ui.summary_page == SummaryPage::Hidden {
                 let text = stage.text(80, 24);
-                let drawn = ["version ", " v1", " v2", " v3", " v4", " updates"];
+                let drawn = ["version ", " v1", " v2", " v3", " v4", " update"];
                 assert!(
                     drawn.iter().any(|card| text.contains(card)),
                     "the picture stays\n{text}"
