@@ -17,15 +17,14 @@ pub const CLOSING_TITLE: &str = "What eventual consistency promises";
 /// The paragraphs of the page that ends the course, each with its heading.
 pub const CLOSING: [(&str, &str); 5] = [
     (
-        "It promises",
+        "The promise",
         "If writes stop and every write reaches every replica, by a message or a repair, then all \
          replicas hold the same value.",
     ),
     (
-        "It does not",
-        "It does not say when they agree (lag). Until then, a read may miss your own write \
-         (sessions) or go back in time (monotonic). The value that they agree on may lack a \
-         confirmed write (conflicts).",
+        "Its limits",
+        "It does not say when they agree. Until then, a read may miss your own write or go back in \
+         time. The value that they agree on may lack a confirmed write.",
     ),
     (
         "You can add",
@@ -40,7 +39,7 @@ pub const CLOSING: [(&str, &str); 5] = [
     (
         "Its price",
         "With Paxos or Raft, a majority agrees on the order of writes before any OK. Each write \
-         waits for that majority, and a minority that is cut off must refuse (cap).",
+         waits for that majority, and a minority that is cut off must refuse.",
     ),
 ];
 
