@@ -19,6 +19,7 @@ mod caption;
 mod cluster;
 mod coach;
 pub mod draw;
+mod drawings;
 mod event_list;
 pub(crate) mod find;
 mod flow;

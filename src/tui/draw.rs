@@ -29,6 +29,7 @@ use ratatui::{
 use super::{
     caption::{self, Caption},
     cluster::ClusterPicture,
+    drawings::ScriptDrawing,
     event_list::EventList,
     fog::FogPicture,
     header::Header,
@@ -233,6 +234,13 @@ impl Canvas<'_> {
         if let Some(comparison) = &self.snapshot.comparison {
             let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);
             return picture.render(area, self.buffer, &mut self.frame.cards);
+        }
+
+        if self.ui.side_panel == SidePanel::Closed
+            && let Some(drawing) = ScriptDrawing::of(self.snapshot, self.ui.styles(), area)
+        {
+            let cards = drawing.draw(area, self.buffer);
+            return self.draw_cluster(cards);
         }
 
         // Each ribbon needs two rows, and so does the axis.

@@ -37,6 +37,15 @@ impl RenderOptions {
         ui
     }
 
+    /// Returns the tab to draw. As on the screen, a script's clocks bring up the timeline.
+    fn view_of(self, snapshot: &Snapshot) -> View {
+        if self.view == View::Replicas && snapshot.drawing().has_clocks() {
+            View::Timeline
+        } else {
+            self.view
+        }
+    }
+
     /// Returns the number of rows that the caption needs for this prompt.
     fn prompt_rows(self, said: &LessonPrompt) -> u16 {
         sentence_rows(&prompt_text(said), self.size.width)
@@ -52,7 +61,9 @@ pub(crate) fn render_frame(
 ) -> Buffer {
     let snapshot = paused_snapshot(timeline, focus, said.cloned());
     let caption_rows = said.map_or(0, |said| options.prompt_rows(said));
-    render_for_export(&mut options.ui(), &snapshot, options.size, caption_rows)
+    let mut ui = options.ui();
+    ui.view = options.view_of(&snapshot);
+    render_for_export(&mut ui, &snapshot, options.size, caption_rows)
 }
 
 /// Draws the screen without keys and advice. The caption gets at least `caption_rows` rows.
@@ -128,9 +139,14 @@ impl<'a> Animation<'a> {
         let mut pauses = Duration::ZERO;
         // All frames share one `Ui`, so that each value keeps its colour.
         let mut ui = self.options.ui();
+        let mut step_focus = None;
         for (moment, said) in moments {
             playback.replay_to(&self.report.timeline, moment);
-            let snapshot = paused_snapshot(&playback, self.focus, said.cloned());
+            let mut snapshot = paused_snapshot(&playback, self.focus, said.cloned());
+            // A script's drawing stays between its sentences.
+            step_focus = snapshot.script.focus.take().or(step_focus);
+            snapshot.script.focus.clone_from(&step_focus);
+            ui.view = self.options.view_of(&snapshot);
             let buffer = render_for_export(&mut ui, &snapshot, self.options.size, caption_rows);
             let caption = said.map(LessonPrompt::text);
             let converged = playback.simulation().converged();

@@ -11,7 +11,9 @@ use ratatui::{
 
 use super::{
     cluster::ClusterPicture,
+    drawings::ScriptDrawing,
     linear,
+    ribbons::Ribbons,
     ui::{ExportLayout, Ui},
     views::ComparisonPicture,
 };
@@ -48,8 +50,16 @@ impl Plates {
     pub(crate) fn cluster(&mut self, snapshot: &Snapshot) -> Buffer {
         self.assign_colours(snapshot);
         let mut buffer = empty_buffer(size(snapshot.view.replicas.len()));
-        let picture = ClusterPicture::new(snapshot, self.ui.styles());
-        picture.render(buffer.area, &mut buffer, &mut Vec::new());
+        let styles = self.ui.styles();
+        let mut area = buffer.area;
+        if snapshot.drawing().has_clocks() {
+            Ribbons::new(snapshot, styles).render(area, &mut buffer, &mut None);
+            return self.finish(buffer);
+        }
+        if let Some(drawing) = ScriptDrawing::of(snapshot, styles, area) {
+            area = drawing.draw(area, &mut buffer);
+        }
+        ClusterPicture::new(snapshot, styles).render(area, &mut buffer, &mut Vec::new());
         self.finish(buffer)
     }
 

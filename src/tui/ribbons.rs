@@ -12,6 +12,7 @@
 
 mod axis;
 mod bands;
+mod clocks;
 mod grid;
 mod marks;
 mod recurrence;
@@ -23,6 +24,7 @@ mod wires;
 use std::ops::Range;
 
 use axis::TimeAxis;
+use clocks::ClockLabels;
 use grid::{Content, Grid};
 use laggard_lab::{
     Snapshot,
@@ -306,13 +308,18 @@ fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
 fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
     let layout = scene.layout;
     let mut grid = Grid::new(layout.area, &layout.rows, buffer);
+    let clocks = ClockLabels::of(scene);
     if layout.rows.gap > 0 {
         wires::draw_walls(scene, &mut grid);
-        wires::draw_wires(scene, &mut grid);
-        marks::draw(scene, &mut grid);
+        if let Some(clocks) = &clocks {
+            clocks.draw(&mut grid);
+        } else {
+            wires::draw_wires(scene, &mut grid);
+            marks::draw(scene, &mut grid);
+        }
         wires::label_walls(scene, &mut grid);
     }
-    if let Some(note) = note(scene) {
+    if let Some(note) = clocks.map(|clocks| clocks.note()).or_else(|| note(scene)) {
         let note = Line::from(scene.styles.span(format!(" {note}"), ColourRole::Dim));
         let width = cells(note.width());
         let y = layout.area.y;

@@ -75,6 +75,7 @@ pub mod class;
 mod comparison;
 pub mod diagnosis;
 mod distinct;
+pub mod drawings;
 mod explain;
 pub mod export;
 pub mod files;

@@ -36,7 +36,7 @@ use laggard_sim::{
     action::{KeyOperation, RoutingPolicy},
     data::{KeyState, VersionVector},
     protocol::MessageKind,
-    scenario::{PhoneAccess, Scenario},
+    scenario::{Drawing, PhoneAccess, Scenario},
 };
 
 use crate::{
@@ -44,6 +44,7 @@ use crate::{
     StepFocus, TimePrecision, ToldRead,
     chart::{Detail, KeyChart},
     diagnosis::{DeliveryPreviews, RecurrenceCurve, RepairPlan},
+    drawings::ClusterRounds,
     explain::{explanation::preview_deliveries, told_read::anomaly_to_explain},
     snapshot::{
         cache::{AnswerCache, SnapshotCache},
@@ -449,6 +450,21 @@ impl Snapshot {
             return AnswerCache::default().chart.of(&past, self.focus, detail);
         }
         self.answers().chart.of(&self.run, self.focus, detail)
+    }
+
+    /// Returns the drawing that the script asks for at this point.
+    pub fn drawing(&self) -> Drawing {
+        let focus = self.script.focus.as_ref();
+        focus.map_or(Drawing::Replicas, |focus| focus.drawing)
+    }
+
+    /// Returns the rounds that gossip with the current settings needs in clusters of several sizes.
+    /// The list is empty without anti-entropy, and if the links differ in their latency.
+    pub fn gossip_scaling(&self) -> Vec<ClusterRounds> {
+        match (self.view.settings.anti_entropy, self.view.links.delay) {
+            (Some(settings), Some(latency)) => self.answers().scaling.of(settings, latency),
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the predicted staleness of reads of the focused key under the current settings, or

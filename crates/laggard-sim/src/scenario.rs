@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 pub use builder::ScenarioBuilder;
 pub use game::{CureConfig, GameLevel, MoveKind, MoveRule, TurnKind};
-pub use lesson::{Lesson, PhoneAccess};
+pub use lesson::{Drawing, Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
 pub use system::DatabaseSystem;
 pub use what_if::{PresetChange, step_key};
@@ -148,6 +148,8 @@ pub struct ScriptStep {
     pub claim: Option<Condition>,
     /// A note that only the speaker sees.
     pub note: Option<Arc<str>>,
+    /// What the screen draws from this step on, or `None` if that does not change.
+    pub show: Option<Drawing>,
     /// Its line in the file, from 1; 0 without a file.
     pub line: usize,
     /// The first line of the step as it was written, or an empty text if there is no file.

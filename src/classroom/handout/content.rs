@@ -10,7 +10,7 @@ use laggard_lab::{
 use laggard_run::{RunReport, script::LessonPrompt};
 use laggard_sim::{
     KeyId, RunPosition, Seed,
-    scenario::{Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
+    scenario::{Drawing, Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 
 use crate::{classroom::course::lesson_name, link::RunLink, terminal::shell::shell_quote};
@@ -192,6 +192,10 @@ impl HandoutContent {
             let key = focus.copied().unwrap_or(self.scenario().focus);
 
             let mut snapshot = snapshots.take(&run, key);
+            let shown = question
+                .or_else(|| self.prompt_at(position))
+                .unwrap_or(step);
+            snapshot.script.focus = Some(StepFocus::of(self.scenario(), shown));
             if let Some(step) = question {
                 // The picture of a question must not give away any answer.
                 snapshot.script.said = LessonPrompt::of(&self.scenario().script[step]);
@@ -223,6 +227,18 @@ impl HandoutContent {
             .script
             .iter()
             .zip(&self.report.step_positions)
+    }
+
+    /// Returns true if the script asks for a drawing other than the replicas during `line`.
+    pub(super) fn has_drawing(&self, line: &NarrationLine) -> bool {
+        self.prompt_at(line.at)
+            .is_some_and(|step| StepFocus::of(self.scenario(), step).drawing != Drawing::Replicas)
+    }
+
+    /// Returns the index of the first sentence or question at `position`.
+    fn prompt_at(&self, position: RunPosition) -> Option<usize> {
+        self.steps()
+            .position(|(step, at)| *at == position && step.prompt().is_some())
     }
 
     /// Returns the index of the step that asks a question at `position`.

@@ -70,11 +70,16 @@ pub fn answers(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.narration());
     let mut text = heading(content, ": the answers");
     let mut number = 0;
+    let mut drawn = None;
     for (index, item) in content.items.iter().enumerate() {
         let Some(question) = &item.question else {
             if !content.is_before_answers(index) {
                 let _ = writeln!(text, "{}\n", escape_markdown(&item.line.text));
                 text.extend(comparison_picture(content, &item.line));
+                if content.has_drawing(&item.line) && drawn != Some(item.line.at) {
+                    drawn = Some(item.line.at);
+                    text += &pictures[&item.line.at];
+                }
             }
             continue;
         };
@@ -98,6 +103,7 @@ pub fn answers(content: &HandoutContent) -> String {
         if let Some(reason) = &question.reason {
             let comparison = comparison_picture(content, reason);
             text += comparison.as_ref().unwrap_or(&pictures[&reason.at]);
+            drawn = Some(reason.at);
         }
     }
 

@@ -59,6 +59,7 @@ impl Ui {
                 shows_history: true,
                 ..
             }) => Some(View::Operations),
+            Some(focus) if focus.drawing.has_clocks() => Some(View::Timeline),
             _ => None,
         };
         if let Some(view) = view_of(focus) {

@@ -84,6 +84,15 @@ pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
 
 /// Draws the wires unless there are too many. Of two wires that would overlap, the first is drawn.
 pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    draw_some_wires(scene, grid, |_| true);
+}
+
+/// Draws those of the wires for which `is_wanted` returns true.
+pub(super) fn draw_some_wires(
+    scene: Scene<'_>,
+    grid: &mut Grid<'_>,
+    is_wanted: impl Fn(&Wire) -> bool,
+) {
     let Some(ended) = &scene.chart.wires else {
         return;
     };
@@ -97,7 +106,9 @@ pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
         return;
     }
     for wire in wires {
-        if let Some(route) = Route::of(scene, wire) {
+        if is_wanted(wire)
+            && let Some(route) = Route::of(scene, wire)
+        {
             route.draw(grid);
         }
     }

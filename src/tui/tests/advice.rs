@@ -170,6 +170,7 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
             action,
             claim: None,
             note: None,
+            show: None,
             line: 1,
             text: String::new(),
         })

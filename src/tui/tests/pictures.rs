@@ -104,6 +104,7 @@ pub(crate) fn lesson() -> Scenario {
         action,
         claim: None,
         note: None,
+        show: None,
         line: 1,
         text: String::new(),
     };

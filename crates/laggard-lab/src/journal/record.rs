@@ -278,6 +278,7 @@ impl SavedRun {
                 action,
                 claim: None,
                 note: None,
+                show: None,
                 line: index + 1,
                 text: String::new(),
             }

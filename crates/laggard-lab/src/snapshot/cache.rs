@@ -6,7 +6,7 @@ use laggard_run::{KnowledgeReplay, Timeline};
 use laggard_sim::{KeyId, RunPosition, SimTime};
 
 use super::{events::EventLineCache, freshness::ForecastCache};
-use crate::{chart::ChartCache, sentences::News};
+use crate::{chart::ChartCache, drawings::ScalingCache, sentences::News};
 
 #[derive(Debug, Default)]
 pub(crate) struct SnapshotCache {
@@ -22,6 +22,7 @@ pub(crate) struct SnapshotCache {
 pub(crate) struct AnswerCache {
     pub(crate) forecasts: ForecastCache,
     pub(crate) chart: ChartCache,
+    pub(crate) scaling: ScalingCache,
     pub(crate) knowledge: KnowledgeReplay,
     pub(crate) busy_news: Option<BusyNews>,
 }

@@ -4,7 +4,7 @@ use laggard_run::{Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, scenario::PresetChange};
 
 use crate::{
-    ClockState, CompareWith, Comparison, Snapshot, comparison::ComparisonRun,
+    ClockState, CompareWith, Comparison, Snapshot, StepFocus, comparison::ComparisonRun,
     snapshot::cache::SnapshotCache,
 };
 
@@ -39,6 +39,11 @@ pub fn paused_comparison(
 /// Returns a snapshot at the playhead, with the clock stopped. `said` is the script's prompt there.
 pub fn paused_snapshot(timeline: &Timeline, focus: KeyId, said: Option<LessonPrompt>) -> Snapshot {
     let mut snapshot = SnapshotSeries::default().take(timeline, focus);
+    if let Some(said) = &said {
+        let mut steps = snapshot.scenario.script.iter();
+        let step = steps.position(|step| step.prompt() == Some(said.text()));
+        snapshot.script.focus = step.map(|step| StepFocus::of(&snapshot.scenario, step));
+    }
     snapshot.script.said = said;
     snapshot
 }

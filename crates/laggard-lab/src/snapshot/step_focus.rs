@@ -5,7 +5,7 @@ use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Condition},
     data::Value,
-    scenario::{PresetChange, Scenario, ScriptStep, StepAction},
+    scenario::{Drawing, PresetChange, Scenario, ScriptStep, StepAction},
 };
 
 /// What the screen focuses on when a step of the script begins. Afterwards the user may change the
@@ -23,6 +23,8 @@ pub struct StepFocus {
     /// True if the step is about a consistency model, so that the screen shows all clients'
     /// operations.
     pub shows_history: bool,
+    /// The drawing that this step or an earlier one has asked for.
+    pub drawing: Drawing,
 }
 
 impl StepFocus {
@@ -92,12 +94,14 @@ impl StepFocus {
             .flat_map(simple_conditions)
             .find_map(key_of);
         let shows_history = is_about_history(script, step);
+        let drawing = script[..=step].iter().rev().find_map(|step| step.show);
         Self {
             step,
             key: named.or(key),
             endpoints,
             comparison,
             shows_history,
+            drawing: drawing.unwrap_or_default(),
         }
     }
 }

@@ -54,6 +54,7 @@ fn scenario(actions: impl IntoIterator<Item = StepAction>, expect: &[Condition])
         action,
         claim: None,
         note: None,
+        show: None,
         line,
         text: String::new(),
     };

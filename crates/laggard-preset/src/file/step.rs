@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     SimDuration,
     action::{AdminTask, CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
+    scenario::Drawing,
     units::SignedDuration,
 };
 use serde::{Deserialize, Serialize};
@@ -137,6 +138,9 @@ pub struct StepConfig {
     /// A note for the speaker, which the screen never shows. `laggard notes` shows it in a second
     /// terminal from this step until the next. It may be used together with an action, or alone.
     pub note: Option<String>,
+    /// What the screen draws from this step on. Used together with an action. Default: the same as
+    /// before, which is `replicas` at first.
+    pub show: Option<Drawing>,
     /// A question for the audience, answered by a later read, write or `judge` with an `answer`.
     pub predict: Option<String>,
     /// The answers to choose from, by letter: values that a read may return, `OK` for a write,

@@ -96,6 +96,7 @@ impl PresetResolver<'_> {
                     action,
                     claim: None,
                     note: None,
+                    show: None,
                     line,
                     text,
                 });
@@ -108,6 +109,7 @@ impl PresetResolver<'_> {
                 action: last,
                 claim,
                 note,
+                show: step.show,
                 line,
                 text,
             });

@@ -227,11 +227,35 @@ impl CrdtState {
 
     /// Returns true if this state has seen the add with this dot, even if the element was removed
     /// since.
-    fn covers(&self, dot: Dot) -> bool {
+    pub fn covers(&self, dot: Dot) -> bool {
         if dot.counter == 0 {
             self.includes_initial_value()
         } else {
             self.seen().covers(dot)
+        }
+    }
+
+    /// Returns the elements of a set, each with the dot of its add. A counter has none.
+    pub fn adds(&self) -> &[(Value, Dot)] {
+        match &self.contents {
+            CrdtContents::Set(elements) => &elements.0,
+            CrdtContents::Counter(_) => &[],
+        }
+    }
+
+    /// Returns the sum of a counter's increments at `node`, as far as this state has seen them.
+    pub fn added_at(&self, node: NodeId) -> u64 {
+        match &self.contents {
+            CrdtContents::Counter(counter) => counter.increments.of(node),
+            CrdtContents::Set(_) => 0,
+        }
+    }
+
+    /// Returns the sum of a counter's decrements at `node`, as far as this state has seen them.
+    pub fn subtracted_at(&self, node: NodeId) -> u64 {
+        match &self.contents {
+            CrdtContents::Counter(counter) => counter.decrements.of(node),
+            CrdtContents::Set(_) => 0,
         }
     }
 
@@ -322,6 +346,10 @@ impl PnCounter {
 }
 
 impl GCounter {
+    fn of(&self, node: NodeId) -> u64 {
+        self.0.get(node.index()).copied().unwrap_or(0)
+    }
+
     fn add(&mut self, node: NodeId, amount: u32) {
         if self.0.len() <= node.index() {
             self.0.resize(node.index() + 1, 0);

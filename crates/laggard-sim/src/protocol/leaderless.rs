@@ -24,6 +24,7 @@
 mod anti_entropy;
 mod causal;
 mod coordinate;
+mod exchange;
 pub(super) mod handlers;
 mod hints;
 mod members;
@@ -36,6 +37,7 @@ pub(super) mod replica;
 mod tombstones;
 
 pub use coordinate::needs_replica_coordinator;
+pub use exchange::{ExchangeMessage, TreeNodes};
 pub(crate) use members::pending_requirement;
 pub use message::LeaderlessMessage;
 use message::{DigestComparison, Digests, KeySubset, ReadKind};

@@ -18,6 +18,35 @@ pub struct Lesson {
     pub beyond: Option<String>,
 }
 
+/// What the screen draws for the audience of a script.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum Drawing {
+    /// The usual picture of the replicas.
+    #[default]
+    Replicas,
+    /// The timeline, with the Lamport clock of each event.
+    LamportClocks,
+    /// The timeline, with the vector clock of each event.
+    VectorClocks,
+    /// The version vectors of the latest writes, compared with that of the newest.
+    VersionVectors,
+    /// The latest merge of two replicas' states.
+    Merge,
+    /// The rounds that gossip needs, here and in clusters of other sizes.
+    Rounds,
+    /// The hashes and keys that the next exchange of anti-entropy sends.
+    Exchange,
+}
+
+impl Drawing {
+    /// Returns true for the drawings that label the events of the timeline.
+    pub fn has_clocks(self) -> bool {
+        matches!(self, Self::LamportClocks | Self::VectorClocks)
+    }
+}
+
 /// What the phones of a class may change.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -13,7 +13,10 @@ use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, OperationId, Probability, SimTime, WriteId},
     data::{KeyState, Version},
     net::{ActivePartitions, MessageSeedKey, Network},
-    protocol::{LogView, Placement, Replica, Topology, sql::ServerPool},
+    protocol::{
+        LogView, Placement, ProtocolMessage, Replica, Topology, leaderless::ExchangeMessage,
+        sql::ServerPool,
+    },
     scenario::{ReplicaSpec, Scenario},
 };
 
@@ -96,6 +99,15 @@ impl Simulation {
     /// unless the user holds it back.
     pub fn messages(&self) -> impl Iterator<Item = MessageView> {
         view::messages(self)
+    }
+
+    /// Returns the contents of a message of anti-entropy that is in flight.
+    pub fn exchange_message(&self, id: MessageId) -> Option<ExchangeMessage> {
+        let (_, message) = self.arrivals().find(|(_, message)| message.id == id)?;
+        match &message.body {
+            ProtocolMessage::Leaderless(body) => body.in_exchange(),
+            _ => None,
+        }
     }
 
     /// Returns the key for the random draws of each message in flight. A duplicate has the key of

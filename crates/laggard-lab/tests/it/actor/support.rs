@@ -213,6 +213,7 @@ pub(crate) fn scripted(actions: impl IntoIterator<Item = StepAction>) -> Scenari
             action,
             claim: None,
             note: None,
+            show: None,
             line,
             text: String::new(),
         })

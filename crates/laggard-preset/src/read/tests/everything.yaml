@@ -50,7 +50,7 @@ script:
   - set: {link: {between: [a, b]}, latency: 2ms, loss: 5%, duplicate: 1%, reorder: true}
   - set: {n: 1, write: one, read: one, anti_entropy: {every: 1s, fan_out: 2}}
   - workload: stop
-  - {note: n, claim: diverged}
+  - {note: n, show: merge, claim: diverged}
   - goal: g
   - hint: h
   - pause: 0

@@ -1,0 +1,136 @@
+//! Records the messages of the next exchange of anti-entropy, by letting a copy of the run go on.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use laggard_sim::{
+    EventKind, KeyId, MessageId, NodeId, Simulation,
+    protocol::leaderless::{ExchangeMessage, TreeNodes},
+};
+
+use crate::Snapshot;
+
+/// The search for an exchange gives up after this many steps.
+const MAX_STEPS: usize = 20_000;
+
+/// Everything that two replicas send each other in one exchange.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Exchange {
+    /// The replica that begins the exchange, and its peer.
+    pub replicas: [NodeId; 2],
+    /// The number of messages in both directions.
+    pub messages: usize,
+    /// The number of hashes in those messages.
+    pub hashes: usize,
+    /// The nodes of the Merkle tree that were sent, from the root down.
+    pub tree: Vec<TreeNodes>,
+    /// The keys whose values were sent.
+    pub keys: BTreeSet<KeyId>,
+}
+
+impl Exchange {
+    /// Returns the next exchange that changes the focused key at a replica. If the replicas of that
+    /// key agree, returns the next exchange of any kind.
+    pub fn next(snapshot: &Snapshot) -> Option<Self> {
+        let mut simulation = snapshot.run.simulation().clone();
+        let mut watch = ExchangeWatch {
+            key: snapshot.focus,
+            needs_change: !snapshot.convergence.converged(),
+            open: Vec::new(),
+            in_flight: BTreeMap::new(),
+        };
+        let mut facts = Vec::new();
+        for _ in 0..MAX_STEPS {
+            facts.clear();
+            if !simulation.step(&mut facts) {
+                return None;
+            }
+            let mut arrived = None;
+            for fact in &facts {
+                arrived = watch.observe(&fact.kind, arrived, &simulation);
+            }
+            if let Some(index) = arrived
+                && watch.is_wanted(index)
+            {
+                return Some(watch.open.swap_remove(index).exchange);
+            }
+        }
+        None
+    }
+
+    fn add(&mut self, message: ExchangeMessage) {
+        self.messages += 1;
+        self.hashes += message.hashes;
+        self.tree.extend(message.tree);
+        self.keys.extend(message.keys);
+    }
+}
+
+struct OpenExchange {
+    exchange: Exchange,
+    /// True once the exchange has changed the watched key at a replica.
+    has_changed_key: bool,
+}
+
+/// Sorts the messages of a run into exchanges.
+struct ExchangeWatch {
+    key: KeyId,
+    needs_change: bool,
+    open: Vec<OpenExchange>,
+    /// For each message in flight, the index of its exchange in `open`.
+    in_flight: BTreeMap<MessageId, usize>,
+}
+
+impl ExchangeWatch {
+    /// Takes note of one fact. `arrived` is the exchange whose message has arrived in the same step.
+    /// Returns that exchange as far as it is known after this fact.
+    fn observe(
+        &mut self,
+        fact: &EventKind,
+        arrived: Option<usize>,
+        simulation: &Simulation,
+    ) -> Option<usize> {
+        match *fact {
+            EventKind::Delivered { message, .. } => return self.in_flight.remove(&message),
+            EventKind::Stored { key, .. } if key == self.key => {
+                self.open[arrived?].has_changed_key = true;
+            }
+            EventKind::Sent {
+                message, from, to, ..
+            } => {
+                if let Some(contents) = simulation.exchange_message(message)
+                    && let Some(index) = arrived.or_else(|| self.begin(&contents, [from, to]))
+                {
+                    self.open[index].exchange.add(contents);
+                    self.in_flight.insert(message, index);
+                }
+            }
+            _ => {}
+        }
+        arrived
+    }
+
+    /// Opens an exchange and returns its index, unless `message` belongs to one that began before
+    /// the watch.
+    fn begin(&mut self, message: &ExchangeMessage, replicas: [NodeId; 2]) -> Option<usize> {
+        if !message.is_first {
+            return None;
+        }
+        self.open.push(OpenExchange {
+            exchange: Exchange {
+                replicas,
+                messages: 0,
+                hashes: 0,
+                tree: Vec::new(),
+                keys: BTreeSet::new(),
+            },
+            has_changed_key: false,
+        });
+        Some(self.open.len() - 1)
+    }
+
+    /// Returns true if an exchange is over, and is of the kind that the watch waits for.
+    fn is_wanted(&self, index: usize) -> bool {
+        let is_over = self.in_flight.values().all(|other| *other != index);
+        is_over && (self.open[index].has_changed_key || !self.needs_change)
+    }
+}

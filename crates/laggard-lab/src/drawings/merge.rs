@@ -1,0 +1,95 @@
+//! The latest moment at which a replica merged another replica's state of a key into its own.
+
+use laggard_sim::{EventKind, Fact, NodeId, RunPosition, data::KeyState, protocol::MessageKind};
+
+use crate::{Snapshot, chart::KeyChart};
+
+/// The number of recent deliveries among which a merge is sought.
+const MAX_DELIVERIES: usize = 256;
+
+/// One merge, with both of its inputs and its result.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Merge {
+    /// The position at which the message arrived.
+    pub at: RunPosition,
+    /// The replica that sent its state.
+    pub from: NodeId,
+    /// The replica that merged.
+    pub to: NodeId,
+    /// The receiver's state before the merge.
+    pub own: KeyState,
+    /// The state in the message.
+    pub received: KeyState,
+    /// The receiver's state after the merge.
+    pub result: KeyState,
+}
+
+impl Merge {
+    /// Returns the latest merge of two different states of the focused key, up to the playhead.
+    pub fn latest(snapshot: &Snapshot) -> Option<Self> {
+        let chart = snapshot.chart();
+        let now = snapshot.run.position();
+        let facts = snapshot.run.journal().facts().rev();
+        facts
+            .filter(|fact| fact.at.step <= now.step)
+            .filter(|fact| matches!(fact.kind, EventKind::Delivered { .. }))
+            .take(MAX_DELIVERIES)
+            .find_map(|fact| Self::of_delivery(fact, snapshot, &chart))
+    }
+
+    fn of_delivery(delivery: &Fact, snapshot: &Snapshot, chart: &KeyChart) -> Option<Self> {
+        let EventKind::Delivered {
+            message,
+            from,
+            to,
+            kind,
+            carries: Some(write),
+            ..
+        } = delivery.kind
+        else {
+            return None;
+        };
+        let own = held_at(chart, to, delivery.at.step - 1)?;
+        let result = held_at(chart, to, delivery.at.step)?;
+        // A message that changed nothing counts only if it certainly had the key.
+        let has_key = match kind {
+            MessageKind::Sync => true,
+            MessageKind::Write => snapshot
+                .run
+                .ledger()
+                .record(snapshot.focus, write)
+                .is_some(),
+            _ => false,
+        };
+        if own == result && !has_key {
+            return None;
+        }
+
+        let is_sending = |fact: &&Fact| matches!(fact.kind, EventKind::Sent { message: id, .. } if id == message);
+        let sent = snapshot.run.journal().facts().rfind(is_sending)?;
+        let received = held_at(chart, from, sent.at.step)?;
+        // A message may carry something other than its sender's state, as a hint does. Such a merge
+        // cannot be drawn from the chart.
+        let settings = snapshot.run.simulation().settings();
+        let mut expected = own.clone();
+        expected.merge(received, settings.conflict_resolution(snapshot.focus));
+        if received.is_empty() || received == own || expected != *result {
+            return None;
+        }
+        Some(Self {
+            at: delivery.at,
+            from,
+            to,
+            own: own.clone(),
+            received: received.clone(),
+            result: expected,
+        })
+    }
+}
+
+/// Returns what a replica held after a step.
+fn held_at(chart: &KeyChart, node: NodeId, step: u64) -> Option<&KeyState> {
+    let mut holdings = chart.holdings.get(node.index())?.iter();
+    let holding = holdings.rfind(|holding| holding.from.step <= step)?;
+    holding.held.as_ref()
+}

@@ -1,0 +1,155 @@
+//! Draws the latest merge like a sum: what the receiver had, what it was sent, and what it has now.
+//!
+//! ```text
+//!             counted at oslo   counted at lima   value
+//! lima had    0                 2                  2
+//! oslo sent   3                 0                  3
+//! ── merged at 0.4 s: the larger of each count ────────
+//! lima has    3                 2                  5
+//! ```
+
+use std::collections::BTreeSet;
+
+use laggard_lab::{Snapshot, drawings::Merge, sentences::short_duration, text::clip};
+use laggard_sim::{
+    SimTime,
+    data::{CrdtState, KeyState, ValueKind},
+};
+use ratatui::text::Line;
+
+use super::{MAX_VALUE_WIDTH, table, version_chip};
+use crate::terminal::theme::{ColourRole, Styles};
+
+/// One part of a state, such as a replica's count.
+struct Column {
+    heading: String,
+    /// The part in the receiver's old state, in the message and in the result.
+    cells: [String; 3],
+}
+
+pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+    // The result of a merge is what a question hides.
+    if snapshot.has_question() {
+        return None;
+    }
+    let merge = Merge::latest(snapshot)?;
+    let states = [&merge.own, &merge.received, &merge.result];
+    let (columns, rule) = match states.map(KeyState::as_crdt) {
+        [Some(own), Some(received), Some(result)] => {
+            let states = [&**own, &**received, &**result];
+            if snapshot.view.settings.kind(snapshot.focus) == ValueKind::Set {
+                (adds(states, snapshot), "an add stays unless it was removed")
+            } else {
+                (counts(states, snapshot), "the larger of each count")
+            }
+        }
+        _ => (Vec::new(), version_rule(&merge)),
+    };
+
+    let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
+    let mut heading = vec![dim(snapshot.key_name(snapshot.focus))];
+    heading.extend(columns.iter().map(|column| dim(&column.heading)));
+    heading.push(dim("value"));
+    let mut rows = vec![heading];
+    let labels = [(merge.to, "had"), (merge.from, "sent"), (merge.to, "has")];
+    for (index, (node, verb)) in labels.into_iter().enumerate() {
+        let name = styles.span(snapshot.replica_name(node), ColourRole::Title);
+        let mut row = vec![name + styles.span(format!(" {verb}"), ColourRole::Text)];
+        for column in &columns {
+            // The cells that the result agrees with are bright.
+            let cell = &column.cells[index];
+            let colour = if *cell == column.cells[2] {
+                ColourRole::Title
+            } else {
+                ColourRole::Dim
+            };
+            row.push(styles.span(cell, colour).into());
+        }
+        row.push(value_chips(states[index], styles));
+        rows.push(row);
+    }
+
+    let mut lines = table(rows);
+    let at = short_duration(merge.at.at.since(SimTime::ZERO));
+    let mut bar = styles.span("── ", ColourRole::Border)
+        + styles.span(format!("merged at {at}: {rule} "), ColourRole::Text);
+    let width = lines.iter().map(Line::width).max().unwrap_or(0);
+    let rest = "─".repeat(width.saturating_sub(bar.width()).max(2));
+    bar.push_span(styles.span(rest, ColourRole::Border));
+    lines.insert(lines.len() - 1, bar);
+    Some(lines)
+}
+
+/// Returns a column for each sum of a counter that is not zero everywhere.
+fn counts(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
+    let mut columns = Vec::new();
+    for node in snapshot.node_ids() {
+        let added = states.map(|state| state.added_at(node));
+        let taken = states.map(|state| state.subtracted_at(node));
+        for (verb, sums) in [("counted", added), ("subtracted", taken)] {
+            if sums != [0; 3] {
+                columns.push(Column {
+                    heading: format!("{verb} at {}", snapshot.replica_name(node)),
+                    cells: sums.map(|sum| sum.to_string()),
+                });
+            }
+        }
+    }
+    columns
+}
+
+/// Returns a column for each add that one of the states still has.
+fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
+    let mut seen = BTreeSet::new();
+    let mut all: Vec<_> = states.iter().flat_map(|state| state.adds()).collect();
+    all.retain(|(element, dot)| seen.insert((element, dot.node, dot.counter)));
+    let mut columns = Vec::new();
+    for add in all {
+        let (element, dot) = add;
+        let element = clip(&element.to_string(), MAX_VALUE_WIDTH, "…");
+        let cell = |state: &CrdtState| {
+            if state.adds().contains(add) {
+                "has it"
+            } else if state.covers(*dot) {
+                "removed"
+            } else {
+                "not seen"
+            }
+        };
+        columns.push(Column {
+            heading: match dot.counter {
+                0 => format!("first {element}"),
+                _ => format!("{element} from {}", snapshot.actor_name(dot.node)),
+            },
+            cells: states.map(|state| cell(state).to_owned()),
+        });
+    }
+    columns
+}
+
+/// Says what has decided a merge of plain values.
+fn version_rule(merge: &Merge) -> &'static str {
+    if merge.own.is_empty() {
+        "any version beats nothing"
+    } else if merge.result.all_versions().len() > 1 {
+        "concurrent versions both stay"
+    } else {
+        "the later version wins"
+    }
+}
+
+fn value_chips(state: &KeyState, styles: Styles<'_>) -> Line<'static> {
+    if let Some(crdt) = state.as_crdt() {
+        let value = crdt.as_version().value.to_string();
+        return styles
+            .chip(&value, clip(&value, MAX_VALUE_WIDTH, "…"))
+            .into();
+    }
+    if state.is_empty() {
+        return styles.grey_chip("nothing").into();
+    }
+    let versions = state.all_versions().iter();
+    versions
+        .map(|version| version_chip(version, styles))
+        .collect()
+}

@@ -1,0 +1,69 @@
+//! Compares the version vectors of a key's latest writes with that of the newest.
+//!
+//! ```text
+//! writes at   oslo   lima   tokyo
+//! green v2    1      0 <    0       before lilac: nowhere higher
+//! red v3      0 <    0 <    1 >     concurrent with lilac
+//! lilac v4    1      1      0
+//! ```
+
+use std::cmp::Ordering;
+
+use laggard_lab::Snapshot;
+use laggard_sim::data::{CausalOrder, Version};
+use ratatui::text::Line;
+
+use super::{table, version_chip};
+use crate::terminal::theme::{ColourRole, Styles};
+
+/// The number of writes in the table.
+const MAX_WRITES: usize = 3;
+
+pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+    let records = snapshot.run.ledger().records(snapshot.focus);
+    let versions: Vec<&Version> = records.map(|record| &*record.version).collect();
+    let newest = *versions.last()?;
+    let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
+
+    let mut heading = vec![dim("writes at")];
+    let names = snapshot.node_ids().map(|node| snapshot.replica_name(node));
+    heading.extend(names.map(dim));
+    let mut rows = vec![heading];
+    for version in &versions[versions.len().saturating_sub(MAX_WRITES)..] {
+        // During a question, the class makes the comparison.
+        let is_compared = version.id != newest.id && !snapshot.has_question();
+        let mut row = vec![Line::from(version_chip(version, styles))];
+        for node in snapshot.node_ids() {
+            let count = version.history().get(node);
+            let mut cell = Line::from(styles.span(count.to_string(), ColourRole::Title));
+            match count.cmp(&newest.history().get(node)) {
+                Ordering::Less if is_compared => cell.extend(dim(" lower")),
+                Ordering::Greater if is_compared => cell.push_span(" higher"),
+                _ => {}
+            }
+            row.push(cell);
+        }
+        if is_compared {
+            row.push(
+                styles
+                    .span(relation(version, newest), ColourRole::Title)
+                    .into(),
+            );
+        }
+        rows.push(row);
+    }
+    Some(table(rows))
+}
+
+/// Says how `version` is related to the newer version `newest`.
+fn relation(version: &Version, newest: &Version) -> String {
+    let number = newest.number;
+    if version.relation(newest) == CausalOrder::Before {
+        format!("before v{number}")
+    } else if newest.history().includes(&version.history()) {
+        // A dotted version does not claim to have seen its coordinator's earlier writes.
+        format!("not read by v{number}")
+    } else {
+        format!("concurrent with v{number}")
+    }
+}
