@@ -8,6 +8,7 @@ mod comparison;
 mod course;
 mod cures;
 mod deciding;
+mod drawings;
 mod expiry;
 mod explanations;
 mod first_minutes;

@@ -42,6 +42,15 @@ fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_cours
     assert!(answers.contains(CLOSING_TITLE));
 }
 
+#[test]
+fn the_answers_have_the_drawings_that_the_sentences_speak_of() {
+    let answers = laggard("handout clocks --answers");
+    for drawn in ["(2) receive", "[1 2 0] write", "concurrent with v4"] {
+        assert!(answers.contains(drawn), "{drawn}\n{answers}");
+    }
+    assert!(laggard("handout gossip --answers").contains("11 hashes and 1 of 32 keys"));
+}
+
 /// The sentences after a question count as revealing its answer, except for a sentence that leads
 /// into the next question.
 #[test]

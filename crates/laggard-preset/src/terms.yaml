@@ -141,6 +141,15 @@
 - name: "[oslo:1]"
   aliases: [vector, version vector, dot, "[*:#"]
   meaning: "The version vector: the writes that this value builds on, here the first write that oslo took. One such entry is a dot."
+- name: Lamport clock
+  aliases: [Lamport clocks]
+  meaning: A number for each event, higher than that of every event before it. It cannot show that two events are concurrent.
+- name: vector clock
+  aliases: [vector clocks]
+  meaning: For each replica, how many of its events an event knows of. Two events are concurrent if each has a higher count somewhere.
+- name: Merkle tree
+  aliases: [Merkle trees, hash, hashes]
+  meaning: A tree of hashes, each a short fingerprint of the keys below it. Two replicas compare only the branches that differ.
 - name: speed
   aliases: ["×#"]
   meaning: How fast the simulation runs; ×1 is real time. :slower and :faster change it.

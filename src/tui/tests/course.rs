@@ -316,6 +316,10 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
                 StepAction::Request {
                     returns: Some(_), ..
                 } => assert!(is_covered, "{text}"),
+                // The class reasons from the clocks, as it does from a history.
+                StepAction::Judge { .. } if asked.drawing().has_clocks() => {
+                    assert!(!text.contains("concurrent"), "{text}");
+                }
                 StepAction::Judge { choices, .. } => {
                     assert!(matches!(choices[0].1, Condition::History(_)), "{text}");
                 }

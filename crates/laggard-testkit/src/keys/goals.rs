@@ -20,5 +20,8 @@ pub const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-redis", "pw ||||||||P||||||||||||||||||||||||"),
     ("lesson-cassandra", "w3r |"),
     ("lesson-dynamo", "1c2c5w || 1C2C1r |"),
+    ("lesson-clocks", "w2w |||"),
+    ("lesson-merging", "w2w ||"),
     ("lesson-retries", "pw |||"),
+    ("lesson-gossip", "w2w ||||||||"),
 ];

@@ -1,0 +1,102 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lesson merging`: two replicas merge a counter, a set and a deletion.
+# (Shapiro et al. 2011; Cassandra's manual, "Tombstones".)
+
+title: Values that merge
+about: Two replicas change likes, a cart and a photo while they are apart. What do they hold after they merge?
+lesson:
+  minutes: 6
+  predict: the result of merging two counters or two sets, and when a deleted value comes back
+  terms: [tombstone]
+  rule: A CRDT merges to the same result in any order, and any number of times. A deletion must be remembered until every replica has it.
+  beyond: A merge keeps no limit. Two replicas can each sell the last ticket, and the merged counter then shows -1.
+  goal:
+    say: Let both replicas count a like at the same time, and lose neither.
+    actions: 2
+    reached: {all: [{replica: oslo, key: likes, holds: 2}, {replica: lima, key: likes, holds: 2}]}
+    hints:
+      - Each replica adds only to its own count.
+      - Add a like in Oslo (1, w) and in Lima (2, w). Then let time run (Space).
+    solution: [increment: {by: ann, key: likes}, increment: {by: ben, key: likes}, pause: 2s]
+
+key: likes
+cluster:
+  replicas: [oslo, lima]
+  replication: {leaderless: {n: 2, write: one, read: one, tombstones: {gc_grace: 2s, compact_every: 500ms}}}
+network:
+  latency: 300ms
+  links: [{from: lima, to: oslo, latency: 500ms}]
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}]
+data: {likes: {counter: 0}, cart: {set: [book, pen]}, photo: cat, note: hello}
+
+script:
+  - isolate: lima
+  - increment: {by: ann, key: likes, amount: 3}
+  - increment: {by: ben, key: likes, amount: 2}
+  - pause: 600ms
+  - say: During a partition, Ann adds 3 likes and Ben adds 2. This counter is a CRDT, which keeps a separate count for each replica.
+    claim: {all: [{replica: oslo, key: likes, holds: 3}, {replica: lima, key: likes, holds: 2}]}
+  - predict: The partition will end, and Oslo will send its counts to Lima. What does Ben read there?
+    choices: {a: 2, b: 3, c: 5}
+    note: Some say a or b, after the lesson on two writes at once. Ask whether anything has to be overwritten.
+  - heal: all
+  - repair: oslo
+  - until: {replica: lima, key: likes, holds: 5}
+    show: merge
+  - read: {by: ben, key: likes}
+    answer: c
+  - say: "Five. Lima merges by taking the larger of each count: 3 for Oslo and 2 for Lima. The value is their sum."
+    claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
+  - repair: oslo
+  - predict: Oslo has no answer yet, and sends its 3 likes again. What does Ben read after they arrive?
+    choices: {a: 5, b: 8}
+    note: Some say b, because they think of a message that says "add 3". This one says "my count is 3".
+  - pause: 350ms
+  - read: {by: ben, key: likes}
+    answer: a
+  - say: Still 5. The larger of 3 and 3 is 3, so a message that comes twice changes nothing.
+    claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
+  - until: converged
+    show: replicas
+  - pause: 400ms
+  - isolate: lima
+  - remove: {by: ann, key: cart, value: book}
+  - remove: {by: ann, key: cart, value: pen}
+  - add: {by: ben, key: cart, value: pen}
+  - pause: 600ms
+  - say: The cart is a set with a book and a pen. Ann removes both. At the same time Ben, who is cut off, adds the pen once more.
+    claim: {all: [{replica: oslo, key: cart, lacks: pen}, {replica: lima, key: cart, holds: [book, pen]}]}
+  - predict: The replicas will merge their carts. What does Ben read?
+    choices: {a: [book, pen], b: pen, c: book}
+    note: Some say a, the union of both sets. Ask how anything could then ever be removed.
+  - heal: all
+  - repair: oslo
+  - until: {replica: lima, key: cart, holds: pen}
+    show: merge
+  - read: {by: ben, key: cart}
+    answer: b
+  - say: The pen. A remove cancels only the adds that it has seen. Oslo had seen the first book, but not this new pen from Lima.
+    claim: {replica: lima, key: cart, holds: pen}
+  - until: converged
+  - delete: {by: ann, key: photo}
+  - until: {replica: lima, key: photo, lacks: cat}
+  - say: Ann deletes a plain value. Oslo keeps a marker in its place, a tombstone. That is a later version, so it beats Lima's cat.
+    claim: {replica: lima, key: photo, lacks: cat}
+  - isolate: lima
+    show: replicas
+  - delete: {by: ann, key: note}
+  - pause: 3s
+  - predict: Ann deleted the note 3 s ago, and Lima missed it. To save space, Oslo dropped the tombstone after 2 s. What does Ann read after a merge?
+    choices: {a: null, b: hello}
+    note: Most say a. Ask how Oslo can tell a value that it has deleted from one that it has never received.
+  - heal: all
+  - repair: lima
+  - until: {replica: oslo, key: note, holds: hello}
+    show: merge
+  - read: {by: ann, key: note}
+    answer: b
+  - say: The note is back. Without the tombstone Oslo had nothing, so Lima's old version looked like a write that Oslo had missed.
+    claim: {replica: oslo, key: note, holds: hello}
+
+expect: [converged]

@@ -1,0 +1,162 @@
+//! The drawings that a script asks for with `show`, and the lessons that rest on them.
+
+use laggard_lab::drawings::{Exchange, Merge, clocked_events};
+use laggard_sim::data::CausalOrder;
+
+use super::{course::go_on, stage::Stage};
+
+/// Plays a lesson up to the sentence or question that has `words`. Returns the rows above it, in
+/// one line.
+fn picture_at(stage: &mut Stage, words: &str) -> String {
+    let said = loop {
+        assert!(stage.snapshot().script.upcoming.is_some(), "{words}");
+        let said = go_on(stage, "a").expect("a sentence");
+        if said.contains(words) {
+            break said;
+        }
+    };
+    let text = stage.text(80, 24);
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let (picture, _) = text.split_once(&said).expect("the sentence is shown");
+    picture.to_owned()
+}
+
+/// Checks that the picture has the given texts while each sentence is shown.
+fn assert_drawn(lesson: &str, sentences: &[(&str, &[&str])]) {
+    let mut stage = Stage::built_in(lesson);
+    for (words, texts) in sentences {
+        let picture = picture_at(&mut stage, words);
+        for text in *texts {
+            assert!(picture.contains(text), "{text}\n{}", stage.text(80, 24));
+        }
+    }
+}
+
+#[test]
+fn the_lesson_on_clocks_draws_every_number_that_it_names() {
+    let lamport: &[&str] = &["(1) write", "(2) receive", "(3) write"];
+    assert_drawn(
+        "lesson-clocks",
+        &[
+            ("receives it", lamport),
+            ("lilac has (3)", lamport),
+            ("both have (1)", lamport),
+            ("[1 1 0]", &["[oslo lima tokyo]", "[1 0 0]", "[1 1 0]"]),
+            (
+                "[1 2 0]",
+                &["[1 0 0] write, before", "[0 0 1] write, concurrent"],
+            ),
+            ("version vector", &["lilac v4 1 1 0"]),
+            (
+                "siblings",
+                &[
+                    "green v2 1 0 lower 0 before v4",
+                    "red v3 0 lower 0 lower 1 higher concurrent with v4",
+                    "2 siblings",
+                ],
+            ),
+            ("Compare the vectors", &["plum v5 2 1 1 ice v6 0 0 2"]),
+            ("Neither", &["2 higher 1 higher 1 lower concurrent"]),
+        ],
+    );
+}
+
+#[test]
+fn the_lesson_on_merging_draws_both_inputs_and_the_result_of_each_merge() {
+    assert_drawn(
+        "lesson-merging",
+        &[
+            ("Five", &["had 0 2 2", "sent 3 0 3", "lima has 3 2 5"]),
+            ("Still 5", &["had 3 2 5", "sent 3 0 3", "lima has 3 2 5"]),
+            (
+                "A remove",
+                &["oslo sent removed not seen", "has removed has it {pen}"],
+            ),
+            ("marker", &["had cat v1", "lima has tombstone v2"]),
+            ("is back", &["oslo had nothing", "oslo has hello v1"]),
+        ],
+    );
+}
+
+#[test]
+fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
+    assert_drawn(
+        "lesson-gossip",
+        &[
+            ("Only 1 of 64", &["rain v2 1 fog v1 63"]),
+            ("three rounds, 15 replicas", &[" 15 ", "round 0 1 2 3"]),
+            ("2.6 rounds, and 16 need 6.4", &[" 2.6", " 6.4", "64 ?"]),
+            ("10 rounds", &["8 9 10 The answer"]),
+            ("2.6, 6.4, 9.6 and 12.1", &[" 9.6", " 12.1"]),
+            ("other 63", &["snow v3 63", "1 down"]),
+            ("All 64", &["snow v3 64"]),
+            ("all 32 keys", &["0 hashes and 32 of 32 keys"]),
+            ("11 hashes and 1 key", &["11 hashes and 1 of 32 keys"]),
+            ("1 hash", &["1 hash and 0 of 32 keys"]),
+        ],
+    );
+}
+
+#[test]
+fn clocks_merge_at_each_arrival_and_a_lamport_clock_rises_along_every_path() {
+    let mut stage = Stage::built_in("lesson-clocks");
+    picture_at(&mut stage, "siblings");
+    let snapshot = stage.snapshot();
+    let events = clocked_events(&snapshot.chart()).expect("a short run");
+    let last = events.last().expect("an event");
+    // Tokyo has written red and received green, and now receives lilac from Lima's second event.
+    let counts: Vec<u32> = snapshot
+        .node_ids()
+        .map(|node| last.vector.get(node))
+        .collect();
+    assert_eq!(counts, [1, 2, 3]);
+    assert_eq!(last.lamport, 4);
+    for one in &events {
+        for other in &events {
+            if one.relation(other) == CausalOrder::Before {
+                assert!(one.lamport < other.lamport && one.at < other.at);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_merge_is_drawn_in_the_instant_in_which_it_happens() {
+    let mut stage = Stage::built_in("lesson-merging");
+    for words in ["Five", "A remove", "marker", "is back"] {
+        picture_at(&mut stage, words);
+        let snapshot = stage.snapshot();
+        let merge = Merge::latest(&snapshot).expect("a merge");
+        assert_eq!(merge.at.at, snapshot.view.position.at, "{words}");
+    }
+}
+
+#[test]
+fn two_keys_that_differ_at_the_root_take_two_paths_through_the_tree() {
+    let preset = "
+title: Trees
+cluster: {replicas: 2, replication: {leaderless: {n: 2, write: one, replicate: gossip, anti_entropy: {style: push, digest: merkle}}}}
+data: {k0: 0, k1: 0, k2: 0, k3: 0, k4: 0, k5: 0, k6: 0, k7: 0}
+script: [write: {key: k0, value: 1}, write: {key: k7, value: 1}, {say: Two keys differ., show: exchange}]
+";
+    let scenario = laggard_preset::parse("trees", preset.as_bytes()).expect("a preset");
+    let mut stage = Stage::new(scenario);
+    go_on(&mut stage, "a");
+    let exchange = Exchange::next(&stage.snapshot()).expect("an exchange");
+    assert_eq!((exchange.hashes, exchange.keys.len()), (1 + 2 + 4 + 4, 2));
+    stage.assert_shows(&["× = · · · · = ×"]);
+}
+
+#[test]
+fn each_drawing_fits_the_smallest_and_the_largest_screens_or_gives_way() {
+    for lesson in ["lesson-clocks", "lesson-merging", "lesson-gossip"] {
+        let mut stage = Stage::built_in(lesson);
+        while stage.snapshot().script.upcoming.is_some() {
+            go_on(&mut stage, "a");
+            for (width, height) in [(60, 18), (40, 28), (120, 36)] {
+                let text = stage.text(width, height);
+                assert!(text.contains("help"), "{text}");
+            }
+        }
+    }
+}
