@@ -179,6 +179,7 @@ struct CachedForecast {
     settings: ClusterSettings,
     network: Network,
     key: KeyId,
+    owners: Vec<NodeId>,
     forecast: Arc<ForecastResult>,
 }
 
@@ -189,6 +190,7 @@ impl ForecastCache {
         let network = simulation.network();
         self.0.take_if(|cached| {
             cached.key != key
+                || !simulation.owners(key).eq(cached.owners.iter().copied())
                 || cached.settings != *settings
                 || !cached.network.has_same_delays(network)
         });
@@ -196,6 +198,7 @@ impl ForecastCache {
             settings: settings.clone(),
             network: network.clone(),
             key,
+            owners: simulation.owners(key).collect(),
             forecast: Arc::new(StalenessForecast::of(simulation, key, timeline.seed())),
         });
         Arc::clone(&cached.forecast)
