@@ -350,6 +350,9 @@ impl KeyHistory {
         let is_owner = self.is_owner(node);
         if is_owner {
             self.count_digest(node, digest);
+        } else {
+            // A write has not vanished while a pending owner holds it.
+            self.digests[node.index()] = digest;
         }
         let is_wiped = !self.wiped.is_empty() && self.wiped.contains(&node);
         let first = if is_wiped { 0 } else { self.first_active };
