@@ -55,7 +55,8 @@ impl Simulation {
             .replicas()
             .iter()
             .all(|replica| replica.name.len() == 1);
-        let letters = ('a'..='z').filter(|_| has_letters).map(String::from);
+        let alphabet = if has_letters { 26 } else { 0 };
+        let letters = ('a'..='z').take(alphabet).map(String::from);
         let numbers = (self.nodes.len() + 1..).map(|number| format!("n{number}"));
         let name = letters
             .chain(numbers)

@@ -18,6 +18,8 @@ use laggard_sim::{
 };
 use laggard_testkit::runs;
 
+use crate::laws::quiet::assert_same_run;
+
 const QUORUMS: &str =
     "cluster: {replicas: 4, replication: {leaderless: {n: 3, write: quorum, read: quorum}}}";
 const CASSANDRA: &str = "system: cassandra
@@ -201,12 +203,18 @@ fn joining_and_leaving_can_be_saved_exported_rewound_and_undone() {
         .into_iter()
         .chain(OTHERS)
     {
-        let mut timeline = play(settings, 1, SimDuration::secs(3), true);
+        let has_grown = |timeline: &Timeline| {
+            let simulation = timeline.simulation();
+            simulation.replicas().len() > simulation.scenario().replicas.len()
+        };
+        let mut timelines = (0..20).map(|seed| play(settings, seed, SimDuration::secs(3), true));
+        let mut timeline = timelines.find(has_grown).expect("a run with a join");
         let end = timeline.position();
         let expected = state(&timeline);
         let scenario = Arc::clone(timeline.simulation().scenario());
 
-        let text = encode_session(&scenario, Seed(1), timeline.log(), end).expect("a session");
+        let text =
+            encode_session(&scenario, timeline.seed(), timeline.log(), end).expect("a session");
         assert!(text.contains("add_replica"), "{text}");
         let saved = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a preset"));
         let mut loaded = run(&saved, saved.seed, |_, _| {}).timeline;
@@ -223,5 +231,37 @@ fn joining_and_leaving_can_be_saved_exported_rewound_and_undone() {
         assert!(state(&timeline) == expected, "{text}");
         while timeline.undo().is_ok() {}
         assert_eq!(timeline.simulation().replicas(), scenario.replicas);
+    }
+}
+
+#[test]
+fn passing_over_quiet_time_changes_nothing_about_a_join_or_a_leave() {
+    for settings in [
+        CASSANDRA,
+        CHAIN,
+        MONGODB,
+        "system: redis",
+        "system: postgres",
+    ] {
+        let text = format!(
+            "title: Long pauses around changes of members
+{settings}
+data: {{x: 1}}
+script:
+  - add_replica: z
+  - isolate: z
+  - pause: 10min
+  - heal: all
+  - pause: 10min
+  - remove_replica: b
+  - pause: 20min
+  - read: {{key: x, at: z}}
+"
+        );
+        let scenario = Arc::new(laggard_preset::parse("quiet", text.as_bytes()).expect("a preset"));
+        assert!(
+            assert_same_run(&scenario, Seed(1), settings),
+            "{settings}: no time was passed over"
+        );
     }
 }
