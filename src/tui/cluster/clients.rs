@@ -227,11 +227,13 @@ impl OperationWords<'_> {
         }
         let mut remarks = Vec::new();
         if detail != Detail::Bare {
-            remarks.extend(self.attempt());
             remarks.extend(self.token());
         }
         if detail == Detail::Full {
             remarks.extend(self.responders());
+        }
+        remarks.extend(self.attempt(detail));
+        if detail == Detail::Full {
             remarks.extend(waiting_time(self.operation));
         }
         for remark in remarks {
@@ -346,10 +348,17 @@ impl OperationWords<'_> {
     }
 
     /// Returns the attempt of a write that its client repeats: `· attempt 2, key known`.
-    fn attempt(&self) -> Option<String> {
+    fn attempt(&self, detail: Detail) -> Option<String> {
         let attempts = self.operation.attempts.as_ref()?;
         if attempts.paused_after.is_some() {
-            return Some("· will retry".to_owned());
+            let words = match detail {
+                Detail::Full | Detail::Brief => "· will retry",
+                Detail::Bare => "· retries",
+            };
+            return Some(words.to_owned());
+        }
+        if detail == Detail::Bare {
+            return None;
         }
         let key = match (attempts.has_key, attempts.recognised_by) {
             (false, _) => "no key",

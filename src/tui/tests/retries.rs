@@ -20,13 +20,14 @@ fn assert_shows(stage: &mut Stage, parts: &[&str]) {
 #[test]
 fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
     let mut stage = Stage::built_in("lesson-retries");
-    let expected: [(&str, &[&str]); 4] = [
-        ("which is a retry", &["TIMEOUT", "will retry"]),
+    let expected: [(&str, &[&str]); 5] = [
+        ("which is a retry", &["TIMEOUT · retries"]),
         ("looked like a new like", &["OK TWICE", "attempt 2, no key"]),
-        ("knew the key", &["attempt 2, key known"]),
+        ("knew the key", &["OK", "attempt 2, key known"]),
+        ("only Amsterdam has", &["PARTITION", "attempt 2, same key"]),
         (
-            "Only London had",
-            &["OK TWICE", "attempt 2, same key", "counted at nyc"],
+            "That makes 15",
+            &["OK TWICE", "counted at ams", "counted at lon"],
         ),
     ];
     for (sentence, parts) in expected {
@@ -56,7 +57,7 @@ fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
         &mut stage,
         &[
             "Why was it counted twice?",
-            "an idempotency key on each write",
+            "An idempotency key on each write",
         ],
     );
 }
