@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_lab::{Narrator, TimePrecision, sentences::stranded_text};
 use laggard_run::{
     ExpectationResult, RunReport,
-    check::{Verdict, convergence_blocker, pluralize},
+    check::{AnomalyKind, Verdict, convergence_blocker, pluralize},
     script::LessonPrompt,
 };
 use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
@@ -126,6 +126,7 @@ fn print_summary(report: &RunReport) {
         ));
     }
     print_lost_writes(report);
+    print_double_counts(report);
 
     for finding in &report.findings {
         if !finding.verdict.holds() {
@@ -154,6 +155,14 @@ fn print_lost_writes(report: &RunReport) {
             None => String::new(),
         };
         print(&format!("  stranded {} ({version}): {why}\n", write.value));
+    }
+}
+
+fn print_double_counts(report: &RunReport) {
+    let anomalies = report.timeline.ledger().anomalies().iter();
+    let double_counts = anomalies.filter(|anomaly| anomaly.kind == AnomalyKind::CountedTwice);
+    for anomaly in double_counts.take(MAX_LOSSES) {
+        print(&format!("  {}\n", anomaly.told()));
     }
 }
 
