@@ -17,7 +17,10 @@ pub fn guarantee_text(guarantee: SessionGuarantee) -> String {
 
 /// Returns the values of a state, such as `jam + fig`.
 pub fn values_text(held: &KeyState) -> String {
-    join_or_nothing(held.versions().iter().map(|version| &version.value), " + ")
+    join_or_nothing(
+        held.versions().iter().map(|version| version.value_text()),
+        " + ",
+    )
 }
 
 /// Returns the values of a state with their versions, such as `jam (v2) + fig (v3)`.

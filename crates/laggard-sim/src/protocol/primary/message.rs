@@ -220,6 +220,8 @@ impl MessageInfo for ReplicaSetMessage {
                 answer: OperationOutcome::Found(held),
                 ..
             } => held.newest(),
+            // The delete of an expired key brings no write.
+            Self::Data { version, .. } if version.is_expired() => None,
             _ => self.versions().iter().map(|version| version.id).max(),
         };
         MessageHeader {
