@@ -64,7 +64,7 @@ fn rule_1_a_replica_uses_its_own_clock() {
   - skew: {{replica: c, by: -1min}}
   - {{at: 8s, read: {{by: ben, key: token}}}}
   - heal: all
-  - pause: 5s
+  - pause: 15s
   - read: {{by: ben, key: token}}"
     ));
     assert_eq!(reads(&report), ["nil", "abc", "abc", "nil"]);
@@ -144,6 +144,16 @@ fn a_new_primary_deletes_the_key_and_the_old_one_loses_no_write() {
         );
     }
     assert_eq!(anomalies(&report), 0);
+}
+
+#[test]
+fn a_new_replica_copies_the_deadline() {
+    let report = run("  - write: {by: ann, key: token, value: abc, ttl: 30s}
+  - add_replica: d
+  - {at: 29s, read: {by: ben, at: d, key: token}}
+  - isolate: d
+  - {at: 31s, read: {by: ben, at: d, key: token}}");
+    assert_eq!(reads(&report), ["abc", "nil"]);
 }
 
 #[test]

@@ -203,6 +203,37 @@ fn the_cure_adds_a_key_to_retries_that_a_step_has_turned_on() {
 }
 
 #[test]
+fn a_repeated_write_invalidates_the_cache_when_it_succeeds() {
+    let steps = format!(
+        "  - read: {{by: ben, key: likes}}
+  - pause: 100ms
+{CUT_OFF}
+  - read: {{by: ben, key: likes}}
+cache: {{}}
+expect: [{{read: last, returns: 11}}, {{counted_twice: 0}}]"
+    );
+    play(&preset(QUORUM, true, &steps));
+}
+
+#[test]
+fn a_new_replica_gets_the_key_with_its_copy_of_the_data() {
+    let steps = "  - isolate: c
+  - increment: {by: ann, key: likes}
+  - pause: 1500ms
+  - heal: all
+  - add_replica: d
+  - pause: 20s
+  - set: {client: ann, at: d}
+  - until: {write: last, outcome: ok}
+expect: [{counted_twice: 0}, {replica: d, key: likes, holds: 11}]";
+    let replication = "{leaderless: {n: all, write: all, anti_entropy: {every: 1s}}}";
+    let text = preset(replication, true, steps).replace("retry_after: 1s", "retry_after: 30s");
+    let report = play(&text);
+    let attempts = first_operation(&report).attempts.as_ref().expect("retried");
+    assert_eq!(attempts.recognised_by, Some(laggard_sim::NodeId(3)));
+}
+
+#[test]
 fn too_many_repetitions_are_refused() {
     let text = preset(QUORUM, false, CUT_OFF).replace("times: 2", "times: 16");
     let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err("too many");
