@@ -10,7 +10,7 @@ use laggard_lab::{
     },
 };
 use laggard_run::check::{
-    WriteOutcome,
+    AnomalyKind, WriteOutcome,
     run_history::{Fault, FaultKind, RunOperation, Standing, Wrongs},
 };
 use laggard_sim::{
@@ -28,6 +28,11 @@ use crate::terminal::{
         ColourRole::{Dim, Text, Trouble},
     },
 };
+
+/// The width that most verdicts need.
+const VERDICT_WIDTH: u16 = 24;
+/// The width of `STALE, breaks read your writes`.
+const GUARANTEE_VERDICT_WIDTH: u16 = 30;
 
 /// The operations of a snapshot as table rows. It is built anew for each frame or key press.
 pub(crate) struct RunRows<'a> {
@@ -191,6 +196,12 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         .last()
         .map(|last| precision.format(last.invoked.at.at));
     let time = cells(last_time.map_or(0, |time| time.len())).clamp(8, 14);
+    let mut anomalies = snapshot.run.ledger().anomalies().iter();
+    let verdict = if anomalies.any(|anomaly| matches!(anomaly.kind, AnomalyKind::Broken(_))) {
+        GUARANTEE_VERDICT_WIDTH
+    } else {
+        VERDICT_WIDTH
+    };
 
     vec![
         TableColumn::new("asked", time, time, 0),
@@ -199,7 +210,7 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         TableColumn::new("operation", 16, 28, 0),
         TableColumn::new("level", level.min(5), level, 5),
         TableColumn::new("heard", 5, 5, 4),
-        TableColumn::new("verdict", 24, 34, 0),
+        TableColumn::new("verdict", verdict, 34, 0),
     ]
 }
 

@@ -38,8 +38,7 @@ fn chosen(stage: &Stage) -> Option<usize> {
 #[test]
 fn each_row_shows_the_level_and_the_verdict_of_its_operation() {
     let mut stage = Stage::after(3, "w|2r⇥⇥⇥");
-    // At 80 columns the end of this verdict is cut off.
-    let text = stage.text(90, 24);
+    let text = stage.text(80, 24);
     let write = text
         .lines()
         .find(|line| line.contains("write  green v2"))
@@ -52,6 +51,10 @@ fn each_row_shows_the_level_and_the_verdict_of_its_operation() {
     for word in ["1.00s", "ONE", "1/1", "STALE, breaks read your writes"] {
         assert!(read.contains(word), "no {word} in {read}");
     }
+    assert!(
+        text.contains(&format!("{:16} level", "operation")),
+        "{text}"
+    );
 }
 
 #[test]
