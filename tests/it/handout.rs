@@ -150,6 +150,18 @@ fn elements(page: &str) -> Vec<(String, String)> {
 }
 
 #[test]
+fn the_words_for_the_picture_of_a_question_cover_what_the_picture_covers() {
+    let page = laggard("handout replicas --format html");
+    let (_, second) = page.split_once("What does Cleo read").expect("a question");
+    let (before_answer, after) = second.split_once("<details").expect("an answer");
+    assert!(before_answer.contains("rome: covered"), "{before_answer}");
+    for spoiler in ["holds green", "DIVERGED"] {
+        assert!(!before_answer.contains(spoiler), "{before_answer}");
+        assert!(after.contains(spoiler));
+    }
+}
+
+#[test]
 fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
     let page = laggard("export lesson-quorum --format html");
     assert!(page.len() < 300_000, "{} bytes", page.len());

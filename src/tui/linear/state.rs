@@ -172,6 +172,14 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
     } else {
         ""
     };
+    // Whether the replicas agree would tell what the covered one holds.
+    if snapshot.hidden_replica().is_some() {
+        let key = snapshot.key_name(snapshot.focus);
+        return format!(
+            "At {}{past}: a question on {key}.",
+            snapshot.view.position.at
+        );
+    }
     let values = count_values(convergence.groups.iter().map(|(held, _)| held));
     format!(
         "At {}{past}: {} on {}: {} over {} replicas, {} in flight.",
@@ -188,7 +196,9 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
 fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
     let owns = replica.owns[snapshot.focus.index()];
-    let contents = if owns {
+    let contents = if snapshot.hidden_replica() == Some(NodeId::at(index)) {
+        "covered until the answer".into()
+    } else if owns {
         describe_contents(&replica.held[snapshot.focus.index()], &snapshot.view.names)
     } else {
         "keeps no copy".into()
