@@ -19,13 +19,13 @@ use laggard_preset::{ChangeError, WithChanges as _};
 use laggard_run::{CannotTravel, CommandSource, Timeline};
 use laggard_sim::{
     CommandError, KeyId, RunPosition, SimTime,
-    action::{Command, SettingChange},
+    action::{Command, Condition, SettingChange},
     scenario::{PresetChange, Scenario},
 };
 use thiserror::Error;
 
 use crate::{
-    ClockState, Snapshot,
+    ClockState, Snapshot, StatusMessage,
     comparison::{
         command_replay::{CommandReplay, RepeatResult, RepeatedCommand, ReplayDelay},
         command_timing::TimedCommand,
@@ -181,6 +181,21 @@ impl ComparisonRun {
             (Some(event), Some(command)) => Some(event.min(command)),
             (event, command) => event.or(command),
         }
+    }
+
+    /// Returns true if the other run has repeated every command so far, and meets `condition`.
+    pub(crate) fn meets(&self, condition: &Condition) -> bool {
+        self.waits_until.is_none() && self.replay.run.meets(condition)
+    }
+
+    /// Explains why the other run cannot meet `condition` without a command. Returns `None` if it
+    /// may.
+    pub(crate) fn why_never(&self, condition: &Condition) -> Option<StatusMessage> {
+        if self.waits_until.is_some() {
+            return None;
+        }
+        quiescence::why_never(condition, &self.replay.run)
+            .map(|_| StatusMessage::OtherRunNeverConverges)
     }
 
     /// Moves the other run towards the main run's playhead by at most `steps` steps. Returns true

@@ -1,7 +1,7 @@
 //! Comparing two runs side by side.
 
-use laggard_lab::ComparisonKind;
-use laggard_sim::{SimDuration, SimTime};
+use laggard_lab::{CompareWith, ComparisonKind, LaboratoryRequest, Snapshot};
+use laggard_sim::{SimDuration, SimTime, scenario::PresetChange};
 
 use super::stage::Stage;
 use crate::tui::{
@@ -160,4 +160,43 @@ fn the_runs_are_stacked_where_their_cards_would_be_too_narrow() {
     };
     assert!(!is_side_by_side(80));
     assert!(is_side_by_side(140));
+}
+
+/// Compares a run with one whose links are slower or lossy, and writes. Stops when the main run has
+/// converged.
+fn converged_beside(change: &str) -> Stage {
+    let preset = "{title: t, cluster: {replicas: 3}, network: {latency: 2s}, data: {x: blue}}";
+    let scenario = laggard_preset::parse("the preset", preset.as_bytes()).expect("valid");
+    let mut stage = Stage::new(scenario);
+    let other = CompareWith::Change(PresetChange::new(change, change));
+    stage.request(LaboratoryRequest::Comparison(Some(other)));
+    stage.keys("w||| ");
+    let snapshot = stage.snapshot();
+    assert!(snapshot.convergence.converged() && !has_other_converged(&snapshot));
+    stage
+}
+
+fn has_other_converged(snapshot: &Snapshot) -> bool {
+    let comparison = snapshot.comparison.as_ref().expect("beside");
+    comparison.other.convergence.converged()
+}
+
+#[test]
+fn running_until_convergence_waits_for_both_runs() {
+    let mut stage = converged_beside("network.latency=6s");
+    stage.keys("g");
+    assert!(stage.snapshot().run_until.is_some(), "{}", stage.status());
+    stage.keys("|||||");
+    let snapshot = stage.snapshot();
+    assert!(has_other_converged(&snapshot));
+    assert_eq!(snapshot.view.position.at, SimTime(SimDuration::secs(6).0));
+    stage.keys("g");
+    assert_eq!(stage.status(), "already converged");
+}
+
+#[test]
+fn an_other_run_that_never_converges_is_not_called_converged() {
+    let mut stage = converged_beside("network.loss=100%");
+    stage.keys("g");
+    stage.assert_shows(&["the other run never will"]);
 }

@@ -12,6 +12,7 @@ use laggard_sim::{KeyId, RunPosition, SimTime, action::Condition};
 use super::state::{Breakpoint, Laboratory, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
     ClockState, StatusMessage,
+    comparison::ComparisonRun,
     explain::quiescence,
     sentences::{ANOMALY_SEARCH_LIMIT, condition_text},
 };
@@ -181,9 +182,9 @@ impl Laboratory {
 
     pub(super) fn run_until(&mut self, condition: Condition, key: KeyId, clock_after: ClockState) {
         let description = condition_text(&condition, key, &self.timeline.simulation().names());
-        if self.timeline.meets(&condition) {
+        if self.timeline.meets(&condition) && self.unconverged_other_run(&condition).is_none() {
             self.notify(StatusMessage::Already(description));
-        } else if let Some(why) = quiescence::why_never(&condition, &self.timeline) {
+        } else if let Some(why) = self.why_never(&condition) {
             self.notify(why);
         } else {
             let deadline = self.timeline.position().at + DEFAULT_LIMIT;
@@ -198,6 +199,37 @@ impl Laboratory {
                 clock_after,
             });
             self.set_clock(ClockState::Running);
+        }
+    }
+
+    /// Returns the other run of a comparison, if `condition` asks for convergence and only the
+    /// main run has reached it. The user sees both runs, so both must converge.
+    fn unconverged_other_run(&self, condition: &Condition) -> Option<&ComparisonRun> {
+        let other = self.comparison.as_ref()?;
+        let is_awaited = matches!(condition, Condition::Converged { .. })
+            && self.timeline.meets(condition)
+            && !other.meets(condition);
+        is_awaited.then_some(other)
+    }
+
+    /// Returns true if the user waits for convergence, and only the other run of a comparison has
+    /// yet to reach it.
+    fn awaits_other_run(&self) -> bool {
+        match &self.run_until {
+            Some(RunUntil {
+                target: RunTarget::Condition { condition, .. },
+                by_script: false,
+                ..
+            }) => self.unconverged_other_run(condition).is_some(),
+            _ => false,
+        }
+    }
+
+    /// Explains why the shown runs cannot meet `condition` without a command.
+    fn why_never(&self, condition: &Condition) -> Option<StatusMessage> {
+        match self.unconverged_other_run(condition) {
+            Some(other) => other.why_never(condition),
+            None => quiescence::why_never(condition, &self.timeline),
         }
     }
 
@@ -228,9 +260,12 @@ impl Laboratory {
 
     /// Returns whether the awaited event has happened, or `None` while that is still undecided.
     fn awaited_result(&self) -> Option<bool> {
-        self.run_until
-            .as_ref()
-            .and_then(|run_until| run_until.target.state(&self.timeline))
+        let target = &self.run_until.as_ref()?.target;
+        if self.awaits_other_run() {
+            let is_late = self.timeline.position().at >= target.limit();
+            return is_late.then_some(false);
+        }
+        target.state(&self.timeline)
     }
 
     /// Stops the clock and returns true at a reached goal, a breakpoint, a lost write or the first stale
@@ -307,6 +342,9 @@ impl Laboratory {
         if self.replay.is_some() {
             return;
         }
+        if self.awaits_other_run() {
+            self.advance_comparison(self.slice.unwrap_or(usize::MAX));
+        }
         let stopped = self.check_stops();
         self.give_up_if_unreachable();
         let Some(reached) = self.awaited_result() else {
@@ -374,9 +412,7 @@ impl Laboratory {
             return;
         }
         let why = match target {
-            RunTarget::Condition { condition, .. } => {
-                quiescence::why_never(condition, &self.timeline)
-            }
+            RunTarget::Condition { condition, .. } => self.why_never(condition),
             RunTarget::Event { .. } => quiescence::quiescence_message(&self.timeline),
             _ => None,
         };

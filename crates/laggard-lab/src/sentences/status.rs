@@ -69,6 +69,8 @@ pub enum StatusMessage {
     /// Replicas will never agree unless a user gives one of these commands.
     #[error("never by itself{words}")]
     NeverConverges { helps: Vec<Command>, words: String },
+    #[error("this run has converged, but the other run never will by itself")]
+    OtherRunNeverConverges,
     #[error("not reached in time: {0}")]
     NotReached(String),
     #[error("gave up at {at}, after {steps} steps")]

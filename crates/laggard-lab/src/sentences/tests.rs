@@ -398,6 +398,7 @@ fn status_messages() -> Vec<StatusMessage> {
             helps: Vec::new(),
             words: "; what helps: heal the partition".into(),
         },
+        S::OtherRunNeverConverges,
         S::NotReached("converged".into()),
         S::GivenUp {
             at: SimTime(0),
