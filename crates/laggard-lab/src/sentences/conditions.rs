@@ -5,9 +5,9 @@ use laggard_sim::{
     action::{
         Condition,
         Condition::{
-            All, Any, Available, Converged, Diverged, Elapsed, History, InFlight, LastOperation,
-            LastRead, LostWrites, Not, Primary, Refused, Replica, Settled, StaleReads,
-            TimeToConsistency, TimedOut, Upholds, Violated,
+            All, Any, Available, Cached, Converged, Diverged, Elapsed, History, InFlight,
+            LastOperation, LastRead, LostWrites, Not, Primary, Refused, Replica, Settled,
+            StaleReads, TimeToConsistency, TimedOut, Upholds, Violated,
         },
         CountRange, OperationCondition, OperationKind, ReadCondition, ReplicaCondition,
     },
@@ -40,6 +40,27 @@ pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> Strin
     }
 }
 
+/// Returns words such as `holds 10`, with the key unless that is `focus`.
+fn held_text(
+    key: KeyId,
+    expected: &ReplicaCondition,
+    focus: KeyId,
+    names: &DisplayNames,
+) -> String {
+    let of = if key == focus {
+        String::new()
+    } else {
+        format!(" ({})", names.key(key))
+    };
+    let holds = match expected {
+        ReplicaCondition::Holds(value) => format!("holds {value}"),
+        ReplicaCondition::Lacks(value) => format!("lacks {value}"),
+        ReplicaCondition::Siblings(values) => format!("holds {}", values_list(values)),
+        ReplicaCondition::SiblingCount(count) => format!("holds {}", counted(*count, "value")),
+    };
+    format!("{holds}{of}")
+}
+
 /// Returns a condition as a clause that can follow "until". It names its key, unless that key is
 /// `focus`.
 pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames) -> String {
@@ -64,21 +85,13 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
             node,
             key,
             expected,
-        } => {
-            let of = if *key == focus {
-                String::new()
-            } else {
-                format!(" ({})", names.key(*key))
-            };
-            let holds = match expected {
-                ReplicaCondition::Holds(value) => format!("holds {value}"),
-                ReplicaCondition::Lacks(value) => format!("lacks {value}"),
-                ReplicaCondition::Siblings(values) => format!("holds {}", values_list(values)),
-                ReplicaCondition::SiblingCount(count) => {
-                    format!("holds {}", counted(*count, "value"))
-                }
-            };
-            format!("{} {holds}{of}", names.node(*node))
+        } => format!(
+            "{} {}",
+            names.node(*node),
+            held_text(*key, expected, focus, names)
+        ),
+        Cached { key, expected } => {
+            format!("the cache {}", held_text(*key, expected, focus, names))
         }
         Primary(node) => format!("{} is primary", names.node(*node)),
         LastRead(ReadCondition::Returns(values)) => {

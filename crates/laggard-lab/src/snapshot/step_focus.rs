@@ -84,7 +84,7 @@ impl StepFocus {
         }
 
         let key_of = |condition: &Condition| match condition {
-            Condition::Replica { key, .. } => Some(*key),
+            Condition::Replica { key, .. } | Condition::Cached { key, .. } => Some(*key),
             _ => None,
         };
         let named = this

@@ -48,6 +48,9 @@ pub struct ConditionFields {
     pub replica: Option<String>,
     /// The key to check. Used together with `replica`.
     pub key: Option<String>,
+    /// The key whose entry in the cache is checked. Requires one of `holds`, `lacks` and
+    /// `siblings`. Without an entry, the cache holds no value.
+    pub cache: Option<String>,
     /// The replica holds exactly this value. A list means these siblings, and `null` means no
     /// value.
     #[serde(default, deserialize_with = "present")]

@@ -38,6 +38,9 @@ impl PresetResolver<'_> {
             Condition::Converged { within }
         } else if let Some(name) = &test.replica {
             self.replica_condition(name, test, at)
+        } else if let Some(name) = &test.cache {
+            let key = self.key(name, &at.key("cache"));
+            self.held_condition(test, at, |expected| Condition::Cached { key, expected })
         } else if let Some(name) = &test.primary {
             self.require_primary(&at.key("primary"));
             Condition::Primary(self.node(name, &at.key("primary")))
@@ -96,6 +99,16 @@ impl PresetResolver<'_> {
             key,
             expected,
         };
+        self.held_condition(test, at, replica)
+    }
+
+    /// Resolves `holds`, `lacks` or `siblings`. `replica` makes the condition for their holder.
+    fn held_condition(
+        &mut self,
+        test: &ConditionFields,
+        at: PathRef,
+        replica: impl Fn(ReplicaCondition) -> Condition,
+    ) -> Condition {
         if let Some(holds) = &test.holds {
             let mut values = self.expected_values(holds, &at.key("holds"));
             if values.len() == 1 {

@@ -241,9 +241,17 @@ static CONDITION_RULES: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
             key: "replica",
             of: &["key"],
         },
+        RequiresOne {
+            key: "cache",
+            of: &["holds", "lacks", "siblings"],
+        },
         OnlyWith {
-            keys: &["key", "holds", "lacks", "siblings"],
+            keys: &["key"],
             of: &["replica"],
+        },
+        OnlyWith {
+            keys: &["holds", "lacks", "siblings"],
+            of: &["replica", "cache"],
         },
         RequiresOne {
             key: "read",
@@ -336,6 +344,7 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let states = [
         "converged",
         "replica",
+        "cache",
         "primary",
         "read",
         "write",

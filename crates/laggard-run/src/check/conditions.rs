@@ -94,6 +94,7 @@ impl<'a> ConditionJudge<'a> {
                 key,
                 expected,
             } => self.judge_replica(*node, *key, expected),
+            Condition::Cached { key, expected } => self.judge_cached(*key, expected),
             Condition::Primary(node) => self.judge_primary(*node),
             Condition::LastRead(read) => self.judge_read(read),
             Condition::LastOperation {
@@ -175,6 +176,22 @@ impl<'a> ConditionJudge<'a> {
         };
         self.verdict(
             (!satisfies(held, expected)).then_some(&other),
+            self.simulation.position(),
+        )
+    }
+
+    fn judge_cached(&self, key: KeyId, expected: &ReplicaCondition) -> Verdict {
+        let held = self.simulation.cached(key).cloned().unwrap_or_default();
+        let other = || {
+            format!(
+                "the cache holds {} = {}, expected {}",
+                self.simulation.names().key(key),
+                format_versions(held.all_versions()),
+                format_expected(expected)
+            )
+        };
+        self.verdict(
+            (!satisfies(&held, expected)).then_some(&other),
             self.simulation.position(),
         )
     }

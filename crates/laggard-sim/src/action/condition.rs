@@ -32,6 +32,13 @@ pub enum Condition {
         /// What the replica must hold.
         expected: ReplicaCondition,
     },
+    /// The cache holds something for a key. Without an entry, it holds no value.
+    Cached {
+        /// The key.
+        key: KeyId,
+        /// What the entry must be.
+        expected: ReplicaCondition,
+    },
     /// This replica is up and believes that it is the primary of its set.
     Primary(NodeId),
     /// The last finished read had this result.
