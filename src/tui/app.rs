@@ -374,8 +374,13 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
 
 /// Returns true if something on the screen moves between two events of the simulation.
 fn is_animated(snapshot: &Snapshot) -> bool {
-    let has_messages =
-        |run: &Snapshot| !run.view.messages.is_empty() || !run.dropped_messages.is_empty();
+    let has_messages = |run: &Snapshot| {
+        let counts_down = run
+            .cache_entry(run.focus)
+            .is_some_and(|it| it.expires.is_some());
+        let is_cache_moving = counts_down || run.cache_messages().iter().any(|it| !it.is_held);
+        !run.view.messages.is_empty() || !run.dropped_messages.is_empty() || is_cache_moving
+    };
     let comparison = snapshot.comparison.as_ref();
     snapshot.is_running()
         && (has_messages(snapshot)

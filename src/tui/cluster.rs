@@ -1,7 +1,7 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
 //! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
-//! [`row`] of cards, a [`grid`] of low cards, or [`tiles`].
+//! [`row`] of cards, a [`grid`] of low cards, or [`tiles`]. A [`cache`] stands above them.
 //!
 //! These modules use the following terms:
 //!
@@ -11,6 +11,7 @@
 //! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
 
 mod band;
+mod cache;
 mod canvas;
 mod card;
 mod chips;
@@ -33,6 +34,7 @@ mod strip;
 mod tiles;
 mod wires;
 
+use cache::CacheAndStore;
 use chips::MessageNote;
 use fork::Fork;
 use grid::CardGrid;
@@ -127,7 +129,12 @@ impl StatefulWidget for ClusterPicture<'_> {
             return;
         }
         let scene = Scene::new(self.snapshot, self.styles, self.options);
-        for place in draw_scene(&scene, area, buffer) {
+        let places = if scene.has_cache() {
+            CacheAndStore::new(&scene).draw(area, buffer)
+        } else {
+            draw_scene(&scene, area, buffer)
+        };
+        for place in places {
             cards[place.node.index()] = place.area;
         }
     }

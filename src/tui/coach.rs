@@ -205,6 +205,11 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
         SwitchBranch
     } else if let Some(loss) = snapshot.losses.last() {
         FindLoss(lost_value(snapshot, loss, 9))
+    } else if snapshot.has_cache()
+        && snapshot.view.replicas.len() == 1
+        && (tally.reads == 0 || tally.writes > 0)
+    {
+        Tip::ReadThroughCache
     } else if tally.writes == 0 {
         let write = match next_write(snapshot) {
             KeyOperation::Write { value, .. } => format!("write {}", clip_name(&value.to_string())),

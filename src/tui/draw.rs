@@ -244,7 +244,8 @@ impl Canvas<'_> {
         }
 
         // Each ribbon needs two rows, and so does the axis.
-        let needed = cells(2 * self.snapshot.view.replicas.len() + 2);
+        let cache_rows = 2 * row_if(self.snapshot.has_cache());
+        let needed = cells(2 * self.snapshot.view.replicas.len() + 2).saturating_add(cache_rows);
         let preferred = ClusterPicture::preferred_height(area.as_size());
         let left_over = area.height.saturating_sub(needed.saturating_add(1));
         let picture_height = left_over.clamp(preferred.saturating_sub(SPARE_CARD_ROWS), preferred);

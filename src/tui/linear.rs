@@ -12,6 +12,7 @@
 //! [`Ui`](super::ui::Ui) handles an action as it does on the screen.
 
 mod ask;
+mod cache;
 mod state;
 mod words;
 

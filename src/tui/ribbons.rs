@@ -149,6 +149,19 @@ impl<'a> Ribbons<'a> {
         nodes
     }
 
+    /// Returns the rows of the ribbons. The cache stands above the replicas if there is room for
+    /// it. It is left out of the causes, which are traced only between replicas.
+    fn rows(&self, chart: &KeyChart, room: Range<u16>) -> Rows {
+        let height = room.end - room.start;
+        let mut nodes = self.replicas(chart, height);
+        let first_entry = chart.cache.iter().find(|holding| holding.held.is_some());
+        let has_cache = first_entry.is_some_and(|first| first.from.step <= self.end().step);
+        if has_cache && nodes.len() < usize::from(height) && !self.shows_causes {
+            nodes.insert(0, KeyChart::CACHE);
+        }
+        Rows::new(&nodes, room)
+    }
+
     fn axis(&self, chart: &KeyChart, width: u16) -> TimeAxis {
         let end = self.end();
         let mut last = end.at;
@@ -177,6 +190,7 @@ impl<'a> Ribbons<'a> {
     fn name(&self, lane: &Lane) -> String {
         match lane.nodes[..] {
             [first, .., last] => format!("{}–{}", first.index() + 1, last.index() + 1),
+            [KeyChart::CACHE] => "cache".to_owned(),
             [node] => self.snapshot.replica_name(node).to_owned(),
             [] => String::new(),
         }
@@ -248,7 +262,7 @@ impl StatefulWidget for Ribbons<'_> {
             return;
         }
 
-        let rows = Rows::new(&self.replicas(&chart, height), area.y..area.y + height);
+        let rows = self.rows(&chart, area.y..area.y + height);
         let longest_name = rows.lanes.iter().map(|lane| self.name(lane).width()).max();
         let names_width = (cells(longest_name.unwrap_or(0)) + 2).min(area.width / 4);
         let [drawn, below] =
@@ -257,7 +271,7 @@ impl StatefulWidget for Ribbons<'_> {
         if plot.width < MIN_AXIS_WIDTH {
             return;
         }
-        let layout = RibbonsLayout {
+        let mut layout = RibbonsLayout {
             area: plot,
             axis: self.axis(&chart, plot.width),
             rows,
@@ -268,7 +282,10 @@ impl StatefulWidget for Ribbons<'_> {
             chart: &chart,
             layout: &layout,
             end: self.end(),
-            hidden: snapshot.hidden_replica(),
+            hidden: snapshot
+                .hides_cache()
+                .then_some(KeyChart::CACHE)
+                .or(snapshot.hidden_replica()),
             causes: past.as_ref(),
         };
 
@@ -286,6 +303,8 @@ impl StatefulWidget for Ribbons<'_> {
         Paragraph::new(self.styles.span(legend, ColourRole::Dim))
             .wrap(Wrap { trim: true })
             .render(legend_area, buffer);
+        // The mouse and the keys select only replicas.
+        layout.rows.lanes.retain(|lane| !lane.is_cache());
         *state = Some(layout);
     }
 }

@@ -2,6 +2,7 @@
 //! sets. A row has the name of a setting, the function that reads its state, and the parser of a
 //! typed value.
 
+mod cache;
 mod dial;
 mod error;
 mod fixed;
@@ -62,6 +63,8 @@ settings! {
     SynchronousCommit "sync commit" sql::rule::<SynchronousCommit>, None;
     StandbyNames "sync standbys" sql::standby_names, None;
     SemiSyncMode "semi-sync" sql::rule::<SemiSyncMode>, None;
+    Cache "cache" |snapshot| Ok(cache::strategy(snapshot)), None;
+    CacheTtl "cache TTL" cache::ttl, Some(cache::TTL);
     Copies "copies (N)" requests::copies, Some(requests::COPIES);
     Asks "reads ask" fixed::read_targets, None;
     Quorum "quorums" fixed::sloppy_quorum, None;

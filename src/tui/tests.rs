@@ -2,6 +2,7 @@
 
 mod advice;
 mod budget;
+mod cache;
 mod captions;
 mod class;
 mod comparison;

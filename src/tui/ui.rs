@@ -18,6 +18,7 @@
 //! ```
 
 mod admin_list;
+mod cache_messages;
 mod calm_picture;
 mod command_plan;
 mod effect;
@@ -47,6 +48,7 @@ mod watch_notice;
 use std::{mem, sync::Arc};
 
 pub(super) use admin_list::admin_entries;
+pub(super) use cache_messages::cache_fault_entries;
 use calm_picture::CalmPicture;
 pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
 pub use effect::Effect;

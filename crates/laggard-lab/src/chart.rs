@@ -2,11 +2,13 @@
 //! and faults that explain it.
 //!
 //! ```text
-//! key_chart   the parts of a chart, each of bounded size
-//! follower    a second simulation that repeats the run and extends the chart
-//! cone        the causal past of an event
+//! key_chart        the parts of a chart, each of bounded size
+//! follower         a second simulation that repeats the run and extends the chart
+//! cache_recorder   the part of the follower that charts the cache
+//! cone             the causal past of an event
 //! ```
 
+mod cache_recorder;
 mod cone;
 mod follower;
 mod key_chart;

@@ -1,6 +1,7 @@
 //! Says what happened in a run and why: the lines of the event list, the caption, and the cause of an anomaly.
 
 pub(crate) mod cache_cause;
+mod cache_news;
 pub(crate) mod cause;
 pub(crate) mod explanation;
 pub(crate) mod lagging_replica;

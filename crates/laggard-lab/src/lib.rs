@@ -126,6 +126,7 @@ pub use saved::{EncodeSessionError, encode_session};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
     DroppedMessage, Playhead, PlayheadCount, ScriptView, Snapshot,
+    cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind},

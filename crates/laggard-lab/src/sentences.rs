@@ -8,6 +8,7 @@
 //! | `advice` | what to try next |
 //! | `cache_events` | the events and the settings of a cache |
 //! | `cache_races` | the races that leave an old value in a cache |
+//! | `cache_news` | the caption for an event at the cache, and what each strategy does |
 //! | `causes` | the cause of an anomaly in three steps, and the cost of each fix |
 //! | `challenges` | what a challenge allows and forbids |
 //! | `conditions` | what a script or a user waits for |
@@ -32,6 +33,7 @@
 mod absence;
 mod advice;
 mod cache_events;
+mod cache_news;
 mod cache_races;
 mod causes;
 mod challenges;
@@ -62,6 +64,9 @@ pub use advice::{
     Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, Tip, actions_left_text, goal_reached_text,
 };
 pub use cache_events::{cache_event_text, cache_message_text};
+pub use cache_news::{
+    CacheNews, CacheOutlook, CacheTopic, OldUntil, cache_message_noun, cache_strategy_meaning,
+};
 pub use cache_races::{RaceWords, race_rule_text, race_text};
 pub use causes::{
     Cause, CauseStep, Confirmation, LongerWaits, Question, ReadSource, StepKind, StepPart,

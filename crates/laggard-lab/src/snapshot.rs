@@ -6,6 +6,7 @@
 //! operations that the run may forget. A reader that skips snapshots therefore misses none of them.
 
 pub(crate) mod cache;
+pub(crate) mod cached_key;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod observer_knowledge;
@@ -567,6 +568,9 @@ impl Snapshot {
     pub fn hidden_replica(&self) -> Option<NodeId> {
         if !self.has_question() {
             return None;
+        }
+        if self.has_cache() {
+            return self.replica_hidden_behind_cache();
         }
 
         let next = self.script.next;

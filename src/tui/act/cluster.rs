@@ -4,14 +4,15 @@ use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{
     MessageId, NodeId,
     action::{ClientSpec, Command, KeyOperation, PromotionMethod},
+    cache::CacheMessage,
 };
 
 use crate::tui::{
     registry::Action,
     ui::{
         ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay,
-        PartitionEditor, Ui, admin_entries, check_several_replicas, link_entries, message_entries,
-        message_fault_entries, request_from_key,
+        PartitionEditor, Ui, admin_entries, cache_fault_entries, check_several_replicas,
+        link_entries, message_entries, message_fault_entries, request_from_key,
     },
 };
 
@@ -155,7 +156,7 @@ impl Ui {
 
     /// Lists the messages in flight, and pauses the clock so that they do not arrive meanwhile.
     pub(super) fn open_messages(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.view.messages.is_empty() {
+        if snapshot.view.messages.is_empty() && snapshot.cache_messages().is_empty() {
             return Err(Refusal::NoMessage);
         }
         self.overlay = Overlay::list(ListKind::Messages, message_entries(snapshot));
@@ -163,6 +164,20 @@ impl Ui {
             return Ok(vec![Effect::Request(LaboratoryRequest::Pause)]);
         }
         Ok(Vec::new())
+    }
+
+    pub(super) fn open_cache_faults(
+        &mut self,
+        message: &CacheMessage,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
+        if !snapshot.cache_messages().contains(message) {
+            return Err(Refusal::MessageGone);
+        }
+        Ok(self.open_list(
+            ListKind::MessageFault,
+            cache_fault_entries(message, snapshot),
+        ))
     }
 
     pub(super) fn open_message_faults(

@@ -180,6 +180,7 @@ impl Ui {
                 format!("{} holds ", self.selection.replica_name(snapshot)),
             ),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
+            ListChoice::CacheMessage(message) => self.open_cache_faults(&message, snapshot)?,
             ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),
             ListChoice::Promotion(method) => self.promote_by(method, snapshot),
             ListChoice::Admin(order) => request_from_key(

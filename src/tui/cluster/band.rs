@@ -113,6 +113,7 @@ impl Band<'_> {
         let is_calm = scene.chips.is_empty()
             && snapshot.view.partitions.is_empty()
             && snapshot.dropped_messages.is_empty()
+            && snapshot.cache_staleness(scene.focus().key()).is_none()
             && self.cards.iter().all(|card| snapshot.is_up(card.node));
         let was_written = ledger.records(scene.focus().key()).next().is_some();
         let Some(since) = ledger.converged_since else {

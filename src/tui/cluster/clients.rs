@@ -428,6 +428,12 @@ impl OperationWords<'_> {
         if snapshot.hidden_replica() == Some(self.node) || self.is_lost() {
             return false;
         }
+        if let (Some(_), Some(OperationOutcome::Found(found))) =
+            (self.operation.cached, &self.operation.answer)
+        {
+            let entry = snapshot.cache_entry(self.view.key());
+            return entry.is_none_or(|entry| entry.value != *found);
+        }
         let held = self.view.held(self.node);
         let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());
         let came_later = |version: &Version| {

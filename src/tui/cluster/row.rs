@@ -137,11 +137,13 @@ impl<'a> CardRow<'a> {
             ..Heights::default()
         };
         heights.cards += budget.take(keys);
-        heights.clients = budget.take(1);
+        let client_rows = row_if(!scene.has_cache());
+        heights.clients = budget.take(client_rows);
 
         // In a low area, a fork or the logs matter more than tall cards.
         let has_decision = scene.fork.is_some() || scene.has_logs();
-        let prefers_band = has_decision && self.area.height >= MIN_DECISION_HEIGHT;
+        let prefers_band =
+            (has_decision && self.area.height >= MIN_DECISION_HEIGHT) || scene.has_cache();
         if !prefers_band {
             heights.cards += budget.take_up_to(2);
         }
@@ -150,7 +152,7 @@ impl<'a> CardRow<'a> {
             .active_clients()
             .any(|(_, client)| is_balanced(client));
         if has_balancer && !scene.is_foggy() {
-            heights.balancer = budget.take(1);
+            heights.balancer = budget.take(client_rows);
         }
         if self.has_strip() {
             heights.strip = budget.take(STRIP_HEIGHT);
@@ -172,7 +174,7 @@ impl<'a> CardRow<'a> {
         if band == 2 {
             band += budget.take(1);
         }
-        heights.stems = budget.take(1);
+        heights.stems = budget.take(client_rows);
         if scene.has_zones() {
             heights.zones = budget.take(1);
         }

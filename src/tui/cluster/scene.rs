@@ -78,7 +78,9 @@ impl<'a> Scene<'a> {
         if let Some(observer) = options.observer {
             scene.known_cards = fog_cards(&scene.views[0], observer, styles);
         } else {
-            scene.clients = client_lines(&scene.views, BracketedOperations::default(), styles);
+            if !scene.has_cache() {
+                scene.clients = client_lines(&scene.views, BracketedOperations::default(), styles);
+            }
             scene.chips = chips(snapshot, options.note.as_ref());
             keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
             scene.fork = Fork::of(&scene.focus().snapshot, styles);
@@ -88,6 +90,11 @@ impl<'a> Scene<'a> {
 
     pub(super) fn is_foggy(&self) -> bool {
         self.observer.is_some()
+    }
+
+    /// Returns true if a cache is drawn. The clients then stand beside it, and not above the cards.
+    pub(super) fn has_cache(&self) -> bool {
+        self.snapshot.has_cache() && !self.is_foggy()
     }
 
     /// Returns the view of the key that the user has chosen, or else of the first one.

@@ -12,6 +12,7 @@ use laggard_sim::{
         ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind,
         WritePropagation,
     },
+    cache::{CachePolicy, FillRule, LoadSource, WriteRule},
     data::ValueKind,
     protocol::{
         leaderless::policy::ReadTargets,
@@ -49,6 +50,13 @@ impl Rules {
     pub(super) fn of(snapshot: &Snapshot, selection: &Selection) -> Self {
         let settings = &snapshot.view.settings;
         let mut rules = Self(Vec::new());
+        if let Some(cache) = &settings.cache {
+            rules.add_cache(cache, snapshot);
+            // The rules of a single replica say nothing.
+            if snapshot.view.replicas.len() == 1 {
+                return rules;
+            }
+        }
         if let Some(system) = snapshot.scenario.system {
             rules.add(system_name(system), "");
         }
@@ -61,7 +69,7 @@ impl Rules {
         let write = Level::of(OperationKind::Write, snapshot, selection);
         let read = Level::of(OperationKind::Read, snapshot, selection);
         if let Some(sql) = settings.sql() {
-            rules.add_sql(sql);
+            rules.add_sql(sql, settings);
         } else if let Some(primary) = settings.primary() {
             rules.add_primary(primary, &write, &read, snapshot, selection);
         } else if settings.leaderless().is_some() {
@@ -113,6 +121,47 @@ impl Rules {
             long: long.into(),
             short: short.into(),
         });
+    }
+
+    fn add_cache(&mut self, cache: &CachePolicy, snapshot: &Snapshot) {
+        let (long, short) = match cache.on_write {
+            WriteRule::Delete => ("commit, then delete", "delete on write"),
+            WriteRule::DeleteFirst => ("delete, then commit", "delete first"),
+            WriteRule::Set => ("commit, then set", "set on write"),
+            WriteRule::Nothing => ("writes leave the cache alone", "no invalidation"),
+        };
+        self.add(long, short);
+        match cache.fill {
+            FillRule::Always => {}
+            FillRule::IfAbsent => self.add("fill if absent", "NX"),
+            FillRule::Lease => self.add("lease", "lease"),
+            FillRule::IfNewer => self.add("only newer versions", "versioned"),
+        }
+        let ttl = cache.ttl.map_or("no TTL".to_owned(), |ttl| {
+            format!("TTL {}", short_duration(ttl))
+        });
+        self.add(&ttl, &ttl);
+        if let Some(after) = cache.delete_again_after {
+            let after = short_duration(after);
+            self.add(format!("delete again after {after}"), "delete twice");
+        }
+        if cache.single_flight {
+            self.add("single flight", "single flight");
+        }
+        if let Some(node) = cache.watch {
+            let name = snapshot.replica_name(node);
+            self.add(format!("a watcher of {name}"), "watcher");
+        }
+        if let Some(window) = cache.primary_after_write {
+            let window = short_duration(window);
+            self.add(format!("the primary for {window} after a write"), "");
+        }
+        let source = match cache.load_from {
+            LoadSource::Route => return,
+            LoadSource::Primary => "the primary",
+            LoadSource::Replica(node) => snapshot.replica_name(node),
+        };
+        self.add(format!("loads from {source}"), format!("from {source}"));
     }
 
     fn add_leaderless(
@@ -198,12 +247,13 @@ impl Rules {
             format!("W {count}"),
         );
         match policy.reads_from {
+            _ if has_fixed_loads(settings) => {}
             ReadPreference::Primary => self.add("the primary answers reads", ""),
             ReadPreference::Any => self.add("any replica answers reads", ""),
         }
     }
 
-    fn add_sql(&mut self, policy: &SqlPolicy) {
+    fn add_sql(&mut self, policy: &SqlPolicy, settings: &ClusterSettings) {
         let follower = policy.follower_name();
         match policy.synchronous_standbys() {
             0 => self.add("asynchronous", "asynchronous"),
@@ -213,6 +263,7 @@ impl Rules {
             }
         }
         match policy.reads_from {
+            _ if has_fixed_loads(settings) => {}
             ReadPreference::Primary => self.add("the primary answers reads", ""),
             ReadPreference::Any => self.add(format!("reads may go to a {follower}"), ""),
         }
@@ -272,6 +323,12 @@ impl Level {
             },
         }
     }
+}
+
+/// Returns true if the cache, and not the routing of reads, decides which replica is asked.
+fn has_fixed_loads(settings: &ClusterSettings) -> bool {
+    let cache = settings.cache.as_ref();
+    cache.is_some_and(|cache| cache.load_from != LoadSource::Route)
 }
 
 /// Returns the replicas that a level counts, in a long and a short form.

@@ -15,6 +15,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
+use super::cache::print_cache;
 use crate::{
     terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
     tui::{outage_label::OutageLabel, settings::SettingId, sql_status::SqlStatus, ui::Ui},
@@ -128,6 +129,7 @@ pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
 /// Prints whether the replicas agree, then a line for each replica, then partitions and lost writes.
 pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
     say(&describe_convergence(snapshot));
+    print_cache(snapshot, say);
 
     for node in snapshot.node_ids() {
         let mut line = describe_replica(node.index(), snapshot);
@@ -188,7 +190,7 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
         snapshot.key_name(snapshot.focus),
         pluralize(values, "value"),
         convergence.copies,
-        snapshot.view.messages.len(),
+        snapshot.view.messages.len() + snapshot.cache_messages().len(),
     )
 }
 
@@ -245,7 +247,7 @@ fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
 }
 
 /// Returns a phrase such as `holds figs (v3) and keeps the loser jam (v2)`.
-fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
+pub(super) fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
     let name =
         |version: &Arc<Version>| format!("{} ({})", version.value, names.version(version.name()));
     let shown = held

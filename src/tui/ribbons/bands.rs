@@ -106,7 +106,7 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
 fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
     for node in &lane.nodes {
-        let all = &scene.chart.holdings[node.index()];
+        let all = scene.chart.holdings_of(*node);
         let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];
         let mut index = 0;
         for (column, oldest) in (0..).zip(&mut shown) {
@@ -187,6 +187,9 @@ fn draw_grey(styles: Styles<'_>, text: &str, area: Rect, buffer: &mut Buffer) {
 }
 
 fn draw_absence(scene: Scene<'_>, lane: &Lane, area: Rect, buffer: &mut Buffer) {
+    if lane.is_cache() {
+        return draw_grey(scene.styles, "empty", area, buffer);
+    }
     let simulation = scene.snapshot.run.simulation();
     let mut nodes = lane.nodes.iter();
     if nodes.any(|node| simulation.is_owner(*node, scene.snapshot.focus)) {

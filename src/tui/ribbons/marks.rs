@@ -77,6 +77,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
         MarkKind::Repeated(attempt) => (format!("attempt {attempt}"), None),
         MarkKind::Read if is_stale(scene, mark) => ("read".to_owned(), Some("STALE")),
         MarkKind::Read => ("read".to_owned(), None),
+        MarkKind::Invalidated => ("deleted".to_owned(), None),
         MarkKind::Refused(kind) => (noun(*kind), Some("REFUSED")),
         MarkKind::Unanswered(kind) => (noun(*kind), Some("NO ANSWER")),
     };
@@ -161,7 +162,7 @@ fn freezes(scene: Scene<'_>) -> Vec<Mark> {
     let mut marks = Vec::new();
     for lane in &scene.layout.rows.lanes {
         let node = lane.nodes[0];
-        for pair in scene.chart.holdings[node.index()].windows(2) {
+        for pair in scene.chart.holdings_of(node).windows(2) {
             if pair[1].status == NodeStatus::Frozen && pair[0].status != NodeStatus::Frozen {
                 marks.push(Mark {
                     at: pair[1].from,

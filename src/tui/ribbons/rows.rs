@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use laggard_lab::chart::KeyChart;
 use laggard_sim::NodeId;
 
 use crate::terminal::paint::cells;
@@ -17,6 +18,12 @@ pub(crate) struct Lane {
     pub(crate) nodes: Vec<NodeId>,
     /// The rows of the screen that the ribbon covers.
     pub(crate) rows: Range<u16>,
+}
+
+impl Lane {
+    pub(super) fn is_cache(&self) -> bool {
+        self.nodes == [KeyChart::CACHE]
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -37,7 +37,9 @@ fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
         PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
             let node = |lane: usize| rows.lanes[lane].nodes[0];
             let uppers = 0..rows.lanes.len().saturating_sub(1);
-            let is_cut = |upper: &usize| cut.shape.blocks(node(*upper), node(upper + 1));
+            let is_cut = |upper: &usize| {
+                !rows.lanes[*upper].is_cache() && cut.shape.blocks(node(*upper), node(upper + 1))
+            };
             uppers.filter(is_cut).collect()
         }
     }

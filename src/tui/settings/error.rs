@@ -29,6 +29,8 @@ pub(crate) enum MissingSetting {
     HintsOff,
     #[error("{}", ANTI_ENTROPY_OFF)]
     AntiEntropyOff,
+    #[error("there is no cache")]
+    CacheOff,
 }
 
 /// A mistake in a value that the user typed.

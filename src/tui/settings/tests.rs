@@ -36,7 +36,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
             SettingChange::Protocol(rule) => setting_of_option(*rule),
             SettingChange::Apply { .. } => &[SettingId::Apply],
             SettingChange::StandbyNames(_) => &[SettingId::StandbyNames],
-            SettingChange::Cache(_) => &[],
+            SettingChange::Cache(_) => &[SettingId::Cache, SettingId::CacheTtl],
             SettingChange::Hints(_) => &[SettingId::Hints, SettingId::HintHolder],
         },
         Command::SetLink { change, .. } => match change {

@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 
 use laggard_lab::{
     Snapshot,
-    sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, WriteWords},
+    sentences::{
+        CacheNews, CacheOutlook, CacheTopic, Contents, CopyState, Laggard, LossCause, MissedWrite,
+        News, WriteWords, values_text,
+    },
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
@@ -267,6 +270,32 @@ impl Judge<'_> {
         }
     }
 
+    fn is_true_of_cache(&self, news: &CacheNews) -> bool {
+        let simulation = self.0.run.simulation();
+        let holds = |value: &str, is_old: bool| {
+            simulation.key_ids().any(|key| {
+                simulation.cached(key).is_some_and(|held| {
+                    let staleness = self.0.run.ledger().staleness(key, held, simulation);
+                    value.ends_with(&values_text(held)) && staleness.is_some() == is_old
+                })
+            })
+        };
+        let is_topic_true = match (&news.topic, &news.client) {
+            (CacheTopic::StaleHit, Some(client)) => self.last_read(client).staleness.is_some(),
+            (CacheTopic::LeftBehind, _) => self.0.convergence.converged(),
+            _ => true,
+        };
+        is_topic_true
+            && match &news.outlook {
+                CacheOutlook::Message { .. } => !self.0.cache_messages().is_empty(),
+                CacheOutlook::Empty => simulation
+                    .key_ids()
+                    .any(|key| simulation.cached(key).is_none()),
+                CacheOutlook::Current(value) => holds(value, false),
+                CacheOutlook::Old(value, _) => holds(value, true),
+            }
+    }
+
     fn is_leader(&self, name: &str) -> bool {
         self.0
             .replica(self.node(name))
@@ -297,6 +326,7 @@ impl Judge<'_> {
                         .as_ref()
                         .is_some_and(|sql| !sql.hidden.is_empty())
             }
+            News::Cache(news) => self.is_true_of_cache(news),
             News::Read { client, .. } => self.last_read(client).staleness.is_none(),
             News::QuorumRead {
                 client,

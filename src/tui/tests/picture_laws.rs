@@ -13,7 +13,7 @@ use ratatui::{
 use regex_lite::Regex;
 
 use super::{
-    every,
+    cache, every,
     stage::{Stage, rows},
 };
 use crate::{
@@ -126,6 +126,44 @@ impl<'a> Picture<'a> {
         }
     }
 
+    /// The card below the name `cache` has the colour and the version of the entry.
+    fn check_cache(&self) {
+        let snapshot = self.snapshot;
+        let Some(entry) = snapshot.cache_entry(snapshot.focus) else {
+            return;
+        };
+        let ([version], false) = (entry.value.versions(), snapshot.hides_cache()) else {
+            return;
+        };
+        let is_name = |at: &Position| {
+            let name = Rect::new(at.x, at.y, 5, 1).intersection(self.buffer.area);
+            self.text_of(name) == "cache"
+        };
+        let Some(name) = self.buffer.area.positions().find(is_name) else {
+            self.fail("the cache is not drawn");
+        };
+        let fill = self.ui.styles().fill(&version.value.to_string()).bg;
+        if Some(self.buffer[(name.x, name.y + 1)].bg) != fill {
+            self.fail(&format!("the cache lacks the colour of {}", version.value));
+        }
+        let footer = self.footer_below(name);
+        let forms = ["version ", "v"].map(|word| format!("{word}{} ", version.number));
+        if !forms.iter().any(|form| footer.contains(form)) {
+            self.fail(&format!("the cache lacks version {}", version.number));
+        }
+    }
+
+    /// Returns the last row of the card whose name begins at `name`.
+    fn footer_below(&self, name: Position) -> String {
+        let is_filled = |at: &Position| self.buffer[*at].bg != Color::Reset;
+        let below = (name.y + 1..self.buffer.area.bottom()).map(|y| Position::new(name.x, y));
+        let footer = below.take_while(is_filled).last().unwrap_or(name);
+        let row = (footer.x..self.buffer.area.right()).map(|x| Position::new(x, footer.y));
+        row.take_while(is_filled)
+            .map(|at| self.buffer[at].symbol())
+            .collect()
+    }
+
     fn check_versions(&self) {
         let snapshot = self.snapshot;
         for (node, _, area) in self.plain_cards() {
@@ -198,7 +236,8 @@ fn colours_versions_and_chips_are_right_in_every_picture() {
         Theme::new(ThemeKind::Light, ColourDepth::Indexed),
     ];
     let mut checked_cards = 0;
-    for (name, _) in builtin_presets().step_by(every(3)) {
+    let sampled = builtin_presets().step_by(every(3)).map(|(name, _)| name);
+    for name in sampled.chain(["lesson-caches"]) {
         let mut ui = Ui::new(themes[0], &UNICODE);
         for_each_moment(name, |snapshot| {
             ui.colours.update(snapshot, &[snapshot.focus]);
@@ -209,6 +248,7 @@ fn colours_versions_and_chips_are_right_in_every_picture() {
                 picture.check_colours();
                 picture.check_versions();
                 picture.check_chips();
+                picture.check_cache();
             }
         });
     }
@@ -217,15 +257,18 @@ fn colours_versions_and_chips_are_right_in_every_picture() {
 
 #[test]
 fn no_size_panics_and_nothing_is_drawn_outside_the_area() {
-    for (replicas, keys) in [
+    let plain = [
         (1, "w·"),
         (3, "2pw3w|·1z"),
         (6, "w·2c3p"),
         (9, "w2p·"),
         (40, "w|2p·"),
-    ] {
-        let stage = Stage::after(replicas, keys);
+    ];
+    let plain = plain.map(|(replicas, keys)| Stage::after(replicas, keys));
+    let cached = [cache::slow_fill(""), cache::lagging_standby()];
+    for stage in plain.into_iter().chain(cached) {
         let snapshot = stage.snapshot();
+        let replicas = snapshot.view.replicas.len();
         for width in (0..100).step_by(7) {
             for height in 0..20 {
                 let area = Rect::new(2, 1, width, height);

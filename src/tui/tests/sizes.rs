@@ -15,7 +15,7 @@ use crate::tui::{
 };
 
 use super::{
-    State, every,
+    State, cache, every,
     pictures::{crowded, states},
     sample,
     stage::{Stage, favourite_colour},
@@ -167,6 +167,22 @@ fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
         for &view in View::VARIANTS {
             stage.ui.view = view;
             check_sizes(name, &mut stage, sizes(11));
+        }
+    }
+}
+
+#[test]
+fn a_cache_is_drawn_at_every_size_in_every_view() {
+    let many = cache::shop("cluster: {replicas: 9}", "ttl: 1min");
+    let mut stages = [
+        cache::slow_fill("fill: lease"),
+        cache::lagging_standby(),
+        Stage::played(many, "2pW千代田区の値千代田区の値⏎|9r||"),
+    ];
+    for stage in &mut stages {
+        for &view in View::VARIANTS {
+            stage.ui.view = view;
+            check_sizes("cache", stage, sizes(5));
         }
     }
 }

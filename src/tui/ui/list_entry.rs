@@ -6,6 +6,7 @@ use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
     MessageId, NodeId, RunPosition,
     action::{AdminOrder, ClientChange, Condition, PromotionMethod},
+    cache::CacheMessage,
 };
 
 use super::{CommandPlan, Motion, Toggle};
@@ -53,6 +54,7 @@ pub(crate) enum ListChoice {
     /// A lesson, and the next step of its script when the user left it.
     ResumeLesson(String, usize),
     Message(MessageId),
+    CacheMessage(CacheMessage),
     /// Commands to execute as if the user had pressed the key of this action.
     Plan(Action, CommandPlan),
     Promotion(PromotionMethod),

@@ -6,17 +6,20 @@ use laggard_sim::{
     action::{Command, MessageFault},
 };
 
-use super::{CommandPlan, ListChoice, ListEntry};
+use super::{CommandPlan, ListChoice, ListEntry, cache_messages::cache_message_entries};
 use crate::tui::registry::Action;
 
-/// Returns the messages in flight, in the order of their arrival.
+/// Returns the messages in flight, in the order of their arrival. Those of the cache come first.
 pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
     messages.shared_sort_by_key(|message| (message.arrives, message.id));
-    messages
-        .into_iter()
-        .map(|message| message_entry(message, snapshot))
-        .collect()
+    let mut entries = cache_message_entries(snapshot);
+    entries.extend(
+        messages
+            .into_iter()
+            .map(|message| message_entry(message, snapshot)),
+    );
+    entries
 }
 
 fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {

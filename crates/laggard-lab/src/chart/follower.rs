@@ -9,11 +9,15 @@ use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, OperationOutcome,
     RunPosition, Seed, SimTime, Simulation, WriteId,
     action::{NodeStatus, OperationKind},
+    cache::{CacheEvent, CacheEventKind},
     data::{KeyState, Version},
     protocol::MessageKind,
 };
 
-use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd};
+use super::{
+    cache_recorder::{CacheRecorder, record_entry},
+    key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd},
+};
 
 /// A follower that is further behind than this skips the older steps.
 const MAX_STEPS: u64 = 300_000;
@@ -70,6 +74,7 @@ struct Follower {
     /// The unanswered operations on the key.
     requests: BTreeMap<OperationId, Request>,
     versions: BTreeMap<WriteId, Arc<Version>>,
+    cache: CacheRecorder,
 }
 
 /// A message in flight.
@@ -118,6 +123,7 @@ impl Follower {
             flights: BTreeMap::new(),
             requests: BTreeMap::new(),
             versions: BTreeMap::new(),
+            cache: CacheRecorder::default(),
         }
     }
 
@@ -166,6 +172,7 @@ impl Follower {
         let in_flight = self.flights.values();
         chart.in_flight = in_flight
             .filter_map(|flight| self.wire_if_new(flight))
+            .chain(self.cache.in_flight(&self.simulation))
             .collect();
     }
 
@@ -186,6 +193,14 @@ impl Follower {
                 };
                 chart.add_holding(node, unknown);
             }
+            if let Some(last) = chart.cache.last() {
+                let unknown = Holding {
+                    from,
+                    held: None,
+                    ..*last
+                };
+                chart.add_holding(KeyChart::CACHE, unknown);
+            }
         }
 
         chart.add_busy_period(from.at..to.at);
@@ -202,6 +217,7 @@ impl Follower {
         for node in self.simulation.node_ids() {
             self.record_holding(node, chart);
         }
+        record_entry(&self.simulation, self.key, chart);
         self.record_partitions(chart);
         chart.set_disagreement(self.replicas_differ(), None);
     }
@@ -241,11 +257,31 @@ impl Follower {
             chart.set_disagreement(self.replicas_differ(), Some(now));
         }
 
+        record_entry(&self.simulation, self.key, chart);
         for fact in facts {
+            if let EventKind::Cache(event) = &fact.kind {
+                self.record_cache_event(event, fact.at, chart);
+            }
             self.record_operation(fact, chart);
             if chart.wires.is_some() {
                 self.record_message(fact, facts, &changed, chart);
             }
+        }
+    }
+
+    /// Records an event of the cache, and moves its request to the place that will answer it.
+    fn record_cache_event(&mut self, event: &CacheEvent, at: RunPosition, chart: &mut KeyChart) {
+        if event.key != Some(self.key) {
+            return;
+        }
+        self.cache.record(event, at, chart);
+        let place = match event.kind {
+            CacheEventKind::Hit(_) | CacheEventKind::SharedLoad(_) => KeyChart::CACHE,
+            CacheEventKind::AskedStore { node, .. } => node,
+            _ => return,
+        };
+        if let Some(request) = event.op.and_then(|op| self.requests.get_mut(&op)) {
+            request.node = place;
         }
     }
 

@@ -20,6 +20,9 @@ const MAX_HOLDINGS: usize = 1_024;
 pub struct KeyChart {
     /// The states of each replica, oldest first. No list is empty.
     pub holdings: Vec<Vec<Holding>>,
+    /// The states of the cache, oldest first. A state holds `None` while the cache was off. The
+    /// list is empty if the run never had a cache.
+    pub cache: Vec<Holding>,
     /// The messages that delivered data or were dropped, or `None` if there were too many.
     pub wires: Option<Vec<Wire>>,
     /// The messages with new data that are still in flight at the end.
@@ -103,6 +106,8 @@ pub enum MarkKind {
     Repeated(u8),
     /// The client read the key.
     Read,
+    /// The client deleted the key from the cache.
+    Invalidated,
     /// The operation certainly did not happen.
     Refused(OperationKind),
     /// The client does not know whether the operation happened.
@@ -137,17 +142,28 @@ pub struct Disagreement {
 pub struct ChartEvent {
     /// The position of the step.
     pub at: RunPosition,
-    /// The replica that was affected, or `None` for a partition.
+    /// The replica that was affected, or `None` for a partition or the cache.
     pub node: Option<NodeId>,
 }
 
 impl KeyChart {
+    /// The id that stands for the cache in marks and wires. No replica has it.
+    pub const CACHE: NodeId = NodeId(u16::MAX);
+
     pub(super) fn new(replicas: usize) -> Self {
         Self {
             holdings: vec![Vec::new(); replicas],
             wires: Some(Vec::new()),
             marks: Some(Vec::new()),
             ..Self::default()
+        }
+    }
+
+    /// Returns the states of a replica, or of [`Self::CACHE`].
+    pub fn holdings_of(&self, node: NodeId) -> &[Holding] {
+        match node {
+            Self::CACHE => &self.cache,
+            _ => &self.holdings[node.index()],
         }
     }
 
@@ -165,7 +181,10 @@ impl KeyChart {
     }
 
     pub(super) fn add_holding(&mut self, node: NodeId, holding: Holding) {
-        let holdings = &mut self.holdings[node.index()];
+        let holdings = match node {
+            Self::CACHE => &mut self.cache,
+            _ => &mut self.holdings[node.index()],
+        };
         if holdings.len() > 1
             && holdings
                 .last()
@@ -183,8 +202,8 @@ impl KeyChart {
 
     fn coarsen(&mut self, resolution: u64) {
         self.resolution = resolution;
-        for holdings in &mut self.holdings {
-            let mut later = holdings.split_off(1);
+        for holdings in self.holdings.iter_mut().chain([&mut self.cache]) {
+            let mut later = holdings.split_off(holdings.len().min(1));
             later.reverse();
             later.dedup_by(|earlier, last| share_period(earlier, last, resolution));
             holdings.extend(later.into_iter().rev());
@@ -224,6 +243,7 @@ impl KeyChart {
     }
 
     pub(super) fn add_event(&mut self, at: RunPosition, node: Option<NodeId>) {
+        let node = node.filter(|node| *node != Self::CACHE);
         let event = ChartEvent { at, node };
         if self.events.back() != Some(&event) {
             push_latest(&mut self.events, event, MAX_EVENTS);

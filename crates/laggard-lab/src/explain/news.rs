@@ -67,16 +67,25 @@ impl Snapshot {
         if self.is_busy() {
             return self.busy_news();
         }
-        let Some(event) = self.latest_event() else {
-            return self.start_news();
+        let event = self.latest_event();
+        let news = match event {
+            Some(event) => self
+                .state_after(event)
+                .unwrap_or_else(|| self.event_news(event)),
+            None => self.start_news(),
         };
-        let state = self.state_after(event);
-        state.unwrap_or_else(|| self.event_news(event))
+        let step = event.map_or(0, |event| event.at().step);
+        match self.cache_news(&news, step) {
+            Some(of_cache) => News::Cache(Box::new(of_cache)),
+            None => news,
+        }
     }
 
     /// Returns the step of the event that [`Self::news`] reports, or 0 if nothing has happened.
     pub fn news_step(&self) -> u64 {
-        self.latest_event().map_or(0, |event| event.at().step)
+        let of_store = self.latest_event().map_or(0, |event| event.at().step);
+        let of_cache = self.latest_cache_event().map_or(0, |event| event.at.step);
+        of_store.max(of_cache)
     }
 
     /// Returns true while the clock runs and too much happens to report each event.
@@ -299,6 +308,9 @@ impl Snapshot {
                 write: operation.and_then(|operation| self.write_words(operation)),
                 cause: version.map_or(LossCause::Unknown, |version| self.loss_cause(version)),
             };
+        }
+        if let Some(news) = self.stale_hit_news(anomaly) {
+            return News::Cache(Box::new(news));
         }
         self.stale_read_news(anomaly).unwrap_or_else(|| {
             let client = anomaly

@@ -1,7 +1,7 @@
 //! Tells whether anything will still happen by itself, and whether an awaited condition can still come.
 
 use laggard_run::{Timeline, script::waits_for_time};
-use laggard_sim::action::Condition;
+use laggard_sim::{Simulation, action::Condition};
 
 use crate::{Narrator, StatusMessage, diagnosis::Diagnosis};
 
@@ -25,6 +25,12 @@ pub(crate) fn is_quiescent(timeline: &Timeline) -> bool {
         && !gossip_shows
         && simulation.settled()
         && !simulation.status_may_change()
+        && !has_expiring_entry(simulation)
+}
+
+fn has_expiring_entry(simulation: &Simulation) -> bool {
+    let cache = simulation.cache_view();
+    cache.is_some_and(|cache| cache.entries.values().any(|entry| entry.expires.is_some()))
 }
 
 /// Explains why `condition` cannot become true without a command. Returns `None` if it holds

@@ -95,6 +95,8 @@ pub enum Tip {
     FindLoss(String),
     /// Make the first write. The fields are the write in words, and the replica.
     FirstWrite(String, String),
+    /// Read through the cache of a single replica.
+    ReadThroughCache,
     /// Write again in a cluster of one replica.
     WriteAlone,
     /// Cut this replica off.
@@ -282,6 +284,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             format!("step back and see how {value} was lost"),
         ),
         FirstWrite(write, at) => ("write", format!("{write} at {at}")),
+        Tip::ReadThroughCache => ("read", "read through the cache".into()),
         WriteAlone => (
             "write",
             "write again; one replica alone never disagrees".into(),

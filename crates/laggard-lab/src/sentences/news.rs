@@ -10,6 +10,7 @@ use laggard_sim::{
 
 use super::{
     RetryNews, RetryStage,
+    cache_news::{CacheNews, CacheTopic},
     members::{member_consequence, member_headline},
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
@@ -252,6 +253,8 @@ pub enum News {
         /// The rule that will decide their conflict, if they have one.
         conflict: Option<ConflictRule>,
     },
+    /// Something has happened at the cache.
+    Cache(Box<CacheNews>),
     /// Too much happens for each event to get a caption.
     Busy {
         /// The latest notable event.
@@ -284,6 +287,7 @@ impl News {
             | Self::GuaranteeBroken { .. } => true,
             Self::Retry(news) => news.stage == RetryStage::CountedTwice,
             Self::TwoLeaders { both_wrote, .. } => *both_wrote,
+            Self::Cache(news) => news.topic == CacheTopic::StaleHit,
             _ => false,
         }
     }
@@ -468,6 +472,7 @@ impl News {
             Self::OneWayCut { from, to, .. } => format!("The link from {from} to {to} is cut."),
             Self::Partitioned => "A partition divides the replicas.".into(),
             Self::Healed { .. } => "The partition has healed.".into(),
+            Self::Cache(news) => news.lead(),
             Self::Busy {
                 latest: Some(latest),
                 ..
@@ -563,6 +568,7 @@ impl News {
                 ..
             } => format!("Two writes conflict. {}", rule.text()),
             Self::Healed { differ: true, .. } => "The replicas still differ.".into(),
+            Self::Cache(news) => news.outlook.text(),
             Self::Busy { totals, .. } => totals.text(),
             _ => String::new(),
         }

@@ -1,8 +1,8 @@
 //! Each setting of a running cluster: its value in a word, and what that value means.
 
 use Setting::{
-    AntiEntropy, Apply, Copies, CopiesByZone, Detector, Digest, Disk, Duplication, FanOut,
-    Freshness, Gossip, Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order,
+    AntiEntropy, Apply, CacheTtl, Copies, CopiesByZone, Detector, Digest, Disk, Duplication,
+    FanOut, Freshness, Gossip, Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order,
     OtherWrites, ReadsAsk, Retransmission, Rule, SloppyQuorum, StandbyNames, Timeout, Tombstones,
 };
 use laggard_sim::{
@@ -66,6 +66,8 @@ pub enum Setting {
     Hints(Option<SimDuration>),
     /// Which node stores a hint.
     HintsAt(HintHolder),
+    /// How long an entry of the cache lives.
+    CacheTtl(Option<SimDuration>),
     /// The time after which tombstones are purged.
     Tombstones(Option<SimDuration>),
     /// The silence after which a replica is believed to be down.
@@ -114,7 +116,9 @@ impl Setting {
                     .map(|(name, copies)| format!("{name} {copies}")),
                 ", ",
             ),
-            Timeout(span) | MaxLag(span) | Apply(Some(span)) => span.to_string(),
+            Timeout(span) | MaxLag(span) | Apply(Some(span)) | CacheTtl(Some(span)) => {
+                span.to_string()
+            }
             Apply(None) => "varies".into(),
             StandbyNames(names) => names.as_deref().unwrap_or("none").into(),
             ReadsAsk(None | Some(ReadTargets::All), _) => "all".into(),
@@ -126,7 +130,7 @@ impl Setting {
             Hints(Some(span)) | Tombstones(Some(span)) => format!("for {span}"),
             Retransmission(None) => "never".into(),
             Detector(None) => "perfect".into(),
-            Hints(None) | AntiEntropy(None) => "off".into(),
+            Hints(None) | AntiEntropy(None) | CacheTtl(None) => "off".into(),
             Tombstones(None) => "kept".into(),
             HintsAt(HintHolder::Coordinator) => "coordinator".into(),
             HintsAt(HintHolder::Next) => "next node".into(),
@@ -162,6 +166,8 @@ pub fn setting_meaning(setting: Setting) -> String {
     };
     match setting {
         Rule((_, meaning)) => meaning,
+        CacheTtl(None) => "an entry stays until a write or an eviction removes it".into(),
+        CacheTtl(Some(ttl)) => format!("an entry stored from now on expires after {ttl}"),
         Level {
             overlap,
             stale: None,

@@ -317,6 +317,7 @@ fn tips() -> Vec<Tip> {
         Tip::SwitchBranch,
         Tip::FindLoss("jam".into()),
         Tip::FirstWrite("write jam".into(), ams.clone()),
+        Tip::ReadThroughCache,
         Tip::WriteAlone,
         Tip::Isolate(nyc.clone()),
         Tip::Run,

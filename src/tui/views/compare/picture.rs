@@ -193,6 +193,7 @@ fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] 
 fn setting_title(setting_id: SettingId, run: &Snapshot) -> String {
     let name = setting_id.name().trim_start();
     match setting_id.state(run) {
+        Ok(state) if setting_id == SettingId::Cache => format!("{name}: {}", state.value),
         Ok(state) => format!("{name} {}", state.value),
         Err(_) => format!("no {name}"),
     }

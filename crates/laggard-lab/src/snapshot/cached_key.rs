@@ -1,0 +1,436 @@
+//! What the cache in front of the store holds, and the steps that led there.
+
+use laggard_run::check::{CacheStep, Staleness, run_history::RunOperation};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,
+    action::{ClientOperation, KeyOperation, MessageFault},
+    cache::{CacheEntry, CacheEventKind, CacheMessage, CacheMessageKind, LoadSource, WriteRule},
+    data::KeyState,
+    protocol::ReplicaRole,
+};
+
+use super::step_focus::answering_step;
+use crate::{Snapshot, sentences::cache_message_noun};
+
+/// A trace has at most this many steps at the cache for the readers, and as many for the writers.
+const MAX_STEPS_AT_CACHE: usize = 3;
+/// The number of recent operations that are searched for the last read or write of a key.
+const SEARCHED_OPERATIONS: usize = 64;
+
+/// One step of a read or a write that uses the cache, such as a miss or a fill.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TraceStep {
+    /// The place of the step in its trace, from 1.
+    pub number: usize,
+    /// Whether a reader or a writer takes the step.
+    pub side: TraceSide,
+    /// The operation, or `None` for the watcher of a log.
+    pub op: Option<OperationId>,
+    /// The client of that operation.
+    pub client: Option<ClientId>,
+    /// The word for the step.
+    pub word: &'static str,
+    /// Where the step goes.
+    pub target: TraceTarget,
+    /// The value that the step brings or fetches.
+    pub value: Option<KeyState>,
+    /// How far the step has come.
+    pub progress: TraceProgress,
+}
+
+/// The two kinds of users of a cache.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TraceSide {
+    /// A reader looks a key up, loads it and fills the cache.
+    Reader,
+    /// A writer commits and invalidates. The watcher of a log counts as a writer.
+    Writer,
+}
+
+/// The receiver of a [`TraceStep`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TraceTarget {
+    /// The cache.
+    Cache,
+    /// The store. Its replica is chosen only when the request arrives.
+    Store(Option<NodeId>),
+}
+
+/// The state of a [`TraceStep`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TraceProgress {
+    /// The message has arrived.
+    Arrived,
+    /// The message has arrived, and its answer has brought a value back.
+    Fetched,
+    /// The message is in flight.
+    InFlight {
+        /// The time at which it was sent.
+        sent: SimTime,
+        /// The time at which it arrives.
+        arrives: SimTime,
+        /// True if a script or the user has delayed it.
+        is_delayed: bool,
+    },
+    /// A script or the user holds the message back.
+    Held,
+    /// The store has the request, and has not answered.
+    Unanswered,
+    /// The store answered with an error, or not in time.
+    Failed,
+    /// The message was dropped.
+    Lost,
+    /// The cache did not store the value.
+    Refused,
+}
+
+impl TraceProgress {
+    /// Returns the word for a step that is not going as its sender has planned.
+    pub fn trouble(self) -> Option<&'static str> {
+        match self {
+            Self::InFlight {
+                is_delayed: true, ..
+            } => Some("delayed"),
+            Self::Held => Some("held"),
+            Self::Failed => Some("failed"),
+            Self::Lost => Some("lost"),
+            Self::Refused => Some("refused"),
+            Self::Arrived | Self::Fetched | Self::InFlight { .. } | Self::Unanswered => None,
+        }
+    }
+
+    /// Returns true if the step has yet to end.
+    pub fn is_open(self) -> bool {
+        matches!(self, Self::InFlight { .. } | Self::Held | Self::Unanswered)
+    }
+}
+
+impl TraceSide {
+    fn of_message(kind: CacheMessageKind) -> Self {
+        use CacheMessageKind::{Fill, Load, Lookup};
+        match kind {
+            Lookup | Load | Fill => Self::Reader,
+            _ => Self::Writer,
+        }
+    }
+}
+
+impl TraceStep {
+    fn new(side: TraceSide, word: &'static str, target: TraceTarget) -> Self {
+        Self {
+            number: 0,
+            side,
+            op: None,
+            client: None,
+            word,
+            target,
+            value: None,
+            progress: TraceProgress::Arrived,
+        }
+    }
+
+    fn lookup(word: &'static str) -> Self {
+        Self::new(TraceSide::Reader, word, TraceTarget::Cache)
+    }
+
+    fn of_message(kind: CacheMessageKind, has_value: bool) -> Self {
+        let target = match kind {
+            CacheMessageKind::Load | CacheMessageKind::Commit => TraceTarget::Store(None),
+            _ => TraceTarget::Cache,
+        };
+        let word = cache_message_noun(kind, has_value);
+        Self::new(TraceSide::of_message(kind), word, target)
+    }
+
+    fn at_store(kind: CacheMessageKind, node: NodeId) -> Self {
+        Self {
+            target: TraceTarget::Store(Some(node)),
+            ..Self::of_message(kind, false)
+        }
+    }
+
+    fn with(self, progress: TraceProgress) -> Self {
+        Self { progress, ..self }
+    }
+}
+
+/// A step with the simulation's step at which it happened. A message in flight comes last.
+struct DatedStep {
+    at: u64,
+    step: TraceStep,
+}
+
+impl Snapshot {
+    /// Returns true if the run has a cache at this instant.
+    pub fn has_cache(&self) -> bool {
+        self.run.simulation().settings().cache.is_some()
+    }
+
+    /// Returns what the cache holds for `key`, if anything.
+    pub fn cache_entry(&self, key: KeyId) -> Option<&CacheEntry> {
+        self.view.cache.as_ref()?.entries.get(&key)
+    }
+
+    /// Returns how far the entry of `key` is behind, if it lacks an acknowledged write.
+    pub fn cache_staleness(&self, key: KeyId) -> Option<Staleness> {
+        let entry = self.cache_entry(key)?;
+        let simulation = self.run.simulation();
+        self.run.ledger().staleness(key, &entry.value, simulation)
+    }
+
+    /// Returns the client that holds the lease of `key`.
+    pub fn lease_holder(&self, key: KeyId) -> Option<ClientId> {
+        self.view.cache.as_ref()?.leases.get(&key).copied()
+    }
+
+    /// Returns the cache's messages that are in flight or on hold, the oldest first.
+    pub fn cache_messages(&self) -> &[CacheMessage] {
+        self.view
+            .cache
+            .as_ref()
+            .map_or(&[], |cache| &cache.messages)
+    }
+
+    /// Returns the recent events of the cache that are about `key`, the oldest first.
+    pub fn cache_events(&self, key: KeyId) -> impl DoubleEndedIterator<Item = &CacheStep> {
+        let steps = self.run.ledger().cache_steps();
+        steps.filter(move |step| step.event.key == Some(key))
+    }
+
+    /// Returns true if the cache's entry would give away the answer to the current question,
+    /// because the next step reads it.
+    pub fn hides_cache(&self) -> bool {
+        self.next_answering_read().is_some() && self.cache_entry(self.focus).is_some()
+    }
+
+    /// Returns the replica from which the next step will load the answer to the current question.
+    pub(super) fn replica_hidden_behind_cache(&self) -> Option<NodeId> {
+        let read = self.next_answering_read()?;
+        if self.cache_entry(self.focus).is_some() {
+            return None;
+        }
+        let is_leader =
+            |node: &NodeId| self.replica(*node).role.is_some_and(ReplicaRole::is_leader);
+        match self.view.settings.cache.as_ref()?.load_from {
+            LoadSource::Replica(node) => Some(node),
+            LoadSource::Primary => self.node_ids().find(is_leader),
+            LoadSource::Route => read
+                .node
+                .or_else(|| Some(self.scenario.client(read.client)?.node)),
+        }
+    }
+
+    /// Returns the next step of the script if it answers a question by reading the focused key.
+    fn next_answering_read(&self) -> Option<&ClientOperation> {
+        if !self.has_question() {
+            return None;
+        }
+        let (step, read, _) = answering_step(&self.scenario.script, self.script.next)?;
+        let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
+        (step == self.script.next && reads_focus).then_some(read)
+    }
+
+    /// Returns the last read or the last write of the focused key.
+    pub fn last_operation_of(&self, side: TraceSide) -> Option<&RunOperation> {
+        let operations = self.operations.operations.iter().rev();
+        operations.take(SEARCHED_OPERATIONS).find(|operation| {
+            operation.key == self.focus && operation.act.is_read() == (side == TraceSide::Reader)
+        })
+    }
+
+    /// Returns the steps that explain what the cache holds for the focused key, in their order.
+    ///
+    /// They are those of the last read that missed, of the last write, and of the operations that
+    /// have come since or are still under way.
+    pub fn cache_trace(&self) -> Vec<TraceStep> {
+        let mut steps = self.past_steps();
+        steps.extend(self.unanswered_commit(&steps));
+        steps.extend(self.steps_in_flight());
+        for side in [TraceSide::Reader, TraceSide::Writer] {
+            keep_latest_operations(&mut steps, side);
+            let is_at_cache =
+                |step: &TraceStep| step.side == side && step.target == TraceTarget::Cache;
+            let is_at_store = |step: &TraceStep| step.side == side && !is_at_cache(step);
+            let is_hit = |step: &TraceStep| is_at_cache(step) && step.word == "hit";
+            keep_last(&mut steps, 1, is_at_store);
+            keep_last(&mut steps, 1, is_hit);
+            keep_last(&mut steps, MAX_STEPS_AT_CACHE, is_at_cache);
+        }
+        let numbered = (1..).zip(steps);
+        numbered
+            .map(|(number, dated)| TraceStep {
+                number,
+                ..dated.step
+            })
+            .collect()
+    }
+
+    fn past_steps(&self) -> Vec<DatedStep> {
+        let mut steps = Vec::new();
+        for CacheStep { at, event } in self.cache_events(self.focus) {
+            if let Some(step) = self.step_of_event(&event.kind, event.op) {
+                let step = TraceStep {
+                    op: event.op,
+                    client: event.client,
+                    ..step
+                };
+                steps.push(DatedStep { at: at.step, step });
+            }
+        }
+        steps
+    }
+
+    /// Returns the step that an event ends, or `None` if the event is not about a message.
+    fn step_of_event(&self, event: &CacheEventKind, op: Option<OperationId>) -> Option<TraceStep> {
+        use CacheMessageKind::{Commit, Load};
+        use TraceProgress::{Fetched, Lost, Refused};
+        let step = match *event {
+            CacheEventKind::Hit(_) => TraceStep::lookup("hit").with(Fetched),
+            CacheEventKind::SharedLoad(_) => TraceStep::lookup("shared load").with(Fetched),
+            CacheEventKind::Miss { has_lease: false } => TraceStep::lookup("miss"),
+            CacheEventKind::Miss { has_lease: true } => TraceStep::lookup("miss, gets lease"),
+            CacheEventKind::AwaitsLease | CacheEventKind::JoinedLoad => {
+                TraceStep::lookup("miss, waits")
+            }
+            CacheEventKind::Bypassed => TraceStep::lookup("too old for token"),
+            CacheEventKind::AskedStore { node, is_read } => {
+                let kind = if is_read { Load } else { Commit };
+                TraceStep::at_store(kind, node).with(self.progress_at_store(op))
+            }
+            CacheEventKind::Loaded { node, .. } => TraceStep::at_store(Load, node).with(Fetched),
+            CacheEventKind::Committed { node, .. } => TraceStep::at_store(Commit, node),
+            CacheEventKind::Stored { message, .. } => TraceStep::of_message(message, true),
+            CacheEventKind::Refused { message, .. } => {
+                TraceStep::of_message(message, true).with(Refused)
+            }
+            // The value of this event is the one that was removed, which the message did not carry.
+            CacheEventKind::Deleted {
+                message, had_lease, ..
+            } => {
+                let mut step = TraceStep::of_message(message, false);
+                if had_lease {
+                    step.word = "delete, ends lease";
+                }
+                return Some(step);
+            }
+            CacheEventKind::Dropped { message, .. } => {
+                TraceStep::of_message(message, self.writers_set_cache()).with(Lost)
+            }
+            _ => return None,
+        };
+        Some(TraceStep {
+            value: event.value().cloned(),
+            ..step
+        })
+    }
+
+    /// Returns true if the invalidation of a write carries the value.
+    pub(crate) fn writers_set_cache(&self) -> bool {
+        let settings = &self.view.settings;
+        let policy = settings.cache.as_ref();
+        policy.is_some_and(|policy| policy.on_write == WriteRule::Set)
+            && !settings.is_crdt(self.focus)
+    }
+
+    fn progress_at_store(&self, op: Option<OperationId>) -> TraceProgress {
+        let operation = op.and_then(|op| self.operations.operation(op));
+        match operation.and_then(|operation| operation.answer.as_ref()) {
+            Some(answer) if !answer.is_ok() => TraceProgress::Failed,
+            _ => TraceProgress::Unanswered,
+        }
+    }
+
+    /// Returns the commit of the last write if the store has not acknowledged it. The cache has no
+    /// event for such a write.
+    fn unanswered_commit(&self, past: &[DatedStep]) -> Option<DatedStep> {
+        let write = self.last_operation_of(TraceSide::Writer)?;
+        let op = Some(write.op);
+        let is_known = past.iter().any(|dated| dated.step.op == op)
+            || self.cache_messages().iter().any(|message| message.op == op);
+        if is_known || write.answer.as_ref().is_some_and(OperationOutcome::is_ok) {
+            return None;
+        }
+        let step = TraceStep {
+            op,
+            client: Some(write.client),
+            progress: self.progress_at_store(op),
+            ..TraceStep::at_store(CacheMessageKind::Commit, *write.contacts.last()?)
+        };
+        let at = write.invoked.at.step;
+        Some(DatedStep { at, step })
+    }
+
+    fn steps_in_flight(&self) -> Vec<DatedStep> {
+        let mut messages: Vec<&CacheMessage> = self.cache_messages().iter().collect();
+        messages.retain(|message| message.key == self.focus);
+        messages.shared_sort_by_key(|message| (message.is_held, message.arrives));
+        let dated = |message: &CacheMessage| {
+            let progress = if message.is_held {
+                TraceProgress::Held
+            } else {
+                TraceProgress::InFlight {
+                    sent: message.sent,
+                    arrives: message.arrives,
+                    is_delayed: self.was_delayed(message),
+                }
+            };
+            let step = TraceStep {
+                op: message.op,
+                client: message.client,
+                value: message.value.clone(),
+                progress,
+                ..TraceStep::of_message(message.kind, message.value.is_some())
+            };
+            DatedStep { at: u64::MAX, step }
+        };
+        messages.into_iter().map(dated).collect()
+    }
+
+    fn was_delayed(&self, message: &CacheMessage) -> bool {
+        self.cache_events(message.key).any(|step| {
+            let is_delay = matches!(
+                step.event.kind,
+                CacheEventKind::Faulted {
+                    fault: MessageFault::Delay(_),
+                    ..
+                }
+            );
+            is_delay
+                && step.at.at >= message.sent
+                && step.event.op == message.op
+                && step.event.kind.message() == Some(message.kind)
+        })
+    }
+}
+
+/// Removes the operations of a side that were over before its last miss, or its last write, began.
+fn keep_latest_operations(steps: &mut Vec<DatedStep>, side: TraceSide) {
+    steps.shared_sort_by_key(|dated| dated.at);
+    let of_side = || steps.iter().filter(|dated| dated.step.side == side);
+    let uses_store = |dated: &&DatedStep| dated.step.target != TraceTarget::Cache;
+    let latest = match side {
+        TraceSide::Reader => of_side().filter(uses_store).map(|it| it.step.op).max(),
+        TraceSide::Writer => of_side().map(|dated| dated.step.op).max(),
+    };
+    let first = of_side().find(|dated| Some(dated.step.op) == latest);
+    let since = first.map_or(0, |first| first.at);
+    let recent: Vec<OperationId> = of_side()
+        .filter(|dated| dated.at >= since)
+        .filter_map(|dated| dated.step.op)
+        .collect();
+    steps.retain(|DatedStep { at, step }| {
+        step.side != side || *at >= since || step.op.is_some_and(|op| recent.contains(&op))
+    });
+}
+
+/// Removes all but the last `count` of the steps that `is_counted` selects.
+fn keep_last(steps: &mut Vec<DatedStep>, count: usize, is_counted: impl Fn(&TraceStep) -> bool) {
+    let mut left = steps.iter().filter(|it| is_counted(&it.step)).count();
+    steps.retain(|dated| {
+        if !is_counted(&dated.step) {
+            return true;
+        }
+        left -= 1;
+        left < count
+    });
+}

@@ -1,0 +1,70 @@
+//! The cache and its numbered steps, in plain sentences.
+
+use std::fmt::Write as _;
+
+use laggard_lab::{Snapshot, TraceProgress, TraceStep, TraceTarget, sentences::values_text};
+use laggard_run::check::pluralize;
+
+use super::state::{LineOutput, describe_contents};
+
+/// Prints a line for the cache and a line for each step, if the run has a cache.
+pub(super) fn print_cache(snapshot: &Snapshot, say: LineOutput<'_>) {
+    if !snapshot.has_cache() {
+        return;
+    }
+    if snapshot.hides_cache() {
+        return say("The cache: covered until the answer");
+    }
+    say(&describe_entry(snapshot));
+    for step in snapshot.cache_trace() {
+        say(&describe_step(&step, snapshot));
+    }
+}
+
+/// Returns a line such as `The cache: holds 10 (v1), STALE by 1 version, expires in 2s`.
+fn describe_entry(snapshot: &Snapshot) -> String {
+    let key = snapshot.focus;
+    let entry = snapshot.cache_entry(key);
+    let contents = entry.map_or_else(
+        || "has no entry".to_owned(),
+        |entry| describe_contents(&entry.value, &snapshot.view.names),
+    );
+    let mut line = format!("The cache: {contents}");
+    // Writing to a String cannot fail.
+    if let Some(stale) = snapshot.cache_staleness(key)
+        && !snapshot.has_question()
+    {
+        let _ = write!(line, ", STALE by {}", pluralize(stale.versions, "version"));
+    }
+    if let Some(expires) = entry.and_then(|entry| entry.expires) {
+        let left = expires.since(snapshot.view.position.at);
+        let _ = write!(line, ", expires in {left}");
+    }
+    if let Some(holder) = snapshot.lease_holder(key) {
+        let _ = write!(line, ", leased to {}", snapshot.view.names.client(holder));
+    }
+    line
+}
+
+/// Returns a line such as `  Step 2, ben: load 10 at db2`.
+fn describe_step(step: &TraceStep, snapshot: &Snapshot) -> String {
+    let names = &snapshot.view.names;
+    let client = step.client.map_or("the watcher", |it| names.client(it));
+    let mut line = format!("  Step {}, {client}: {}", step.number, step.word);
+    // Writing to a String cannot fail.
+    if let Some(value) = &step.value {
+        let _ = write!(line, " {}", values_text(value));
+    }
+    if let TraceTarget::Store(Some(node)) = step.target {
+        let _ = write!(line, " at {}", snapshot.replica_name(node));
+    }
+    let state = match step.progress {
+        TraceProgress::InFlight { .. } => Some("in flight"),
+        TraceProgress::Unanswered => Some("no answer yet"),
+        progress => progress.trouble(),
+    };
+    if let Some(state) = state {
+        let _ = write!(line, ", {state}");
+    }
+    line
+}

@@ -1,0 +1,276 @@
+//! The cache on the screen: its card, its numbered steps, its captions and its settings.
+
+use laggard_lab::{Snapshot, TraceSide};
+use laggard_sim::{cache::CacheStrategy, scenario::Scenario};
+
+use super::{
+    course::go_on,
+    stage::{Stage, rows},
+};
+use crate::tui::{
+    plate::describe_cluster,
+    settings::SettingId,
+    ui::{SettingRow, SummaryPage},
+};
+
+const ONE_DATABASE: &str = "cluster: {replicas: [db]}";
+const LAGGING_STANDBY: &str = "system: postgres
+cluster: {replicas: [db1, db2], replication: {postgres: {apply: 10s}}}
+network: {latency: 1ms}";
+
+/// Returns a shop whose price is 10. Each message of its cache takes a second.
+pub(super) fn shop(cluster: &str, cache: &str) -> Scenario {
+    let preset = format!(
+        "title: A shop\n{cluster}\ncache: {{latency: 1s, {cache}}}\n\
+         clients: [{{name: ann, timeout: 1min}}, {{name: ben, timeout: 1min}}]\n\
+         data: {{price: 10}}"
+    );
+    laggard_preset::parse("the shop", preset.as_bytes()).expect("a valid preset")
+}
+
+/// Ben reads, and his fill is held. Then Ann writes 12, and her delete arrives.
+pub(super) fn slow_fill(cache: &str) -> Stage {
+    let keys = "ir||dfill⏎hold⏎iW12⏎ ||·";
+    Stage::played(shop(ONE_DATABASE, cache), keys)
+}
+
+/// Ann writes 12 at the primary. Then Ben misses, and fills the cache from the standby.
+pub(super) fn lagging_standby() -> Stage {
+    let mut stage = Stage::played(shop(LAGGING_STANDBY, "fill: lease"), "1W12⏎|i2r||");
+    run_for(&mut stage, "||·");
+    stage
+}
+
+/// Presses `keys` with the clock running, even if a stale read has stopped it.
+fn run_for(stage: &mut Stage, keys: &str) {
+    if !stage.snapshot().is_running() {
+        stage.keys(" ");
+    }
+    stage.keys(keys);
+}
+
+/// Returns the numbered steps, such as `1 miss`.
+fn steps(snapshot: &Snapshot) -> Vec<String> {
+    let steps = snapshot.cache_trace().into_iter();
+    steps
+        .map(|step| format!("{} {}", step.number, step.word))
+        .collect()
+}
+
+/// Returns the row and the column at which `text` first appears.
+fn place_of(rows: &[String], text: &str) -> (usize, usize) {
+    let found = rows.iter().enumerate().find_map(|(y, row)| {
+        let (before, _) = row.split_once(text)?;
+        Some((y, before.chars().count()))
+    });
+    found.unwrap_or_else(|| panic!("no {text:?} in\n{}", rows.join("\n")))
+}
+
+#[test]
+fn a_slow_fill_is_drawn_as_five_numbered_steps() {
+    let mut stage = slow_fill("");
+    let expected = ["1 miss", "2 load", "3 commit", "4 delete", "5 fill"];
+    assert_eq!(steps(&stage.snapshot()), expected);
+    insta::assert_snapshot!(stage.text(80, 24));
+    for (width, height) in [(60, 24), (120, 36), (200, 55), (40, 28)] {
+        let text = stage.text(width, height);
+        assert!(expected.iter().all(|step| text.contains(step)), "{text}");
+    }
+}
+
+#[test]
+fn a_delivered_fill_leaves_the_cache_behind_and_the_next_read_is_a_stale_hit() {
+    let mut stage = slow_fill("");
+    stage.keys("dfill⏎deliver⏎ |r|");
+    stage.assert_shows(&[
+        "1 behind",
+        "6 hit  10 v1",
+        "read  10  STALE",
+        "Ann read 10 from the cache. That was stale.",
+        "The cache serves the old 10 until the next write",
+        "e why?",
+    ]);
+    assert!(!stage.text(80, 24).contains("converged"));
+}
+
+#[test]
+fn a_lease_is_shown_until_a_delete_ends_it_and_its_fill_is_refused() {
+    let mut stage = Stage::played(shop(ONE_DATABASE, "fill: lease"), "ir|");
+    stage.assert_shows(&["lease: Ben", "1 miss, gets lease", "· lease ·"]);
+    let mut stage = slow_fill("fill: lease");
+    stage.keys("dfill⏎deliver⏎ |");
+    stage.assert_shows(&["4 delete, ends lease", "refused", "empty", "no lease"]);
+    assert!(!stage.text(80, 24).contains("lease: Ben"));
+}
+
+#[test]
+fn a_dropped_delete_is_marked_and_a_delayed_one_comes_later() {
+    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||W12⏎ddelete⏎drop⏎");
+    stage.assert_shows(&["5 delete lost", "×", "1 behind"]);
+    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||W12⏎ddelete⏎delay⏎ |·");
+    stage.assert_shows(&["5 delete delayed", "version 1"]);
+    stage.keys("|");
+    stage.assert_shows(&["empty", "deleted"]);
+}
+
+#[test]
+fn each_wire_ends_at_the_replica_that_was_asked() {
+    let mut stage = lagging_standby();
+    insta::assert_snapshot!(stage.text(80, 24));
+    // The wires would cross if the writer stayed on the left.
+    let mut mirrored = Stage::played(shop("cluster: {replicas: 3}", ""), "3w|1r|||");
+    for (stage, written, read) in [(&mut stage, 0, 1), (&mut mirrored, 2, 0)] {
+        for (width, height) in [(80, 24), (120, 36)] {
+            let rows = rows(&stage.buffer(width, height));
+            let cards = &stage.ui.frame.cards;
+            let tips = &rows[usize::from(cards[0].y) - 1];
+            for (tip, replica) in [('▼', written), ('│', read)] {
+                let x = tips.chars().position(|sign| sign == tip).expect("a tip");
+                let card = cards[replica];
+                let columns = usize::from(card.left())..usize::from(card.right());
+                assert!(columns.contains(&x), "{}", rows.join("\n"));
+            }
+            let is_writer_left = place_of(&rows, " commit ").1 < place_of(&rows, " load ").1;
+            assert_eq!(is_writer_left, written < read);
+        }
+    }
+}
+
+#[test]
+fn a_step_names_its_replica_if_no_wire_can_reach_it() {
+    let tiles = "cluster: {replicas: 40, replication: {leaderless: {n: 40}}}";
+    let mut stage = Stage::played(shop(tiles, ""), "9r|||");
+    stage.assert_shows(&["2 load at n9"]);
+}
+
+#[test]
+fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
+    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||r|r|");
+    assert_eq!(
+        steps(&stage.snapshot()),
+        ["1 miss", "2 load", "3 fill", "4 hit"]
+    );
+    stage.keys("w|w|r|||");
+    let snapshot = stage.snapshot();
+    let expected = ["1 commit", "2 delete", "3 miss", "4 load", "5 fill"];
+    assert_eq!(steps(&snapshot), expected);
+    let last_write = snapshot
+        .last_operation_of(TraceSide::Writer)
+        .map(|it| it.op);
+    assert_eq!(snapshot.cache_trace()[0].op, last_write);
+}
+
+#[test]
+fn the_set_of_an_overtaken_writer_keeps_its_name() {
+    let keys = "W12⏎dset⏎hold⏎iW15⏎ |dset⏎deliver⏎ |";
+    let mut stage = Stage::played(shop(ONE_DATABASE, "on_write: set"), keys);
+    stage.assert_shows(&["Ben wrote", "2 set  15 v3", "3 Ann: set  12 v2", "1 behind"]);
+}
+
+#[test]
+fn an_entry_counts_down_and_expires() {
+    let mut stage = Stage::new(shop(ONE_DATABASE, "ttl: 5s"));
+    stage.assert_shows(&["Press r to read through the cache"]);
+    stage.keys("r||||·");
+    stage.assert_shows(&["TTL 5 s", "expires in 4 s", "Reads get 10 without"]);
+    stage.keys("||||");
+    stage.assert_shows(&["empty", "expired", "The cached 10 has expired."]);
+}
+
+#[test]
+fn the_caption_does_not_stop_at_converged_replicas_while_the_cache_is_behind() {
+    let mut stage = lagging_standby();
+    stage.keys("||||||||");
+    stage.assert_shows(&["The replicas agree, but the cache is behind."]);
+}
+
+#[test]
+fn the_timeline_has_a_ribbon_for_the_cache_which_no_key_selects() {
+    let mut stage = lagging_standby();
+    stage.keys("r|⇥");
+    insta::assert_snapshot!(stage.text(80, 24));
+    let rows = rows(&stage.buffer(80, 24));
+    let (y, _) = place_of(&rows, " cache  ");
+    assert!(rows[y].contains("empty") && rows[y].contains("v1"));
+    stage.keys("▲▲▲");
+    assert_eq!(stage.ui.selection.replica.index(), 0);
+}
+
+#[test]
+fn the_other_tabs_keep_the_cache_beside_the_replicas() {
+    let mut stage = lagging_standby();
+    stage.keys("⇥⇥");
+    let rows = rows(&stage.buffer(80, 24));
+    assert_eq!(place_of(&rows, " cache  ").0, place_of(&rows, "PRIMARY").0);
+}
+
+#[test]
+fn a_screen_reader_gets_the_entry_and_the_steps() {
+    let lines = describe_cluster(&lagging_standby().snapshot()).join("\n");
+    for line in [
+        "The cache: holds 10 (v1), STALE by 1 version",
+        "Step 2, ann: delete",
+        "Step 4, ben: load 10 at db2",
+    ] {
+        assert!(lines.contains(line), "{lines}");
+    }
+}
+
+#[test]
+fn the_settings_add_a_cache_and_a_strategy_keeps_its_ttl() {
+    let mut stage = Stage::after(3, "K");
+    assert!(SettingId::CacheTtl.state(&stage.snapshot()).is_err());
+    stage.ui.settings.chosen = SettingRow::Live(SettingId::Cache);
+    stage.keys("►");
+    stage.assert_shows(&["commit, then delete", "empty", "A miss fills the cache"]);
+    stage.keys("▼⏎7s⏎▲►►");
+    let policy = stage.snapshot().view.settings.cache.clone();
+    let policy = policy.expect("a cache");
+    assert_eq!(policy.ttl, Some(laggard_sim::SimDuration::secs(7)));
+    stage.assert_shows(&[CacheStrategy::Set.name(), "TTL 7 s"]);
+    stage.keys("◄◄◄");
+    assert!(!stage.snapshot().has_cache());
+    assert!(!stage.text(80, 24).contains("empty"));
+}
+
+#[test]
+fn a_question_covers_the_entry_that_the_next_read_returns() {
+    let script = "script: [read: {by: ann, key: price}, pause: 2s, \
+                  {predict: What now, choices: {a: 10, b: 12}}, {read: {by: ben, key: price}, answer: a}]";
+    let mut stage = Stage::new(shop(&format!("{ONE_DATABASE}\n{script}"), ""));
+    go_on(&mut stage, "a");
+    let snapshot = stage.snapshot();
+    assert!(snapshot.hides_cache() && snapshot.hidden_replica().is_none());
+    stage.assert_shows(&["3 fill  ?"]);
+    assert!(describe_cluster(&snapshot).contains(&"The cache: covered until the answer".into()));
+}
+
+/// A sentence such as `The delete (4) found nothing` must find `4 delete` in the picture.
+#[test]
+fn every_step_that_the_lesson_numbers_is_drawn_with_that_number() {
+    let numbered = regex_lite::Regex::new(r"\(([0-9])\)").expect("a pattern");
+    let expected = [
+        "miss load fill",
+        "hit commit delete",
+        "delete fill",
+        "miss",
+        "delete fill",
+        "load miss delete fill",
+    ];
+    let mut expected = expected.into_iter();
+    let mut stage = Stage::built_in("lesson-caches");
+    while let Some(said) = go_on(&mut stage, "a")
+        && stage.ui.summary_page == SummaryPage::Hidden
+    {
+        let numbers: Vec<_> = numbered.captures_iter(&said).collect();
+        if numbers.is_empty() {
+            continue;
+        }
+        let words: Vec<_> = expected.next().expect("a sentence").split(' ').collect();
+        assert_eq!(numbers.len(), words.len(), "{said}");
+        for (number, word) in numbers.iter().zip(words) {
+            stage.assert_shows(&[&format!(" {} {word}", &number[1])]);
+        }
+    }
+    assert_eq!(expected.next(), None);
+}
