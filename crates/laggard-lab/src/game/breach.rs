@@ -239,6 +239,14 @@ impl Breach<'_> {
         }
         let read = self.operations().rfind(|read| read.staleness.is_some())?;
         let missed = *read.staleness.as_ref()?.missing.last()?;
+        if read.cached.is_some() {
+            return Some(format!(
+                "{}, but {}'s read at {} was answered by the cache, which had an older value",
+                self.confirmation(missed)?,
+                client_name(read.client, self.timeline),
+                time_text(read.invoked.at.at),
+            ));
+        }
         let mut nodes: Vec<NodeId> = read.answered.to_vec();
         if nodes.is_empty() {
             nodes.extend(read.contacts.last());

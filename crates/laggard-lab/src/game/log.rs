@@ -1,9 +1,10 @@
 //! The log of a game. It has the script's sentences, the player's moves, and the usual event lines
 //! without election terms, log offsets and background work.
 
-use laggard_run::Timeline;
+use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     DropReason, EventKind, Fact, OperationOutcome, RunPosition, SharedSort,
+    cache::CacheEventKind,
     protocol::{
         MessageKind,
         primary::{DiscardReason, ReplicationEvent, Resync},
@@ -142,6 +143,13 @@ fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
                 | ReplicationEvent::Authorised { .. }
                 | ReplicationEvent::Trusted { .. }
         ),
+        EventKind::Cache(event) => {
+            matches!(event.kind, CacheEventKind::Faulted { .. })
+                && timeline.log().iter().any(|logged| {
+                    logged.at.step + 1 == fact.at.step
+                        && logged.cause == CommandSource::Key(PLAYER.into())
+                })
+        }
         EventKind::PartitionStarted { .. }
         | EventKind::MessageFault { .. }
         | EventKind::ConfigChanged(_) => Narrator { timeline }

@@ -7,6 +7,8 @@ use laggard_sim::{
     scenario::{GameLevel, MoveKind, MoveRule},
 };
 
+use super::turn::{CacheMessageName, TurnMessage};
+
 /// A move that the player can make, which is one of the level's rules applied to particular
 /// replicas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,16 +61,11 @@ impl GameMove {
     pub(super) fn commands(
         self,
         rule: &MoveRule,
-        message: Option<MessageId>,
+        message: Option<TurnMessage>,
         simulation: &Simulation,
     ) -> Option<Vec<Command>> {
         let span = SimDuration(rule.amount.unsigned_abs());
-        let on_message = |fault| {
-            Some(Command::Message {
-                id: message?,
-                fault,
-            })
-        };
+        let on_message = |fault| Some(message?.command(fault));
         let on_replica = |fault| Some(Command::Fault(fault, self.replica?));
         let partition = |shape: PartitionShape| {
             let is_new = simulation
@@ -83,17 +80,10 @@ impl GameMove {
             MoveKind::Delay => on_message(MessageFault::Delay(span))?,
             MoveKind::Hold => on_message(MessageFault::Hold)?,
             MoveKind::Reorder => {
-                on_message(MessageFault::Delay(overtaking_delay(message?, simulation)?))?
+                let delay = overtaking_delay(message?.id()?, simulation)?;
+                on_message(MessageFault::Delay(delay))?
             }
-            MoveKind::Release => {
-                let held = simulation
-                    .messages()
-                    .filter_map(|message| Some((message.held_since()?, message.id)));
-                Command::Message {
-                    id: held.min()?.1,
-                    fault: MessageFault::Deliver,
-                }
-            }
+            MoveKind::Release => first_held(simulation)?.command(MessageFault::Deliver),
             MoveKind::Partition => partition(PartitionShape::Isolate(self.replica?))?,
             MoveKind::Cut => partition(PartitionShape::Link(self.replica?, self.other_end?))?,
             MoveKind::Heal => Command::Heal(HealTarget::All),
@@ -125,6 +115,24 @@ impl GameMove {
             _ => Command::Fault(simulation.status(self.replica?).recovery()?, self.replica?),
         })
     }
+}
+
+/// Returns the message between replicas that has been held longest, or else the oldest held message
+/// of the cache.
+fn first_held(simulation: &Simulation) -> Option<TurnMessage> {
+    let held = simulation
+        .messages()
+        .filter_map(|message| Some((message.held_since()?, message.id)));
+    if let Some((_, id)) = held.min() {
+        return Some(TurnMessage::Network(id));
+    }
+    let cache = simulation.cache_view()?;
+    let message = cache.messages.iter().find(|message| message.is_held)?;
+    Some(TurnMessage::Cache(CacheMessageName {
+        kind: message.kind,
+        client: message.client,
+        key: message.key,
+    }))
 }
 
 /// The delay with which a message arrives just after the next one to the same replica.

@@ -11,6 +11,7 @@ use super::{
     progress::LevelRecord,
     run::GameRun,
     session::{CureTrial, GameChoice, GameSession, GameStage},
+    turn::TurnMessage,
     words::{attack_text, message_note, move_text, obstacle_text, with_full_stop},
 };
 
@@ -97,7 +98,8 @@ impl<'a> GamePage<'a> {
                 break;
             }
             let mut in_flight = moment.simulation().messages().map(|message| message.id);
-            let message = in_flight.find(|id| Some(*id) == played.before.message);
+            let hit = played.before.message.and_then(TurnMessage::id);
+            let message = in_flight.find(|id| Some(*id) == hit);
             moves.push(ShownMove {
                 text: move_text(played.game_move, played.before.subject, run),
                 on_wire: message.zip(message_note(played.game_move, run)),
@@ -227,7 +229,7 @@ impl GameSession {
         page.text[0].0 = TextTone::Aside;
         if let Some(turn) = &position.turn {
             page.question = turn_text(turn);
-            page.upcoming_message = turn.upcoming.message;
+            page.upcoming_message = turn.upcoming.message.and_then(TurnMessage::id);
             page.choices
                 .push(("Let it happen".into(), GameChoice::Pass));
             for &offer in &turn.offers {

@@ -9,6 +9,7 @@ use laggard_run::{
 use laggard_sim::{
     RunPosition, SimTime,
     action::{Command, MessageFault},
+    cache::{CacheCommand, CacheFault},
     scenario::{GameLevel, Scenario},
 };
 
@@ -243,7 +244,10 @@ impl GameRun {
                 Command::Message {
                     fault: MessageFault::Deliver,
                     ..
-                }
+                } | Command::Cache(CacheCommand::Fault(CacheFault {
+                    fault: MessageFault::Deliver,
+                    ..
+                }))
             );
             drop(
                 self.timeline

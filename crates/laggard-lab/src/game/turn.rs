@@ -3,7 +3,10 @@
 
 use laggard_run::check::run_history::RunHistory;
 use laggard_sim::{
-    EventKind, Fact, MessageId, NodeId, OperationId, WriteId, protocol::MessageKind,
+    ClientId, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, WriteId,
+    action::{Command, MessageFault},
+    cache::{CacheCommand, CacheEvent, CacheEventKind, CacheFault, CacheMessageKind},
+    protocol::MessageKind,
     scenario::TurnKind,
 };
 
@@ -13,7 +16,70 @@ pub(super) struct UpcomingEvent {
     pub(super) kind: TurnKind,
     pub(super) subject: TurnSubject,
     /// The message that arrives.
-    pub(super) message: Option<MessageId>,
+    pub(super) message: Option<TurnMessage>,
+}
+
+/// A message that a move can hit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum TurnMessage {
+    /// A message between two replicas.
+    Network(MessageId),
+    Cache(CacheMessageName),
+}
+
+/// Identifies a message of the cache.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct CacheMessageName {
+    pub(super) kind: CacheMessageKind,
+    /// The sender, or `None` for the watcher.
+    pub(super) client: Option<ClientId>,
+    pub(super) key: KeyId,
+}
+
+impl TurnMessage {
+    /// Returns the id of a message between two replicas.
+    pub(super) fn id(self) -> Option<MessageId> {
+        match self {
+            Self::Network(id) => Some(id),
+            Self::Cache(_) => None,
+        }
+    }
+
+    /// Returns the command that applies `fault` to the message.
+    pub(super) fn command(self, fault: MessageFault) -> Command {
+        match self {
+            Self::Network(id) => Command::Message { id, fault },
+            Self::Cache(name) => Command::Cache(CacheCommand::Fault(CacheFault {
+                message: name.kind,
+                client: name.client,
+                key: Some(name.key),
+                fault,
+            })),
+        }
+    }
+}
+
+impl CacheMessageName {
+    /// Returns the message whose arrival has caused `event`, if one has.
+    fn of_event(event: &CacheEvent) -> Option<Self> {
+        let kind = match event.kind {
+            CacheEventKind::Hit(_)
+            | CacheEventKind::Miss { .. }
+            | CacheEventKind::AwaitsLease
+            | CacheEventKind::JoinedLoad => CacheMessageKind::Lookup,
+            CacheEventKind::AskedStore { is_read: true, .. } => CacheMessageKind::Load,
+            CacheEventKind::AskedStore { is_read: false, .. } => CacheMessageKind::Commit,
+            CacheEventKind::Stored { message, .. }
+            | CacheEventKind::Refused { message, .. }
+            | CacheEventKind::Deleted { message, .. } => message,
+            _ => return None,
+        };
+        Some(Self {
+            kind,
+            client: event.client,
+            key: event.key?,
+        })
+    }
 }
 
 /// Identifies a turn, even in a run with other settings, where times and message ids differ.
@@ -30,6 +96,8 @@ pub(super) enum TurnSubject {
     },
     /// The request of a client reaches the primary.
     Request { op: OperationId, to: NodeId },
+    /// A message of the cache reaches the cache or the store.
+    CacheArrival(CacheMessageName),
     /// A replica acts without a message.
     Timer,
 }
@@ -40,6 +108,18 @@ impl UpcomingEvent {
             kind: TurnKind::Story,
             subject: TurnSubject::Step(step),
             message: None,
+        }
+    }
+
+    fn of_cache_message(name: CacheMessageName) -> Self {
+        let kind = match name.kind {
+            CacheMessageKind::Lookup | CacheMessageKind::Load => TurnKind::Messages,
+            _ => TurnKind::Data,
+        };
+        Self {
+            kind,
+            subject: TurnSubject::CacheArrival(name),
+            message: Some(TurnMessage::Cache(name)),
         }
     }
 
@@ -54,6 +134,11 @@ impl UpcomingEvent {
         let mut answers = false;
         let mut has_news = false;
         for fact in facts {
+            if let EventKind::Cache(event) = &fact.kind
+                && let Some(name) = CacheMessageName::of_event(event)
+            {
+                return Some(Self::of_cache_message(name));
+            }
             match fact.kind {
                 EventKind::Delivered {
                     message,
@@ -112,7 +197,7 @@ impl UpcomingEvent {
         Some(Self {
             kind: turn,
             subject,
-            message: Some(message),
+            message: Some(TurnMessage::Network(message)),
         })
     }
 }

@@ -7,6 +7,7 @@ use laggard_sim::{
         ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
         OperationCondition, OperationKind, ReadCondition,
     },
+    cache::{CacheMessageKind, WriteRule},
     describe_skew,
     protocol::MessageKind,
     scenario::{MoveKind, MoveRule},
@@ -15,9 +16,9 @@ use laggard_sim::{
 use super::{
     moves::GameMove,
     run::{GameRun, PlayedMove},
-    turn::TurnSubject,
+    turn::{CacheMessageName, TurnSubject},
 };
-use crate::sentences::{capitalize, commands_text, short_duration};
+use crate::sentences::{cache_message_noun, capitalize, commands_text, short_duration};
 
 /// Formats a time of the run as the screen shows it, such as `2.2 s`.
 pub fn time_text(time: SimTime) -> String {
@@ -104,12 +105,34 @@ pub(super) fn message_text(
     )
 }
 
+fn cache_receiver(kind: CacheMessageKind) -> &'static str {
+    match kind {
+        CacheMessageKind::Load | CacheMessageKind::Commit => "the database",
+        _ => "the cache",
+    }
+}
+
+/// Describes the arrival of a message of the cache, such as `ben's fill reaches the cache`.
+fn cache_arrival_text(name: CacheMessageName, timeline: &Timeline) -> String {
+    let simulation = timeline.simulation();
+    let names = simulation.names();
+    let policy = simulation.settings().cache.as_ref();
+    let is_set = policy.is_some_and(|policy| policy.on_write == WriteRule::Set);
+    format!(
+        "{}'s {} reaches {}",
+        name.client.map_or("the watcher", |it| names.client(it)),
+        cache_message_noun(name.kind, is_set),
+        cache_receiver(name.kind)
+    )
+}
+
 /// An event in the present tense.
 pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
     let simulation = run.timeline.simulation();
     let names = simulation.names();
     match subject {
         TurnSubject::Timer => "a timer fires".into(),
+        TurnSubject::CacheArrival(name) => cache_arrival_text(name, &run.timeline),
         TurnSubject::Arrival {
             from,
             to,
@@ -204,6 +227,7 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
     let names = run.timeline.simulation().names();
     let receiver = match subject {
         TurnSubject::Arrival { to, .. } | TurnSubject::Request { to, .. } => names.node(to),
+        TurnSubject::CacheArrival(name) => cache_receiver(name.kind),
         TurnSubject::Step(_) | TurnSubject::Timer => "",
     };
     let [replica, other_end] = [game_move.replica, game_move.other_end]
@@ -309,6 +333,7 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
             Some(format!("{owner} last {result}"))
         }
         Condition::Replica { .. }
+        | Condition::Cached { .. }
         | Condition::LastRead(ReadCondition::Returns(_))
         | Condition::Available(_) => evidence
             .first()?
