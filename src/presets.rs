@@ -37,6 +37,7 @@ presets! {
     "lesson-clocks" "lesson-merging"
     "lesson-retries"
     "lesson-gossip"
+    "lesson-caches"
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"

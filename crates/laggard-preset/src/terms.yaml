@@ -141,6 +141,15 @@
 - name: "[oslo:1]"
   aliases: [vector, version vector, dot, "[*:#"]
   meaning: "The version vector: the writes that this value builds on, here the first write that oslo took. One such entry is a dot."
+- name: cache
+  aliases: [caches, cached]
+  meaning: A fast copy in front of the store. A read that finds its key there is a hit. After a miss, the reader loads the value and fills the cache.
+- name: lease
+  aliases: [leases]
+  meaning: A permit that a miss gets from the cache. A delete ends it, and the cache refuses a fill without it.
+- name: TTL
+  aliases: [time to live]
+  meaning: The time after which a key, or an entry of the cache, expires.
 - name: Lamport clock
   aliases: [Lamport clocks]
   meaning: A number for each event, higher than that of every event before it. It cannot show that two events are concurrent.

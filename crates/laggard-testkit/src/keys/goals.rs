@@ -24,4 +24,5 @@ pub const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-merging", "w2w ||"),
     ("lesson-retries", "pw |||"),
     ("lesson-gossip", "w2w ||||||||"),
+    ("lesson-caches", "w2r |||| ||||"),
 ];

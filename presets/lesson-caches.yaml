@@ -1,0 +1,93 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lesson caches`: two races that leave an old value in a cache, and what a lease and a TTL do about them.
+
+title: Caches
+about: A cache keeps a copy of a price, and every write deletes that copy. How can it still serve an old price?
+lesson:
+  minutes: 6
+  predict: when a cache keeps an old value although every write deletes it, and which remedy helps
+  terms: [cache, lease, TTL]
+  rule: A fill can put an old value back after its delete. A lease stops a slow fill, but not a load from a lagging replica.
+  beyond: A TTL limits how long an old value stays. A lease and loads from the primary together stop both of these races.
+  goal:
+    say: Let the cache keep the old price after both databases have a new one.
+    actions: 2
+    reached: {all: [{cache: price, holds: 10}, {replica: db2, key: price, lacks: 10}]}
+    hints:
+      - A miss loads from the selected replica. db2 applies a write 2 s late.
+      - Write at db1 (w), read at db2 at once (2, r), and let time run (Space).
+    solution: [write: {at: db1, key: price, value: 12}, read: {at: db2, key: price}, pause: 3s]
+
+system: postgres
+cluster:
+  replicas: [db1, db2]
+  replication: {postgres: {apply: 2s}}
+network: {latency: 1ms}
+cache: {latency: 200ms}
+clients: [{name: ann, at: db1}, {name: ben, at: db1}]
+data: {price: 10}
+
+script:
+  - read: {by: ben, key: price}
+  - pause: 200ms
+  - say: A cache stands in front of the database. Ben's read misses it (1), loads the price from db1 (2), and fills the cache with it (3).
+    claim: {cache: price, holds: 10}
+  - read: {by: ben, key: price}
+  - write: {by: ann, key: price, value: 12}
+  - until: converged
+  - say: His next read is a hit (4), and db1 is not asked. Ann commits a new price (5), and then deletes the old one from the cache (6).
+    claim: {all: [{read: last, returns: 10}, {cache: price, holds: null}, {replica: db1, key: price, holds: 12}]}
+  - cache: {do: hold, message: fill}
+  - read: {by: ben, key: price}
+  - write: {by: ann, key: price, value: 15}
+  - until: converged
+  - predict: Ben's fill of 12 is slow. Ann commits 15 and deletes. Then the fill arrives. What does Ben read an hour later?
+    choices: {a: 15, b: an error, c: 12}
+    note: Most say a, because Ann has deleted the key. Ask what was in the cache when her delete arrived.
+  - cache: {do: deliver, message: fill}
+  - pause: 1h
+  - read: {by: ben, key: price}
+    answer: c
+  - say: Still 12. The delete (4) found nothing, and the slow fill (5) came after it. The old price stays until the next write.
+    claim: {all: [{read: last, stale: true}, {cache: price, holds: 12}, {replica: db1, key: price, holds: 15}]}
+  - cache: {do: evict, key: price}
+  - set: {cache: {fill: lease}}
+  - cache: {do: hold, message: fill}
+  - read: {by: ben, key: price}
+  - say: "The same race with a remedy: a miss now gets a lease (3), a permit for one fill. Every delete ends the lease. Ben's fill is slow again."
+    claim: {all: [{read: last, returns: 15}, {cache: price, holds: null}]}
+  - write: {by: ann, key: price, value: 20}
+  - until: converged
+  - cache: {do: deliver, message: fill}
+  - pause: 100ms
+  - say: Ann's delete (4) has ended Ben's lease, so the cache refuses his old 15 (5). It stays empty, and the next read will load 20.
+    claim: {all: [{cache: price, holds: null}, {replica: db1, key: price, holds: 20}]}
+  - set: {cache: {load_from: db2}}
+  - write: {by: ann, key: price, value: 25}
+  - pause: 200ms
+  - predict: Ann has committed 25 and deleted. Now Ben will miss, get a lease, and load from the standby db2, which lags. What will the cache hold?
+    choices: {a: nothing, b: 20, c: 25}
+    note: Most say a, because the lease has just helped. Ask which delete would end this lease.
+  - read: {by: ben, key: price}
+  - pause: 200ms
+  - judge: {a: {cache: price, holds: null}, b: {cache: price, holds: 20}, c: {cache: price, holds: 25}}
+    answer: b
+  - say: The old 20, from db2 (4). Ben got his lease (3) after the delete (2), so nothing ended it, and the cache took his fill (5).
+    claim: {all: [{cache: price, holds: 20}, {replica: db2, key: price, holds: 20}, {replica: db1, key: price, holds: 25}]}
+  - pause: 1h
+  - read: {by: ben, key: price}
+  - say: An hour later db2 has 25, but the cache serves 20. A lease notices a delete after the miss. It cannot notice that a replica was behind.
+    claim: {all: [{read: last, returns: 20}, {replica: db2, key: price, holds: 25}]}
+  - set: {cache: {ttl: 10s}}
+  - write: {by: ann, key: price, value: 30}
+  - pause: 200ms
+  - read: {by: ben, key: price}
+  - pause: 2s
+  - say: With a time to live (TTL) of 10 s the race is still there, and the cache holds the old 25. But now that entry expires by itself.
+    claim: {all: [{cache: price, holds: 25}, {replica: db2, key: price, holds: 30}]}
+  - pause: 10s
+  - say: The entry has expired, so the next read will load 30. A TTL prevents no race, but it limits how long the old price stays.
+    claim: {all: [{cache: price, holds: null}, {replica: db2, key: price, holds: 30}]}
+
+expect: [converged]
