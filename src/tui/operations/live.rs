@@ -147,7 +147,10 @@ impl RowSource for RunRows<'_> {
         let key = names.key(operation.key);
         let time = self.precision.format(operation.invoked.at.at);
         let client_name = self.snapshot.client_name(operation.client);
-        let answers = format!("{}/{}", operation.answered.len(), operation.asked.len());
+        let answers = match operation.cached {
+            Some(_) => "cache".to_owned(),
+            None => format!("{}/{}", operation.answered.len(), operation.asked.len()),
+        };
 
         TableRow {
             cells: vec![

@@ -64,7 +64,9 @@ pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
         vector: VersionVector::default(),
     };
     let mut events = Vec::new();
-    for wire in chart.wires.as_ref()? {
+    // The cache keeps no clock.
+    let wires = chart.wires.as_ref()?.iter();
+    for wire in wires.filter(|wire| wire.to != KeyChart::CACHE) {
         if let Some(end) = wire.end.filter(|end| end.dropped.is_none()) {
             let action = EventAction::Receive {
                 from: wire.from,
