@@ -27,7 +27,7 @@ script:
   - read: {by: alice, key: balance}
     answer: b
     claim: {read: last, outcome: stale}
-  - say: Nothing. a still has the 250, but it is no longer a replica of the key. So it asked d, which is empty.
+  - say: Nothing. a is no longer a replica of the key, so it asked d. d owns the key, but has never copied it.
     claim: {all: [{replica: a, key: balance, holds: 250}, {replica: d, key: balance, holds: null}]}
   - pause: 5s
   - repair: all
