@@ -336,6 +336,7 @@ impl<'a> Placement<'a> {
 
     /// Returns the nodes of one ring from the position of `key` on, with `true` for those that hold
     /// it.
+    #[inline]
     fn walk(
         self,
         ring: usize,

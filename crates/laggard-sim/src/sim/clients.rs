@@ -625,13 +625,19 @@ impl Simulation {
     /// Draws the next operation of the workload, for one of the replicas that serve clients.
     #[inline]
     fn draw_workload_operation(&mut self) -> Option<DrawnOperation> {
-        let mut serving = Vec::new();
         if self.topology.changed.is_some() {
-            serving.extend(
-                self.node_ids()
-                    .filter(|node| self.is_offered_to_clients(*node)),
-            );
+            return self.draw_operation_among_members();
         }
+        self.workload
+            .next_operation(&self.scenario, &self.clients, self.nodes.len())
+    }
+
+    #[cold]
+    fn draw_operation_among_members(&mut self) -> Option<DrawnOperation> {
+        let serving: Vec<NodeId> = self
+            .node_ids()
+            .filter(|node| self.is_offered_to_clients(*node))
+            .collect();
         let count = if serving.is_empty() {
             self.nodes.len()
         } else {
