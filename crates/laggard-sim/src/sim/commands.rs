@@ -235,10 +235,7 @@ impl Simulation {
         self.crash(NodeFault::Stop, node);
     }
 
-    pub(super) fn crash(&mut self, fault: NodeFault, node: NodeId) {
-        self.shared_liveness
-            .set(node, Liveness::Down, self.monotonic());
-        let unread = self.nodes[node.index()].kill_process();
+    fn crash(&mut self, fault: NodeFault, node: NodeId) {
         let hints = self.nodes[node.index()]
             .replica
             .leaderless()
@@ -249,6 +246,14 @@ impl Simulation {
             0
         };
         self.record(EventKind::NodeFault { node, fault, count });
+        self.end_process(node);
+    }
+
+    /// Ends the process of `node`, which loses its memory, its unread messages and its requests.
+    pub(super) fn end_process(&mut self, node: NodeId) {
+        self.shared_liveness
+            .set(node, Liveness::Down, self.monotonic());
+        let unread = self.nodes[node.index()].kill_process();
         self.run_replica(node, 0, ReplicaEvent::Crash);
         for message in &unread {
             self.record_drop(message, DropReason::Down);

@@ -299,9 +299,9 @@ impl Simulation {
         match self.status(node) {
             NodeStatus::Up => {
                 self.run_replica(node, 0, ReplicaEvent::ShutDown);
-                self.crash(NodeFault::Stop, node);
+                self.end_process(node);
             }
-            NodeStatus::Frozen => self.crash(NodeFault::Crash, node),
+            NodeStatus::Frozen => self.end_process(node),
             NodeStatus::Crashed => {}
         }
         self.run_replica(node, 0, ReplicaEvent::LoseDisk);
