@@ -29,6 +29,10 @@ pub(super) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
         AbsenceCause::HoldersRemoved(_) => {
             "stayed a replica when the replication factor changed, and those with the write did not"
         }
+        AbsenceCause::HasLeft => "has left the cluster, and receives no more writes",
+        AbsenceCause::HoldersLeft => {
+            "cannot get the write, because the replica that has it has left the cluster"
+        }
         AbsenceCause::Hinted => "has not yet received the hint that holds the write",
         AbsenceCause::WasDown => "was down when the write was made",
         AbsenceCause::Deposed => "believes that it still leads, and ignores its successor",

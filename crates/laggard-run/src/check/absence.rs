@@ -67,6 +67,10 @@ pub enum AbsenceCause {
     HoldersRemoved(SimTime),
     /// A replica joined or left at this time, and only former replicas have the write.
     MembersChanged(SimTime),
+    /// The replica has left the cluster, but still answers clients.
+    HasLeft,
+    /// Only replicas that have left the cluster have the write.
+    HoldersLeft,
     /// Another replica keeps the write as a hint for this one.
     Hinted,
     /// The replica was down when the write was made.
@@ -102,6 +106,10 @@ pub(super) fn absence_cause(
     let record = ledger.record(key, version.id);
     let written = record.map(|record| record.accepted);
     let is_later = |at: RunPosition| written.is_none_or(|written| written < at);
+    let topology = simulation.topology();
+    if topology.has_left(node) {
+        return Some(AbsenceCause::HasLeft);
+    }
     if let Some(gap) = ledger.last_gap(node, key)
         && is_later(gap.at)
         && last_drop.is_none_or(|dropped| dropped <= gap.at.at)
@@ -117,6 +125,9 @@ pub(super) fn absence_cause(
     let all_holders = |holds: &dyn Fn(NodeId) -> bool| {
         !holders.is_empty() && holders.iter().all(|holder| holds(*holder))
     };
+    if all_holders(&|holder| topology.has_left(holder)) {
+        return Some(AbsenceCause::HoldersLeft);
+    }
     if let Some(changed) = ledger.last_change_of_owners(key)
         && is_later(changed.at)
         && all_holders(&|holder| !simulation.is_owner(holder, key))

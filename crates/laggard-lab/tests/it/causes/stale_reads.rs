@@ -41,6 +41,27 @@ fn a_read_that_is_stale_because_a_replica_joined_gets_that_cause() {
     assert_cause(&format!("system: redis\n{}", script("d")), "d is new");
 }
 
+#[test]
+fn a_read_that_is_stale_because_a_replica_left_gets_that_cause() {
+    for (writes_at, reads_at, words) in [
+        ("a", "c", "c has left the cluster"),
+        ("c", "a", "the replica that has it has left the cluster"),
+    ] {
+        let preset = format!(
+            "system: redis
+data: {{x: 1}}
+script:
+  - remove_replica: c
+  - write: {{key: x, value: 2, at: {writes_at}}}
+  - pause: 1s
+  - read: {{key: x, at: {reads_at}}}"
+        );
+        for Explained { cause, .. } in stale_reads(&preset) {
+            assert!(cause.contains(words), "{cause}");
+        }
+    }
+}
+
 /// Returns steps that read `x` at each of three replicas.
 fn read_everywhere() -> String {
     ["a", "b", "c"]
