@@ -231,26 +231,8 @@ impl Ledger {
                 content,
                 ..
             } => {
-                let history = &mut self.keys[key.index()];
-                history.record_gap(node, at, gap_after(why));
-                history.note_dropped_data(node, loss_after(why));
-                if loss_after(why) == LossReason::RolledBack
-                    && let Some(record) = history.record_mut(write)
-                {
-                    record.removal = Some(LossReason::RolledBack);
-                    history.blame_rollback(write, simulation.held(node, key), simulation);
-                }
-                if simulation.settings().protocol.has_no_leader() {
-                    // The replica has fallen back to the content of its disk, so it reflects only
-                    // the writes that are on the disk.
-                    history.wipe(node);
-                }
-                self.disturbed = at.at;
-                self.on_data_loss(
-                    ReplicaState::new(node, key, content, simulation),
-                    at,
-                    simulation,
-                );
+                let state = ReplicaState::new(node, key, content, simulation);
+                self.on_discarded(state, write, why, at, simulation);
             }
             EventKind::Purged { node, key, write } => {
                 self.keys[key.index()].purge(write);
@@ -270,12 +252,39 @@ impl Ledger {
                     self.anomalies.set_names(simulation.names());
                 }
                 Command::Set(SettingChange::Copies(_)) => {
-                    self.on_owners_changed(GapKind::BecameReplica, at, simulation)
+                    self.on_owners_changed(GapKind::BecameReplica, at, simulation);
                 }
                 _ => {}
             },
             _ => {}
         }
+    }
+
+    fn on_discarded(
+        &mut self,
+        state: ReplicaState<'_>,
+        write: WriteId,
+        why: DiscardReason,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let ReplicaState { node, key, .. } = state;
+        let history = &mut self.keys[key.index()];
+        history.record_gap(node, at, gap_after(why));
+        history.note_dropped_data(node, loss_after(why));
+        if loss_after(why) == LossReason::RolledBack
+            && let Some(record) = history.record_mut(write)
+        {
+            record.removal = Some(LossReason::RolledBack);
+            history.blame_rollback(write, simulation.held(node, key), simulation);
+        }
+        if simulation.settings().protocol.has_no_leader() {
+            // The replica has fallen back to the content of its disk, so it reflects only
+            // the writes that are on the disk.
+            history.wipe(node);
+        }
+        self.disturbed = at.at;
+        self.on_data_loss(state, at, simulation);
     }
 
     pub(super) fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {

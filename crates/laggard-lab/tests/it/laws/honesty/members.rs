@@ -35,12 +35,12 @@ fn play_with_changes(plan: &Plan, mut after: impl FnMut(&Simulation)) -> Checked
         let node = NodeId::at(random.index(checked.simulation.replicas().len()));
         match &mut step {
             Move::Apply(Command::Submit(operation)) => {
-                operation.node = operation.node.and(Some(node))
+                operation.node = operation.node.and(Some(node));
             }
             Move::Apply(Command::Fault(_, target))
                 if node.index() >= plan.scenario.replicas.len() =>
             {
-                *target = node
+                *target = node;
             }
             _ => {}
         }
