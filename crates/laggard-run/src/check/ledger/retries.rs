@@ -255,7 +255,7 @@ impl Ledger {
         let Some(retried) = &mut self.retried else {
             return;
         };
-        let note = |op: &OperationId| {
+        let double_count = |op: &OperationId| {
             let write = retried.writes.get(op).filter(|write| write.key == key)?;
             let detail = AnomalyDetail::Described {
                 kind: AnomalyKind::CountedTwice,
@@ -271,14 +271,14 @@ impl Ledger {
                 detail,
             })
         };
-        let notes: Vec<AnomalyNote> = retried.doubled.iter().filter_map(note).collect();
-        for note in notes {
+        let notes: Vec<AnomalyNote> = retried.doubled.iter().filter_map(double_count).collect();
+        for found in notes {
             let retried = Arc::make_mut(retried);
-            retried.doubled.retain(|op| Some(*op) != note.op);
-            if let Some(write) = note.op.and_then(|op| retried.writes.get_mut(&op)) {
+            retried.doubled.retain(|op| Some(*op) != found.op);
+            if let Some(write) = found.op.and_then(|op| retried.writes.get_mut(&op)) {
                 write.is_reported = true;
             }
-            self.anomalies.push(note);
+            self.anomalies.push(found);
         }
     }
 }
