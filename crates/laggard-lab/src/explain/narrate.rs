@@ -381,7 +381,7 @@ fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
         | Kind::AskedStore { .. }
         | Kind::Loaded { .. }
         | Kind::Committed { .. } => return None,
-        Kind::Miss { .. } | Kind::Bypassed => EventCategory::Effort,
+        Kind::Miss { .. } | Kind::Bypassed | Kind::GaveUp => EventCategory::Effort,
         Kind::AwaitsLease | Kind::JoinedLoad => EventCategory::HeldBack,
         Kind::Stored { .. } | Kind::Restored(_) => EventCategory::Stored,
         Kind::Refused { .. } | Kind::Deleted { .. } | Kind::Expired(_) | Kind::Evicted(_) => {
@@ -411,7 +411,11 @@ fn operation_of(event: &EventKind) -> Option<OperationId> {
         | EventKind::AttemptFailed { op, .. }
         | EventKind::WriteRepeated { op, .. }
         | ReadRepeated { op, .. } => Some(*op),
-        EventKind::Cache(event) => event.op,
+        // The cause of a fault is its own command, and not the operation that sent the message.
+        EventKind::Cache(event) => match event.kind {
+            CacheEventKind::Faulted { .. } | CacheEventKind::Dropped { .. } => None,
+            _ => event.op,
+        },
         _ => None,
     }
 }

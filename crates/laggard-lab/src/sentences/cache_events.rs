@@ -35,6 +35,9 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
                 "the cached {key} is too old for {client}'s session: the read goes to the store"
             )
         }
+        CacheEventKind::GaveUp => {
+            format!("{client} stopped waiting for the cache, and goes on to the store")
+        }
         CacheEventKind::AwaitsLease => {
             format!("{client} missed {key} in the cache, and waits for another reader's lease")
         }

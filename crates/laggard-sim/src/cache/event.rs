@@ -33,6 +33,9 @@ pub enum CacheEventKind {
     /// The entry lacks a version that the reader's session token requires, so the reader asks the
     /// store and does not fill.
     Bypassed,
+    /// The client has waited for the cache until its timeout, and goes on to the store. A reader
+    /// then does not fill.
+    GaveUp,
     /// The cache has no entry, and another reader holds the lease.
     AwaitsLease,
     /// The cache has no entry, and the reader waits for the load of another reader.
@@ -116,6 +119,7 @@ impl CacheEventKind {
             Self::Hit(_) => "hit",
             Self::Miss { .. } => "miss",
             Self::Bypassed => "bypassed",
+            Self::GaveUp => "gave_up",
             Self::AwaitsLease => "awaits_lease",
             Self::JoinedLoad => "joined_load",
             Self::SharedLoad(_) => "shared_load",

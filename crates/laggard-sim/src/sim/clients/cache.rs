@@ -20,7 +20,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use self::entries::CacheEntries;
 use super::state::{OpenOperation, OperationSource};
 use crate::{
-    action::{ClientOperation, SharedOperation},
+    action::{ClientOperation, KeyOperation, SharedOperation},
     base::{ClientId, KeyId, NodeId, OperationId, SimTime},
     cache::{
         CacheChange, CacheCommand, CacheEvent, CacheEventKind, CacheFault, CacheMessage,
@@ -392,13 +392,29 @@ impl Simulation {
         };
         let caller = operation.caller;
         match operation.phase {
-            Phase::BeforeStore { required, .. } => {
+            Phase::BeforeStore {
+                required,
+                wait: Wait::Store { .. },
+                ..
+            } => {
                 self.discard_requests(op);
                 let outcome = OperationOutcome::TimedOut {
                     received: 0,
                     required,
                 };
                 self.end_cached_operation(op, outcome);
+            }
+            Phase::BeforeStore { ref request, .. } => {
+                let message = match request.action {
+                    KeyOperation::Read => CacheMessageKind::Load,
+                    _ => CacheMessageKind::Commit,
+                };
+                let phase = operation.phase.clone();
+                self.discard_requests(op);
+                self.record_step(caller, CacheEventKind::GaveUp);
+                self.await_cache(caller, phase);
+                self.set_wait(op, Wait::Store { fills: false });
+                self.send_cache_message(caller, message, None);
             }
             Phase::AtStore { .. } => {}
             // The write has happened, whatever becomes of its invalidation.

@@ -184,8 +184,8 @@ impl Simulation {
         self.record_cache(message.key, caller, event);
     }
 
-    /// Drops a message. A writer ignores the failure of its invalidation and goes on. An operation
-    /// whose lookup, load or commit is dropped times out.
+    /// Drops a message. A writer ignores the failure of its invalidation and goes on. The client
+    /// of a lookup, a load or a commit notices nothing until its timeout.
     fn drop_cache_message(&mut self, number: u64, client_left: bool) {
         let Some(SentMessage { message, caller }) = self.cache_mut().messages.remove(&number)
         else {

@@ -67,7 +67,7 @@ impl Simulation {
         if let Phase::Committed(outcome) = &operation.phase {
             let outcome = outcome.clone();
             self.end_write(caller, outcome);
-        } else {
+        } else if operation.wait() == Some(Wait::Cache) {
             self.set_wait(caller.op, Wait::Store { fills: false });
             self.send_cache_message(caller, CacheMessageKind::Commit, None);
         }
