@@ -100,6 +100,8 @@ fn unsupported_reason(scenario: &Scenario) -> Option<&'static str> {
         Some("not every replica has every key")
     } else if has_wrong_clock {
         Some("nodes here have one clock")
+    } else if scenario.settings.cache.is_some() {
+        Some("it has a cache")
     } else if scenario.workload.is_some() {
         Some("it has a workload")
     } else {

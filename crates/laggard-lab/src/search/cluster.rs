@@ -9,7 +9,7 @@ use serde_yaml::{Mapping, Value as Yaml};
 use super::error::SearchError;
 
 /// The sections that a search keeps, in the order in which they appear in a found preset.
-const KEPT_SECTIONS: [&str; 5] = ["system", "cluster", "network", "clients", "data"];
+const KEPT_SECTIONS: [&str; 6] = ["system", "cluster", "network", "cache", "clients", "data"];
 /// A map or list that is wider than this is written on several lines.
 const LINE_WIDTH: usize = 100;
 

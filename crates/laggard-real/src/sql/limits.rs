@@ -49,6 +49,8 @@ fn settings_error(scenario: &Scenario, policy: &SqlPolicy) -> Option<&'static st
 
     if scenario.workload.is_some() {
         Some("it has a workload, and this tool plays only scripts")
+    } else if scenario.settings.cache.is_some() {
+        Some("it has a cache, and this tool starts only databases")
     } else if policy
         .apply
         .iter()
@@ -103,6 +105,8 @@ fn command_error(
         | Command::Workload(_)
         | Command::Repair(_)
         | Command::Members(_)
+        | Command::Cache(_)
+        | Command::Set(SettingChange::Cache(_))
         | Command::Message { .. } => false,
         _ => true,
     };

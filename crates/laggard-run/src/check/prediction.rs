@@ -33,6 +33,9 @@ pub enum ForecastError {
     /// The protocol has a leader.
     #[error("replicas follow a leader here, and the model is of quorums")]
     HasLeader,
+    /// Reads go through a cache.
+    #[error("reads go through a cache here, and the model is of quorums")]
+    HasCache,
     /// Writes spread by gossip only.
     #[error("writes spread only by anti-entropy here, and the model sends them to all replicas")]
     OnlyGossip,
@@ -98,6 +101,9 @@ impl<'a> CoordinatorModel<'a> {
             .protocol
             .read_targets()
             .ok_or(ForecastError::HasLeader)?;
+        if settings.cache.is_some() {
+            return Err(ForecastError::HasCache);
+        }
         if settings.propagation == WritePropagation::Gossip {
             return Err(ForecastError::OnlyGossip);
         }

@@ -1,7 +1,10 @@
 //! What a cache does besides its races: expiry, eviction, leases, single flight and settings.
 
-use laggard_run::{Timeline, check::CacheRace};
-use laggard_sim::{OperationOutcome, cache::CacheEventKind};
+use laggard_run::{
+    Timeline,
+    check::{CacheRace, ForecastError, StalenessForecast},
+};
+use laggard_sim::{KeyId, OperationOutcome, cache::CacheEventKind};
 
 use super::support::{
     DELIVER_FILL, HOLD_FILL, READ, SETTLE, WRITE, found, play, reads, scenario, shop,
@@ -72,19 +75,44 @@ fn a_reader_takes_over_a_lease_whose_fill_does_not_come() {
 }
 
 #[test]
-fn a_read_whose_lookup_or_load_is_dropped_times_out_and_frees_its_lease() {
-    for message in ["lookup", "load"] {
-        let drop = format!("cache: {{do: drop, message: {message}}}");
-        let run = play(shop(
-            "1ms",
-            "fill: lease",
-            &["set: {timeout: 1s}", &drop, READ],
-        ));
-        let answer = &reads(&run)[0].answer;
-        assert!(matches!(answer, Some(OperationOutcome::TimedOut { .. })));
-        let cache = run.simulation().cache_view().expect("a cache");
-        assert!(cache.leases.is_empty());
-    }
+fn a_read_whose_load_is_dropped_times_out_and_frees_its_lease() {
+    let steps = [
+        "set: {timeout: 1s}",
+        "cache: {do: drop, message: load}",
+        READ,
+    ];
+    let run = play(shop("1ms", "fill: lease", &steps));
+    let answer = &reads(&run)[0].answer;
+    assert!(matches!(answer, Some(OperationOutcome::TimedOut { .. })));
+    let cache = run.simulation().cache_view().expect("a cache");
+    assert!(cache.leases.is_empty());
+}
+
+#[test]
+fn a_client_that_gets_no_answer_from_the_cache_goes_on_to_the_store() {
+    let steps = [
+        "set: {timeout: 1s}",
+        "cache: {do: delay, message: invalidation, by: 1001ms}",
+        WRITE,
+        "pause: 2s",
+        "cache: {do: drop, message: lookup}",
+        READ,
+    ];
+    let run = play(shop("1ms", "on_write: delete_first", &steps));
+    let tally = run.ledger().tally;
+    assert_eq!((tally.writes, tally.reads, tally.timed_out), (1, 1, 0));
+    assert_eq!(found(reads(&run)[0]).versions()[0].number, 2);
+}
+
+#[test]
+fn a_search_keeps_the_cache_and_a_forecast_refuses_it() {
+    let preset = scenario("title: Cached\ncache: {ttl: 1s}");
+    let searched = laggard_lab::search::without_script(&preset).expect("a preset");
+    assert_eq!(searched.settings.cache, preset.settings.cache);
+
+    let run = play(preset);
+    let forecast = StalenessForecast::of(run.simulation(), KeyId(0), run.seed());
+    assert_eq!(forecast, Err(ForecastError::HasCache));
 }
 
 #[test]
