@@ -40,6 +40,7 @@ pub trait WithChanges: Sized {
     /// retries=with_key           gives an idempotency key to every write that is sent again
     /// bootstrap=true             makes every replica that the script adds copy its keys first
     /// set.n=3                    gives this value to every `set` step that changes `n`
+    /// set.cache.fill=lease       the same for one setting of the cache
     /// if_version.ann=last        makes every write of ann conditional
     /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
     /// network.loss=~             removes the setting, so that its default applies

@@ -22,7 +22,9 @@ pub fn race_text(race: CacheRace, words: &RaceWords<'_>) -> String {
     let owner = possessive(words.client);
     let owner = mid_sentence(&owner);
     let what = match race {
-        CacheRace::SlowFill => format!("{client} stored an older load after the invalidation"),
+        CacheRace::SlowFill => {
+            format!("{owner} old value reached the cache after the invalidation")
+        }
         CacheRace::DeleteBeforeCommit => format!("{client} loaded between the two, and stored it"),
         CacheRace::TwoWriters => format!("{owner} older set reached the cache last"),
         CacheRace::LaggingReplica => format!("{client} stored what {} still had", words.replica),

@@ -27,7 +27,8 @@ pub(crate) fn cache_changes(scenario: &Scenario, commands: &[&Command]) -> Vec<P
     for strategy in CacheStrategy::ALL {
         let set = assignments(strategy, watched, &policies, scenario);
         if strategy.is_possible(&scenario.settings) && !set.is_empty() {
-            let description = strategy.name().to_owned();
+            // Lists of changes are separated by commas.
+            let description = strategy.name().replace(',', "");
             changes.push(PresetChange { set, description });
         }
     }

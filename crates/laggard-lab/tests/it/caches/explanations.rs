@@ -45,6 +45,11 @@ fn explain(scenario: Scenario) -> Explained {
 }
 
 impl Explained {
+    fn has_tried_in_vain(&self, change: &str) -> bool {
+        let mut lines = self.details.lines();
+        lines.any(|line| line.starts_with("These would not have helped") && line.contains(change))
+    }
+
     fn is_prevented_by(&self, change: &str) -> bool {
         self.preventions.iter().any(|it| it == change)
     }
@@ -56,7 +61,7 @@ fn a_slow_fill_is_named_and_a_lease_prevents_it() {
     assert_eq!(
         explained.steps[1..],
         [
-            "Slow fill: Ben stored an older load after the invalidation.",
+            "Slow fill: Ben's old value reached the cache after the invalidation.",
             "Ben asked the cache, and got 10 v1"
         ]
     );
@@ -68,7 +73,7 @@ fn a_slow_fill_is_named_and_a_lease_prevents_it() {
     );
     assert!(explained.is_prevented_by("a lease"));
     assert!(explained.is_prevented_by("a versioned set"));
-    assert!(!explained.is_prevented_by("commit, then set"));
+    assert!(explained.has_tried_in_vain("commit then set"));
 }
 
 #[test]
@@ -79,8 +84,8 @@ fn a_lagging_standby_is_named_and_the_primary_prevents_it() {
         "Refill from a lagging replica: Ben stored what db2 still had."
     );
     assert!(explained.is_prevented_by("fill from the primary"));
-    assert!(explained.is_prevented_by("a lease, and a watcher of the log"));
-    assert!(!explained.is_prevented_by("commit, then delete"));
+    assert!(explained.is_prevented_by("a lease and a watcher of the log"));
+    assert!(explained.has_tried_in_vain("commit then delete"));
 }
 
 #[test]
