@@ -11,12 +11,14 @@
 //! Each host counts its own events from 1; a receiver merges the sender's clock into its own. A message that never arrived
 //! is a send event that says why. Faults of links and clocks have no host, so they are left out.
 
+mod cache;
+
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, MessageId, NodeId, OperationId, OperationOutcome,
-    action::Command, scenario::Scenario,
+    action::Command, cache::WriteRule, scenario::Scenario,
 };
 
 use super::words::one_line;
@@ -47,6 +49,10 @@ pub(super) struct ShivizLog {
     /// The index of the send event of each message in flight.
     sent: BTreeMap<MessageId, usize>,
     pending: BTreeMap<OperationId, PendingOperation>,
+    /// The host of the cache, once it has an event.
+    cache: Option<usize>,
+    /// For each operation that has used the cache, the event from which its next step follows.
+    cache_steps: BTreeMap<OperationId, usize>,
 }
 
 #[derive(Debug)]
@@ -177,12 +183,20 @@ impl ShivizLog {
                 let value = action
                     .argument()
                     .map_or_else(String::new, |value| format!("={value}"));
-                let text = format!(
-                    "asks {}: {} {key}{value} at {level}",
-                    name(node),
-                    action.verb()
-                );
+                let policy = simulation.settings().cache.as_ref();
+                let asks_cache = policy.is_some_and(|policy| {
+                    action.is_read() || policy.on_write == WriteRule::DeleteFirst
+                });
+                let asked = if asks_cache {
+                    "the cache".to_owned()
+                } else {
+                    name(node)
+                };
+                let text = format!("asks {asked}: {} {key}{value} at {level}", action.verb());
                 self.add_request(*op, *client, *node, &text);
+                if asks_cache {
+                    self.cache_steps.insert(*op, self.events.len() - 1);
+                }
             }
             EventKind::Redirected { op, from, to, .. } => {
                 let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
@@ -267,6 +281,7 @@ impl ShivizLog {
                     let _ = write!(event.text, " ({end})");
                 }
             }
+            EventKind::Cache(event) => self.add_cache_event(event, &simulation.names()),
             EventKind::Answered { op, outcome } => self.record_answer(*op, outcome),
             EventKind::ConfigChanged(command) => {
                 if let Command::Join(newcomer) = &**command {
@@ -316,7 +331,10 @@ impl ShivizLog {
             other => outcome_name(other).replace('_', " "),
         };
         let mut after = None;
-        if comes_from_replica(outcome) && !matches!(outcome, OperationOutcome::NotFresh(_)) {
+        let cache_step = self.cache_steps.get(&op).copied();
+        if outcome.is_ok() && cache_step.is_some() {
+            after = cache_step;
+        } else if comes_from_replica(outcome) && !matches!(outcome, OperationOutcome::NotFresh(_)) {
             let asked = self.take_request_event(op, node);
             let client_name = self.hosts[client].clone();
             after = Some(self.add_event(
@@ -328,7 +346,11 @@ impl ShivizLog {
         // The value may be a set, so the text needs two words before it. Otherwise ShiViz's default
         // expression, which applies to a pasted file, would mistake `word {…}` for a host with its
         // clock.
-        self.add_event(client, &format!("receives the answer: {text}"), after);
+        let answer = self.add_event(client, &format!("receives the answer: {text}"), after);
+        if cache_step.is_some() {
+            // A fill or a second delete follows the answer.
+            self.cache_steps.insert(op, answer);
+        }
         self.pending.remove(&op);
     }
 

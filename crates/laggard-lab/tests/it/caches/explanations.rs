@@ -5,6 +5,7 @@ use std::sync::Arc;
 use laggard_lab::{
     Narrator, Snapshot,
     diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject},
+    export::{ExportFormat, ExportedRun},
     sentences::CauseStep,
     statistics::{Figure, PooledFigures, cure_candidates},
 };
@@ -143,4 +144,23 @@ fn the_preset_in_the_book_has_at_most_15_lines_and_serves_the_old_price() {
     assert!(preset.lines().count() <= 15);
     let explained = explain(scenario(preset));
     assert!(explained.steps[1].starts_with("Slow fill"));
+}
+
+#[test]
+fn exports_say_that_the_cache_answered() {
+    let preset = Arc::new(built_in_preset("cache-old-price"));
+    let text = |format| {
+        let run = ExportedRun::from_scenario(&preset, preset.seed, format);
+        run.text(format, None).expect("an export")
+    };
+    assert!(text(ExportFormat::Json).contains("slow fill"));
+    assert_eq!(text(ExportFormat::Csv).matches(",cache,").count(), 2);
+
+    let log = text(ExportFormat::Shiviz);
+    assert!(
+        log.contains("ben filled the cache with 10 (v1).\ncache {"),
+        "{log}"
+    );
+    // The database answers one load and one commit, and none of the hits.
+    assert_eq!(log.matches("\nanswers ").count(), 2, "{log}");
 }

@@ -7,7 +7,7 @@ use laggard_lab::{SavedRun, encode_journal, encode_session};
 use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration,
-    action::{Command, MessageFault, SettingChange, WorkloadSwitch},
+    action::{Command, MemberChange, MessageFault, SettingChange, WorkloadSwitch},
     cache::{CacheChange, CacheCommand, CacheFault, CacheMessageKind, CacheStrategy, LoadSource},
     data::Value,
     scenario::Scenario,
@@ -38,7 +38,8 @@ const POLICIES: [&str; 7] = [
 fn scenario((system, cluster): &(String, String), cache: &str, rest: &str) -> Arc<Scenario> {
     let text = format!(
         "title: Cached\n{system}\ncluster: {{{cluster}}}\nnetwork: {{latency: 20ms}}\n\
-         cache: {{{cache}}}\nclients: [{{name: ann}}, {{name: ben, at: b}}, {{name: cat, at: c}}]\n\
+         cache: {{{cache}}}\nclients: [{{name: ann}}, {{name: ben, at: b}}, \
+         {{name: cat, at: c, on_timeout: {{retry_after: 100ms}}}}]\n\
          data: {{x: 0, y: 0}}\n{rest}\n"
     );
     match laggard_preset::parse("cached", text.as_bytes()) {
@@ -101,6 +102,16 @@ fn any_cache_change(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
     SettingChange::Cache((dice.below(5) > 0).then(|| Box::new(change)))
 }
 
+fn any_member_change(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
+    let simulation = timeline.simulation();
+    Command::Members(if dice.below(2) == 0 {
+        MemberChange::Add(simulation.proposed_replica().into())
+    } else {
+        let node = NodeId::at(dice.below(simulation.replicas().len()));
+        MemberChange::Remove { node, force: false }
+    })
+}
+
 /// Returns an operation, a short wait, or something that happens to the cache or its clients.
 fn any_cache_move(dice: &mut Dice<'_>) -> Move {
     use CacheMessageKind as Kind;
@@ -143,6 +154,7 @@ fn for_cached_runs(
             let step = match dice.below(16) {
                 0 => Move::Apply(Command::Set(any_cache_change(&mut dice, &scenario))),
                 1..=4 => any_move(&mut dice, &scenario),
+                5 if dice.below(3) == 0 => Move::Apply(any_member_change(&mut dice, &timeline)),
                 _ => any_cache_move(&mut dice),
             };
             if !matches!(&step, Move::Apply(it) if !is_offered_on_screen(it, &timeline)) {

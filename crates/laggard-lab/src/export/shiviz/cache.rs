@@ -1,0 +1,58 @@
+//! The cache as a host. The steps of an operation form one causal chain, from its client to the
+//! cache and the store and back.
+
+use laggard_sim::{
+    DisplayNames,
+    cache::{CacheEvent, CacheEventKind},
+};
+
+use super::ShivizLog;
+use crate::sentences::cache_event_text;
+
+impl ShivizLog {
+    fn cache_host(&mut self) -> usize {
+        if self.cache.is_none() {
+            self.add_host("cache");
+        }
+        *self.cache.get_or_insert(self.hosts.len() - 1)
+    }
+
+    pub(super) fn add_cache_event(&mut self, event: &CacheEvent, names: &DisplayNames) {
+        // The full stop keeps a value that is a set from looking like the clock of a host.
+        let text = format!("{}.", cache_event_text(event, names));
+        let (Some(op), Some(client)) = (event.op, event.client) else {
+            let host = self.cache_host();
+            self.add_event(host, &text, None);
+            return;
+        };
+        let client_host = self.client_host(client);
+        let previous = self.cache_steps.get(&op).copied();
+        let step = match event.kind {
+            CacheEventKind::AskedStore { node, .. } => {
+                let request = self.add_event(client_host, &text, previous);
+                if let Some(pending) = self.pending.get_mut(&op) {
+                    pending.node = node;
+                    pending.request_event = Some(request);
+                }
+                request
+            }
+            CacheEventKind::Loaded { node, .. } | CacheEventKind::Committed { node, .. } => {
+                let request = self.take_request_event(op, node);
+                let answers = format!("answers {}", self.hosts[client_host]);
+                let answer = self.add_event(self.replicas[node.index()], &answers, request);
+                self.add_event(client_host, &text, Some(answer))
+            }
+            // These happen to a message in flight, so no later step follows from them.
+            CacheEventKind::Faulted { .. } | CacheEventKind::Dropped { .. } => {
+                self.add_event(client_host, &text, None);
+                return;
+            }
+            CacheEventKind::GaveUp => self.add_event(client_host, &text, None),
+            _ => {
+                let host = self.cache_host();
+                self.add_event(host, &text, previous)
+            }
+        };
+        self.cache_steps.insert(op, step);
+    }
+}
