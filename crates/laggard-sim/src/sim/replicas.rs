@@ -173,7 +173,7 @@ impl Simulation {
                 self.record(EventKind::Accepted { op, node, version });
             }
             ReplicaOutput::Report(event) if self.cache.is_some() => {
-                self.record_watched(node, event)
+                self.record_watched(node, event);
             }
             ReplicaOutput::Report(event) => self.record(event),
         }

@@ -74,6 +74,7 @@ struct Cell {
 
 #[test]
 #[ignore = "slow"]
+#[expect(clippy::print_stdout, reason = "the book quotes these figures")]
 fn stale_reads_keep_their_measured_order_and_size() {
     let mut cells = Vec::new();
     for (strategy, measured) in CacheStrategy::ALL.into_iter().zip(MEASURED) {

@@ -35,7 +35,8 @@ const POLICIES: [&str; 7] = [
     "on_write: nothing, fill: lease, single_flight: true, latency: 0",
 ];
 
-fn scenario((system, cluster): &(String, String), cache: &str, rest: &str) -> Arc<Scenario> {
+fn scenario(store: &(String, String), cache: &str, rest: &str) -> Arc<Scenario> {
+    let (system, cluster) = store;
     let text = format!(
         "title: Cached\n{system}\ncluster: {{{cluster}}}\nnetwork: {{latency: 20ms}}\n\
          cache: {{{cache}}}\nclients: [{{name: ann}}, {{name: ben, at: b}}, \
@@ -203,7 +204,9 @@ fn a_saved_session_and_a_journal_are_the_same_run() {
 #[test]
 fn every_operation_ends_whatever_happens_to_its_messages() {
     for_cached_runs(3, |mut timeline, _| {
-        play_move(&mut timeline, &Move::Advance(SimDuration::secs(200)));
+        // Under MongoDB each wait for the cache and each attempt of a write may take a minute.
+        let limit = timeline.position().at + SimDuration::secs(600);
+        while timeline.simulation().open_operations() > 0 && timeline.step_within(limit) {}
         prop_assert_eq!(timeline.simulation().open_operations(), 0);
         for operation in timeline.history().operations.iter() {
             prop_assert!(operation.answer.is_some(), "{:?}", operation);
