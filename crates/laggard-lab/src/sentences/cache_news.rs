@@ -124,6 +124,7 @@ impl CacheNews {
                 let owner = mid_sentence(&owner);
                 format!("The cached value is too old for {owner} session token.")
             }
+            CacheEventKind::GaveUp => format!("{client} stopped waiting for the cache."),
             CacheEventKind::AwaitsLease => {
                 format!("{read} waits, because another reader has the lease.")
             }

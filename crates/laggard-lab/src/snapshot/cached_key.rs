@@ -292,6 +292,7 @@ impl Snapshot {
             CacheEventKind::AwaitsLease | CacheEventKind::JoinedLoad => {
                 TraceStep::lookup("miss, waits")
             }
+            CacheEventKind::GaveUp => TraceStep::lookup("no answer").with(Lost),
             CacheEventKind::Bypassed => TraceStep::lookup("too old for token"),
             CacheEventKind::AskedStore { node, is_read } => {
                 let kind = if is_read { Load } else { Commit };
