@@ -185,6 +185,11 @@ impl SettingLocation {
             return Some(found.swap_remove(index));
         }
         if found.len() > 1 {
+            // Most presets have no cache, so its settings are an unlikely meaning.
+            let cache = [PathSegment::Key("cache".to_owned())];
+            found.retain(|location| location.path != cache || is_written(location));
+        }
+        if found.len() > 1 {
             found.retain(is_written);
         }
         if found.len() == 1 { found.pop() } else { None }

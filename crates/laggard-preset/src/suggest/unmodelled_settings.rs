@@ -31,7 +31,7 @@ const UNMODELLED: &[(&str, &str)] = &[
         "each replica has one token on the ring, and a preset does not say which replicas hold a key",
     ),
     (
-        "watch subscribe publish trigger notify",
+        "subscribe publish trigger notify",
         "a client learns a value only by a read",
     ),
     (
