@@ -252,7 +252,7 @@ fn settings_that_need_each_other_are_reported() {
 3 |   - {at: 3s}
   |     ^^^^^^^^
   |
-  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `cut`, `heal`, `repair`, `skew`, `message`, `set`, `promote`, `admin`, `workload`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`
+  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `cut`, `heal`, `repair`, `skew`, `message`, `cache`, `set`, `promote`, `admin`, `workload`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`, `add_replica`, `remove_replica`, `replace_replica`, `cleanup`
 
 error: `answer` only makes sense beside `write` or `read` or `delete` or `increment` or `decrement` or `add` or `remove` or `judge`
  --> test.yaml:4:14
@@ -278,7 +278,7 @@ error: a setting is missing in `script[4].set`
 6 |   - set: {}
   |     ^^^
   |
-  = help: give at least one of `access`, `anti_entropy`, `apply`, `at`, `by`, `client`, `coordinator`, `duplicate`, `guarantees`, `hints`, `latency`, `latency_percent`, `link`, `loss`, `max_lag`, `min_replicas`, `n`, `read`, `read_repair`, `reads_from`, `reorder`, `route`, `semi_sync`, `standby`, `synchronous_commit`, `synchronous_standby_names`, `timeout`, `when_unable`, `write`
+  = help: give at least one of `access`, `anti_entropy`, `apply`, `at`, `by`, `cache`, `client`, `coordinator`, `duplicate`, `guarantees`, `hints`, `latency`, `latency_percent`, `link`, `loss`, `max_lag`, `min_replicas`, `n`, `on_timeout`, `read`, `read_repair`, `reads_from`, `reorder`, `route`, `semi_sync`, `standby`, `synchronous_commit`, `synchronous_standby_names`, `timeout`, `when_unable`, `write`
 
 error: `replica` needs `holds` or `lacks` or `siblings`
  --> test.yaml:8:6
@@ -292,7 +292,7 @@ error: `replica` needs `key`
 8 |   - {replica: a}
   |      ^^^^^^^
 
-error: `holds` only makes sense beside `replica`
+error: `holds` only makes sense beside `replica` or `cache`
  --> test.yaml:9:6
   |
 9 |   - {holds: 3}
