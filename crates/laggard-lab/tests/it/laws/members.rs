@@ -15,6 +15,7 @@ use laggard_sim::{
         Command, HealTarget, MemberChange, Membership, NewReplica, NodeFault, WorkloadSwitch,
     },
     net::PartitionShape,
+    protocol::primary::MemberState,
 };
 use laggard_testkit::runs;
 
@@ -112,7 +113,18 @@ fn recover(timeline: &mut Timeline) {
     }
     wait(timeline, SimDuration::secs(300));
     attempt(timeline, Command::Repair(None));
-    wait(timeline, SimDuration::secs(5));
+    // A new MongoDB member has no old oplog, so one that copies from it may need an initial sync.
+    let view = timeline.simulation().view();
+    for (node, replica) in timeline.simulation().node_ids().zip(view.replicas) {
+        if replica
+            .member
+            .is_some_and(|member| member.state == MemberState::TooStale)
+        {
+            attempt(timeline, Command::Fault(NodeFault::Destroy, node));
+            attempt(timeline, Command::Fault(NodeFault::Restart, node));
+        }
+    }
+    wait(timeline, SimDuration::secs(30));
 }
 
 /// Checks `law` on random runs, each of which must recover in the end.
