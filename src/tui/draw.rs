@@ -29,6 +29,7 @@ use ratatui::{
 use super::{
     caption::{self, Caption},
     cluster::ClusterPicture,
+    drawings::ScriptDrawing,
     event_list::EventList,
     fog::FogPicture,
     header::Header,
@@ -235,8 +236,16 @@ impl Canvas<'_> {
             return picture.render(area, self.buffer, &mut self.frame.cards);
         }
 
+        if self.ui.side_panel == SidePanel::Closed
+            && let Some(drawing) = ScriptDrawing::of(self.snapshot, self.ui.styles(), area)
+        {
+            let cards = drawing.draw(area, self.buffer);
+            return self.draw_cluster(cards);
+        }
+
         // Each ribbon needs two rows, and so does the axis.
-        let needed = cells(2 * self.snapshot.view.replicas.len() + 2);
+        let cache_rows = 2 * row_if(self.snapshot.has_cache());
+        let needed = cells(2 * self.snapshot.view.replicas.len() + 2).saturating_add(cache_rows);
         let preferred = ClusterPicture::preferred_height(area.as_size());
         let left_over = area.height.saturating_sub(needed.saturating_add(1));
         let picture_height = left_over.clamp(preferred.saturating_sub(SPARE_CARD_ROWS), preferred);

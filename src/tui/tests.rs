@@ -2,12 +2,15 @@
 
 mod advice;
 mod budget;
+mod cache;
 mod captions;
 mod class;
 mod comparison;
 mod course;
 mod cures;
 mod deciding;
+mod drawings;
+mod expiry;
 mod explanations;
 mod first_minutes;
 mod fog;
@@ -27,6 +30,7 @@ mod prompts;
 mod properties;
 mod random;
 pub(crate) mod regions;
+mod retries;
 mod ribbons;
 mod script;
 mod settings;

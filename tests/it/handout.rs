@@ -3,7 +3,10 @@
 
 use std::process::Command;
 
-use laggard::presets::lesson_names;
+use laggard::{
+    classroom::parts::{CLOSING_TITLE, Part},
+    presets::lesson_names,
+};
 use laggard_sim::scenario::StepAction;
 use regex_lite::Regex;
 
@@ -27,6 +30,25 @@ fn a_lesson_on_paper() {
 #[test]
 fn its_answers_apart() {
     insta::assert_snapshot!(laggard("handout lesson-quorum --answers"));
+}
+
+#[test]
+fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_course() {
+    let part = Part::all().pop().expect("a part");
+    let sheet = laggard(&format!("handout {}", part.name()));
+    let titles = sheet.lines().filter(|line| line.starts_with("# "));
+    assert_eq!(titles.count(), part.lessons.len());
+    let answers = laggard(&format!("handout {} --answers", part.name()));
+    assert!(answers.contains(CLOSING_TITLE));
+}
+
+#[test]
+fn the_answers_have_the_drawings_that_the_sentences_speak_of() {
+    let answers = laggard("handout clocks --answers");
+    for drawn in ["(2) receive", "[1 2 0] write", "concurrent with v4"] {
+        assert!(answers.contains(drawn), "{drawn}\n{answers}");
+    }
+    assert!(laggard("handout gossip --answers").contains("11 hashes and 1 of 32 keys"));
 }
 
 /// The sentences after a question count as revealing its answer, except for a sentence that leads
@@ -125,6 +147,18 @@ fn elements(page: &str) -> Vec<(String, String)> {
     }
     assert_eq!(open, ["html"], "everything ends");
     found
+}
+
+#[test]
+fn the_words_for_the_picture_of_a_question_cover_what_the_picture_covers() {
+    let page = laggard("handout replicas --format html");
+    let (_, second) = page.split_once("What does Cleo read").expect("a question");
+    let (before_answer, after) = second.split_once("<details").expect("an answer");
+    assert!(before_answer.contains("rome: covered"), "{before_answer}");
+    for spoiler in ["holds green", "DIVERGED"] {
+        assert!(!before_answer.contains(spoiler), "{before_answer}");
+        assert!(after.contains(spoiler));
+    }
 }
 
 #[test]
@@ -245,6 +279,8 @@ fn an_unknown_lesson_or_a_wrong_option_is_refused() {
     assert!(refused(&["handout", "99"]).contains("the lessons are 1 to "));
     assert!(refused(&["handout", "lesson-qorum"]).contains("did you mean `quorum`?"));
     assert!(refused(&["lesson", "1", "qorum"]).contains("did you mean `quorum`?"));
+    assert!(refused(&["lesson", "part9"]).contains("the parts of the course are part1, "));
+    assert!(refused(&["handout", "part1", "--format", "html"]).contains("holds one lesson"));
     assert!(refused(&["lesson", "monday.txt"]).contains("there is no file `monday.txt`"));
     let empty = std::env::temp_dir().join(format!("laggard-{}-empty.txt", std::process::id()));
     std::fs::write(&empty, "# nothing yet\n").expect("a file");

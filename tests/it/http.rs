@@ -2,9 +2,11 @@
 
 mod access;
 mod conditions;
+mod expiry;
 mod identity;
 mod journal;
 mod log_file;
+mod members;
 mod truth;
 
 use std::{

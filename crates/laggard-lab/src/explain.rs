@@ -1,5 +1,7 @@
 //! Says what happened in a run and why: the lines of the event list, the caption, and the cause of an anomaly.
 
+pub(crate) mod cache_cause;
+mod cache_news;
 pub(crate) mod cause;
 pub(crate) mod explanation;
 pub(crate) mod lagging_replica;
@@ -7,5 +9,6 @@ pub(crate) mod narrate;
 pub(crate) mod news;
 pub(crate) mod question_outcome;
 pub(crate) mod quiescence;
+mod retry_news;
 pub(crate) mod told_read;
 pub(crate) mod write_facts;

@@ -75,6 +75,7 @@ pub mod class;
 mod comparison;
 pub mod diagnosis;
 mod distinct;
+pub mod drawings;
 mod explain;
 pub mod export;
 pub mod files;
@@ -125,6 +126,7 @@ pub use saved::{EncodeSessionError, encode_session};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
     DroppedMessage, Playhead, PlayheadCount, ScriptView, Snapshot,
+    cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     observer_knowledge::{LastKnownState, Observer, ObserverKnowledge, ReplicaReport, ReportKind},

@@ -6,6 +6,9 @@
 //! | module | subject |
 //! |-|-|
 //! | `advice` | what to try next |
+//! | `cache_events` | the events and the settings of a cache |
+//! | `cache_races` | the races that leave an old value in a cache |
+//! | `cache_news` | the caption for an event at the cache, and what each strategy does |
 //! | `causes` | the cause of an anomaly in three steps, and the cost of each fix |
 //! | `challenges` | what a challenge allows and forbids |
 //! | `conditions` | what a script or a user waits for |
@@ -29,12 +32,16 @@
 
 mod absence;
 mod advice;
+mod cache_events;
+mod cache_news;
+mod cache_races;
 mod causes;
 mod challenges;
 mod conditions;
 mod config;
 mod events;
 mod explanations;
+mod members;
 mod mongodb;
 mod news;
 mod operations;
@@ -45,6 +52,7 @@ mod recurrence;
 mod refusals;
 mod reload;
 mod requests;
+mod retries;
 mod settings;
 mod sql;
 mod status;
@@ -55,6 +63,11 @@ mod writes;
 pub use advice::{
     Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, Tip, actions_left_text, goal_reached_text,
 };
+pub use cache_events::{cache_event_text, cache_message_text};
+pub use cache_news::{
+    CacheNews, CacheOutlook, CacheTopic, OldUntil, cache_message_noun, cache_strategy_meaning,
+};
+pub use cache_races::{RaceWords, race_rule_text, race_text};
 pub use causes::{
     Cause, CauseStep, Confirmation, LongerWaits, Question, ReadSource, StepKind, StepPart,
     change_list, change_title, price_text,
@@ -84,6 +97,7 @@ pub use recurrence::{RECURRENCE_OFFER, RecurrenceFinding, recurrence_heading, re
 pub use refusals::{Refusal, command_error_text};
 pub use reload::{ReloadProblem, SkipReason};
 pub use requests::CallError;
+pub use retries::{RetryNews, RetryStage, timeout_handling_text};
 pub use settings::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION,
     Setting, level_error_text, level_names, overlap_text, setting_meaning,

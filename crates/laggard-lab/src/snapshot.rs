@@ -6,6 +6,7 @@
 //! operations that the run may forget. A reader that skips snapshots therefore misses none of them.
 
 pub(crate) mod cache;
+pub(crate) mod cached_key;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod observer_knowledge;
@@ -24,8 +25,8 @@ use std::{
 use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
     check::{
-        AnomalyKind, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict, Staleness, Tally,
-        WriteOutcome,
+        AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
+        Staleness, Tally, WriteOutcome,
         run_history::{RunHistory, RunOperation},
     },
     script::LessonPrompt,
@@ -36,7 +37,7 @@ use laggard_sim::{
     action::{KeyOperation, RoutingPolicy},
     data::{KeyState, VersionVector},
     protocol::MessageKind,
-    scenario::{PhoneAccess, Scenario},
+    scenario::{Drawing, PhoneAccess, Scenario},
 };
 
 use crate::{
@@ -44,6 +45,7 @@ use crate::{
     StepFocus, TimePrecision, ToldRead,
     chart::{Detail, KeyChart},
     diagnosis::{DeliveryPreviews, RecurrenceCurve, RepairPlan},
+    drawings::ClusterRounds,
     explain::{explanation::preview_deliveries, told_read::anomaly_to_explain},
     snapshot::{
         cache::{AnswerCache, SnapshotCache},
@@ -86,6 +88,8 @@ pub struct Snapshot {
     pub tally: Tally,
     /// The newest operations and faults up to the playhead.
     pub operations: Arc<RunHistory>,
+    /// The latest events of the cache, for all keys, oldest first.
+    pub cache_steps: Vec<CacheStep>,
     /// The outcomes of the newest acknowledged writes.
     pub write_outcomes: LazyValue<BTreeMap<OperationId, WriteOutcome>>,
     /// The recently dropped messages, newest first.
@@ -356,6 +360,7 @@ impl Snapshot {
             delivery_previews: on_demand(&run, move |run| preview_deliveries(run, focus)),
             losses: on_demand(&run, |run| run.ledger().losses(run.simulation())),
             tally: run.ledger().tally,
+            cache_steps: timeline.ledger().cache_steps().cloned().collect(),
             operations: Arc::new(run.history().clone()),
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),
@@ -446,6 +451,21 @@ impl Snapshot {
             return AnswerCache::default().chart.of(&past, self.focus, detail);
         }
         self.answers().chart.of(&self.run, self.focus, detail)
+    }
+
+    /// Returns the drawing that the script asks for at this point.
+    pub fn drawing(&self) -> Drawing {
+        let focus = self.script.focus.as_ref();
+        focus.map_or(Drawing::Replicas, |focus| focus.drawing)
+    }
+
+    /// Returns the rounds that gossip with the current settings needs in clusters of several sizes.
+    /// The list is empty without anti-entropy, and if the links differ in their latency.
+    pub fn gossip_scaling(&self) -> Vec<ClusterRounds> {
+        match (self.view.settings.anti_entropy, self.view.links.delay) {
+            (Some(settings), Some(latency)) => self.answers().scaling.of(settings, latency),
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the predicted staleness of reads of the focused key under the current settings, or
@@ -549,6 +569,9 @@ impl Snapshot {
         if !self.has_question() {
             return None;
         }
+        if self.has_cache() {
+            return self.replica_hidden_behind_cache();
+        }
 
         let next = self.script.next;
         let (step, read, _) = answering_step(&self.scenario.script, next)?;
@@ -618,7 +641,12 @@ impl Snapshot {
     /// Returns the name of a replica.
     pub fn replica_name(&self, node: NodeId) -> &str {
         // In version vectors, a replica has a different id for each of its disks.
-        &self.view.replicas[node.index() % self.view.replicas.len()].name
+        let names = &self.view.names;
+        if node.index() < names.replicas().len() {
+            names.node(node)
+        } else {
+            names.node(names.actors().replica_of(node).0)
+        }
     }
 
     /// Returns the name of a key, or `?` if the run has no such key at the playhead.
@@ -628,7 +656,7 @@ impl Snapshot {
 
     /// Returns the name of an entry in a version vector.
     pub fn actor_name(&self, actor: NodeId) -> String {
-        self.scenario.actor_name(actor)
+        self.view.names.actor(actor)
     }
 }
 

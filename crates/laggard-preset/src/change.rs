@@ -1,6 +1,7 @@
 //! Changes a preset by `PATH=VALUE`, as `laggard run --set` does.
 
 mod levels;
+mod retries;
 
 use std::sync::Arc;
 
@@ -36,7 +37,10 @@ pub trait WithChanges: Sized {
     /// levels={write: 3, read: 1} sets one level for writes and another for reads
     /// clocks=right               corrects every clock
     /// reads=routed               lets the client's route choose the replica of every read
+    /// retries=with_key           gives an idempotency key to every write that is sent again
+    /// bootstrap=true             makes every replica that the script adds copy its keys first
     /// set.n=3                    gives this value to every `set` step that changes `n`
+    /// set.cache.fill=lease       the same for one setting of the cache
     /// if_version.ann=last        makes every write of ann conditional
     /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
     /// network.loss=~             removes the setting, so that its default applies
@@ -86,9 +90,17 @@ pub enum ChangeProblem {
     /// The short form `clocks` has a value other than `right`.
     #[error("`clocks` can only be set to `right`; cluster.clocks chooses the kind of timestamp")]
     UnknownClocksValue,
+    /// The short form `bootstrap` has another value than `true`.
+    #[error("write bootstrap=true")]
+    UnknownBootstrapValue,
     /// The short form `reads` has a value other than `routed`.
     #[error("`reads` can only be set to `routed`; workload.reads is the share of reads")]
     UnknownReadsValue,
+    /// The short form `retries` has a value other than `with_key`.
+    #[error(
+        "`retries` can only be set to `with_key`; clients.NAME.on_timeout makes a client retry"
+    )]
+    UnknownRetriesValue,
     /// The short form `levels` is a map, but not one of `write` and `read`.
     #[error("give one level, or two as in levels={{write: all, read: one}}")]
     IncompleteLevels,
@@ -197,6 +209,20 @@ fn apply_change(preset: &mut Value, change: &str, replicas: usize) -> Result<(),
                 remove_key(read, "at");
             }
         }
+    } else if path == "retries" {
+        if value != "with_key" {
+            return Err(ChangeProblem::UnknownRetriesValue);
+        }
+        retries::add_idempotency_keys(preset);
+    } else if path == "bootstrap" {
+        if value.as_bool() != Some(true) {
+            return Err(ChangeProblem::UnknownBootstrapValue);
+        }
+        for step in items_mut(preset, "script") {
+            if let Some(replica) = step.get_mut("add_replica") {
+                remove_key(replica, "bootstrap");
+            }
+        }
     } else if path == "system" {
         if let Some(profile) = value.as_str().and_then(find_profile)
             && let Some(protocol) = profile.protocol()
@@ -268,7 +294,11 @@ fn shared_sql_settings(replication: &Value) -> Mapping {
 
 /// Replaces the value of `key` if `step` is a `set` step that has this key.
 fn override_setting(step: &mut Value, key: &str, value: &Value) {
-    if let Some(setting) = step.get_mut("set").and_then(|set| set.get_mut(key)) {
+    let mut setting = step.get_mut("set");
+    for part in key.split('.') {
+        setting = setting.and_then(|parent| parent.get_mut(part));
+    }
+    if let Some(setting) = setting {
         setting.clone_from(value);
     }
 }

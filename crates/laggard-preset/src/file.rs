@@ -7,21 +7,25 @@
 //! its setting. The types use no serde tags and check no ranges, because serde's errors have no
 //! position.
 
+mod cache;
 mod client;
 mod cluster;
 mod condition;
 pub(crate) mod either;
 mod lesson;
 mod line;
+mod members;
 mod network;
 mod play;
 mod precondition;
+mod retries;
 pub(crate) mod settings;
 mod step;
 mod value;
 
 use std::collections::BTreeMap;
 
+pub use cache::{CacheAction, CacheCapacity, CacheConfig, CacheSettings, CacheStep};
 pub use client::{
     AskPrimaryKeyword, ClientConfig, MissConfig, RetryConfig, WorkloadConfig, WorkloadEnd,
     WorkloadKeys,
@@ -39,12 +43,14 @@ pub use laggard_sim::units::{
 };
 pub use lesson::{GoalConfig, Lesson};
 pub use line::to_inline_yaml;
+pub use members::{AddReplicaStep, NewReplicaConfig, RemovalConfig, RemoveReplicaStep};
 pub use network::{
     DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LatencyUnit, LinkConfig,
     Lognormal, MeasuredLatency, MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,
 };
 pub use play::{LeastMoves, MoveConfig, MoveFields, PlayConfig};
 pub use precondition::VersionPrecondition;
+pub use retries::{TimeoutConfig, TimeoutKeyword, WriteRetryConfig};
 use serde::Deserialize;
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
@@ -94,6 +100,8 @@ pub struct Preset {
     /// How messages travel. Default: every link takes 80ms and loses nothing.
     #[serde(default)]
     pub network: NetworkConfig,
+    /// A cache in front of the replicas, which every read and write goes through. Default: `off`.
+    pub cache: Option<CacheConfig>,
     /// Who reads and writes. Default: one client named `you`, at the first replica.
     #[serde(default)]
     pub clients: Vec<ClientConfig>,

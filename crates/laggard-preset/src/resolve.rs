@@ -11,6 +11,7 @@
 //! scenario without errors stays within the [`limits`](laggard_sim::scenario::limits) and cannot
 //! make the simulation fail.
 
+mod cache;
 mod clients;
 mod cluster;
 mod command;
@@ -18,6 +19,7 @@ mod condition;
 mod data;
 mod keys;
 mod lesson;
+mod members;
 mod network;
 mod play;
 mod preset;

@@ -132,11 +132,33 @@
   meaning: Replicas compare their data at regular times, without a request.
 - name: coordinator
   meaning: The replica that a client asks. It asks the others and sends the answer.
+- name: retry
+  meaning: A client sends a write again, because it did not get an OK for it.
+- name: idempotency key
+  meaning: A name that all attempts of one write share. A replica that has one attempt does not apply another.
 - name: tombstone
   meaning: A marker in place of a deleted value, so that the value does not come back.
 - name: "[oslo:1]"
   aliases: [vector, version vector, dot, "[*:#"]
   meaning: "The version vector: the writes that this value builds on, here the first write that oslo took. One such entry is a dot."
+- name: cache
+  aliases: [caches, cached]
+  meaning: A fast copy in front of the store. A read that finds its key there is a hit. After a miss, the reader loads the value and fills the cache.
+- name: lease
+  aliases: [leases]
+  meaning: A permit that a miss gets from the cache. A delete ends it, and the cache refuses a fill without it.
+- name: TTL
+  aliases: [time to live]
+  meaning: The time after which a key, or an entry of the cache, expires.
+- name: Lamport clock
+  aliases: [Lamport clocks]
+  meaning: A number for each event, higher than that of every event before it. It cannot show that two events are concurrent.
+- name: vector clock
+  aliases: [vector clocks]
+  meaning: For each replica, how many of its events an event knows of. Two events are concurrent if each has a higher count somewhere.
+- name: Merkle tree
+  aliases: [Merkle trees, hash, hashes]
+  meaning: A tree of hashes, each a short fingerprint of the keys below it. Two replicas compare only the branches that differ.
 - name: speed
   aliases: ["×#"]
   meaning: How fast the simulation runs; ×1 is real time. :slower and :faster change it.

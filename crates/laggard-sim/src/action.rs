@@ -9,10 +9,12 @@ mod client_spec;
 mod command;
 mod condition;
 mod level;
+mod members;
 mod node_fault;
 mod operation_kind;
 mod promotion;
 mod protocol;
+mod retry;
 mod settings;
 mod shared_operation;
 
@@ -47,6 +49,7 @@ pub use condition::{
 pub use level::{
     ConsistencyLevel, CountedReplicas, LevelError, LevelUsage, RequiredResponses, quorum,
 };
+pub use members::{MemberChange, Membership, NewReplica};
 pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
@@ -54,5 +57,6 @@ pub use protocol::{
     policy::{Durability, ErrorText, IdleRhythm, ProtocolPolicy, SettingGroup},
     protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
 };
+pub use retry::{TimeoutHandling, WriteRetries};
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};
 pub use shared_operation::SharedOperation;

@@ -41,6 +41,7 @@
 //! |-|-|
 //! | [`scenario`] | the description of a cluster and of its script |
 //! | [`action`] | commands, settings, consistency levels and conditions |
+//! | [`cache`] | the settings, commands and events of a cache in front of the store |
 //! | [`data`] | values, versions, version vectors and their merging |
 //! | [`net`] | links, delays and partitions |
 //! | [`protocol`] | leaderless, primary-replica, chain and SQL replication |
@@ -58,6 +59,7 @@
 
 pub mod action;
 mod base;
+pub mod cache;
 pub mod data;
 pub mod net;
 pub mod protocol;
@@ -76,7 +78,8 @@ pub use sim::injected_bug;
 pub use sim::{
     BlockedBy, ClientView, ClusterView, CommandError, ConvergenceBlocker, DisplayNames, DropReason,
     EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView, HintView, IdleMessage,
-    IdleTraffic, IsDispensable, KnowledgeError, LinksView, MemberView, MessageView, MonitoredLag,
-    NodeStatus, OperationOutcome, PatroniStatus, PeerKnowledge, RegionView, ReplicaView,
-    Simulation, SqlServerView, UpstreamView,
+    IdleTraffic, IsDispensable, KnowledgeError, LinksView, MemberError, MemberView, MessageView,
+    MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus, PeerKnowledge, RegionView,
+    ReplicaView, RingView, Simulation, SqlServerView, StreamView, TransferKind, TransferView,
+    UpstreamView,
 };

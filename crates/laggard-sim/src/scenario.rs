@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 pub use builder::ScenarioBuilder;
 pub use game::{CureConfig, GameLevel, MoveKind, MoveRule, TurnKind};
-pub use lesson::{Lesson, PhoneAccess};
+pub use lesson::{Drawing, Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
 pub use system::DatabaseSystem;
 pub use what_if::{PresetChange, step_key};
@@ -25,7 +25,7 @@ use crate::{
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
-    protocol::{OperationOutcome, Topology, replica_of},
+    protocol::{OperationOutcome, Topology},
 };
 
 /// A cluster with its clients, its keys and what is to happen to it.
@@ -148,6 +148,8 @@ pub struct ScriptStep {
     pub claim: Option<Condition>,
     /// A note that only the speaker sees.
     pub note: Option<Arc<str>>,
+    /// What the screen draws from this step on, or `None` if that does not change.
+    pub show: Option<Drawing>,
     /// Its line in the file, from 1; 0 without a file.
     pub line: usize,
     /// The first line of the step as it was written, or an empty text if there is no file.
@@ -300,19 +302,6 @@ impl Scenario {
         self.clients.iter().chain(joins).nth(id.index())
     }
 
-    /// Returns the name of an actor in a version vector. For example, `ams#2` stands for the writes
-    /// that the replica `ams` made on its second disk.
-    pub fn actor_name(&self, actor: NodeId) -> String {
-        let nodes = u16::try_from(self.replicas.len()).unwrap_or(u16::MAX);
-        let (node, disk) = replica_of(actor, nodes);
-        let name = &self.replicas[node.index()].name;
-        if disk == 0 {
-            name.to_string()
-        } else {
-            format!("{name}#{}", disk + 1)
-        }
-    }
-
     /// Returns a simple cluster of `count` replicas named n1, n2, …, which all hold the one key
     /// `x`. It has [`ClusterSettings::plain`], links of 80 ms and one client at the first replica.
     ///
@@ -348,6 +337,11 @@ impl Scenario {
             script: Vec::new(),
             expect: Vec::new(),
         }
+    }
+
+    /// Returns true if replicas join and leave by Cassandra's rules.
+    pub fn follows_cassandra(&self) -> bool {
+        self.system == Some(DatabaseSystem::Cassandra) && self.settings.protocol.has_no_leader()
     }
 
     /// Returns true if the script is a saved session, in which every command has an exact position.

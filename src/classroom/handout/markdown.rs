@@ -7,7 +7,10 @@ use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::content::{HandoutContent, NarrationLine, PresetReference};
-use crate::tui::plate::Plates;
+use crate::{
+    classroom::parts::{CLOSING, CLOSING_TITLE},
+    tui::plate::Plates,
+};
 
 /// Returns the sheet for the class, which has each question with its picture and the sentences that
 /// lead to it. If the script has no questions, the sheet has all its sentences and pictures.
@@ -67,11 +70,16 @@ pub fn answers(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.narration());
     let mut text = heading(content, ": the answers");
     let mut number = 0;
+    let mut drawn = None;
     for (index, item) in content.items.iter().enumerate() {
         let Some(question) = &item.question else {
             if !content.is_before_answers(index) {
                 let _ = writeln!(text, "{}\n", escape_markdown(&item.line.text));
                 text.extend(comparison_picture(content, &item.line));
+                if content.has_drawing(&item.line) && drawn != Some(item.line.at) {
+                    drawn = Some(item.line.at);
+                    text += &pictures[&item.line.at];
+                }
             }
             continue;
         };
@@ -95,6 +103,7 @@ pub fn answers(content: &HandoutContent) -> String {
         if let Some(reason) = &question.reason {
             let comparison = comparison_picture(content, reason);
             text += comparison.as_ref().unwrap_or(&pictures[&reason.at]);
+            drawn = Some(reason.at);
         }
     }
 
@@ -102,6 +111,15 @@ pub fn answers(content: &HandoutContent) -> String {
         text += "This lesson has no questions.\n\n";
     }
     text + &rule_section(content) + &rerun_section(content)
+}
+
+/// Returns the closing words of the course.
+pub fn closing() -> String {
+    let mut text = format!("# {CLOSING_TITLE}\n");
+    for (heading, paragraph) in CLOSING {
+        let _ = writeln!(text, "\n**{heading}:** {paragraph}");
+    }
+    text
 }
 
 fn rule_section(content: &HandoutContent) -> String {

@@ -13,7 +13,8 @@ use laggard_lab::{
 use laggard_sim::{
     DisplayNames, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationOutcome, WriteId,
     action::{Command, KeyOperation, MessageFault, SessionGuarantee},
-    data::{CausalOrder, CrdtUpdate, Value},
+    cache::{CacheEvent, CacheEventKind, CacheMessageKind},
+    data::{CausalOrder, CrdtUpdate, KeyState, Value},
     protocol::{CoordinatorAction, Liveness, primary::DiscardReason},
 };
 use serde::Serialize;
@@ -173,6 +174,24 @@ enum FactJson<'a> {
         /// The replica that is asked now.
         to: &'a str,
     },
+    /// An attempt of a write failed, and its client will send the write again.
+    AttemptFailed {
+        /// The write.
+        op: u32,
+        /// True if the attempt certainly did nothing.
+        refused: bool,
+    },
+    /// A client sent a write again.
+    WriteRepeated {
+        /// The write.
+        op: u32,
+        /// The replica that is asked now.
+        to: &'a str,
+        /// The number of this attempt, from 2.
+        attempt: u8,
+        /// True if the attempts carry an idempotency key.
+        idempotency_key: bool,
+    },
     /// The load balancer bound a sticky session to another replica.
     Rebound {
         /// The client of the session.
@@ -225,6 +244,13 @@ enum FactJson<'a> {
         /// The nanoseconds until the job resumes.
         wait_ns: u64,
     },
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The replica.
+        at: &'a str,
+        /// What happened, such as `began_joining`, `joined` or `left`.
+        news: &'static str,
+    },
     /// A replica deleted a tombstone.
     Purged(WriteAtReplica<'a>),
     /// A partition began.
@@ -266,6 +292,8 @@ enum FactJson<'a> {
         /// The change, in the words of the event list.
         command: String,
     },
+    /// Something happened at the cache, or to an operation that uses it.
+    Cache(CacheJson<'a>),
     /// A coordinator took an extra step, such as forwarding a request or performing a read repair.
     #[serde(untagged)]
     Coordinator {
@@ -357,7 +385,7 @@ impl<'a> FactJson<'a> {
                 stamp_ns: version.stamp.time,
                 stamp_count: version.stamp.count,
                 dot: DotJson {
-                    node: names.scenario().actor_name(version.dot.node),
+                    node: names.actor(version.dot.node),
                     counter: version.dot.counter,
                 },
             },
@@ -460,6 +488,22 @@ impl<'a> FactJson<'a> {
                 from: names.node(from),
                 to: names.node(to),
             },
+            EventKind::AttemptFailed { op, ref outcome } => Self::AttemptFailed {
+                op: op.0,
+                refused: outcome.is_refusal(),
+            },
+            EventKind::WriteRepeated {
+                op,
+                to,
+                attempt,
+                has_key,
+                ..
+            } => Self::WriteRepeated {
+                op: op.0,
+                to: names.node(to),
+                attempt,
+                idempotency_key: has_key,
+            },
             EventKind::SessionMoved { client, from, to } => Self::Rebound {
                 client: names.client(client),
                 from: names.node(from),
@@ -523,6 +567,10 @@ impl<'a> FactJson<'a> {
                 about: names.node(about),
                 belief: if belief == Liveness::Up { "up" } else { "down" },
             },
+            EventKind::Membership { node, news } => Self::Membership {
+                at: names.node(node),
+                news: news.name(),
+            },
             EventKind::JobWaits { between, wait } => Self::JobWaits {
                 between: between.map(|node| names.node(node)),
                 wait_ns: wait.0,
@@ -543,20 +591,12 @@ impl<'a> FactJson<'a> {
                 from,
                 to,
                 fault,
-            } => {
-                let (fault, delay_ns) = match fault {
-                    MessageFault::Deliver => ("deliver", None),
-                    MessageFault::Drop => ("drop", None),
-                    MessageFault::Duplicate => ("duplicate", None),
-                    MessageFault::Delay(span) => ("delay", Some(span.0)),
-                    MessageFault::Hold => ("hold", None),
-                };
-                Self::MessageFault {
-                    route: route(message, from, to),
-                    fault,
-                    delay_ns,
-                }
-            }
+            } => Self::MessageFault {
+                route: route(message, from, to),
+                fault: fault_name(fault),
+                delay_ns: added_delay(fault),
+            },
+            EventKind::Cache(ref event) => Self::Cache(CacheJson::new(event, names)),
             EventKind::ConfigChanged(ref command) => match &**command {
                 Command::Join(client) => Self::Joined {
                     client: &client.name,
@@ -638,6 +678,7 @@ enum DropReasonJson {
     #[serde(rename = "full")]
     InboxFull,
     Expired,
+    NoMember,
 }
 
 impl From<DropReason> for DropReasonJson {
@@ -648,6 +689,7 @@ impl From<DropReason> for DropReasonJson {
             DropReason::Down => Self::Down,
             DropReason::InboxFull => Self::InboxFull,
             DropReason::Expired => Self::Expired,
+            DropReason::NoMember => Self::NoMember,
         }
     }
 }
@@ -679,6 +721,11 @@ enum CoordinatorFact<'a> {
         /// The write that it lacked.
         write: String,
     },
+    /// The coordinator knew the idempotency key of a write, and did not apply the write again.
+    Recognised {
+        /// The write that another attempt has made.
+        write: String,
+    },
     /// The coordinator sent a write to a substitute.
     StoodIn {
         /// The substitute.
@@ -700,6 +747,9 @@ impl<'a> CoordinatorFact<'a> {
             CoordinatorAction::Speculated { to } => Self::Speculated { to: names.node(to) },
             CoordinatorAction::Repaired { to, write } => Self::Repaired {
                 to: names.node(to),
+                write: write.to_string(),
+            },
+            CoordinatorAction::Recognised { write } => Self::Recognised {
                 write: write.to_string(),
             },
             CoordinatorAction::StoodIn { node, instead_of } => Self::StoodIn {
@@ -730,6 +780,100 @@ struct VersionJson {
     write: String,
     /// The value; `null` for a tombstone.
     value: ValueJson,
+    /// The reading of a replica's clock from which it hides the version, if that expires.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_ns: Option<i64>,
+}
+
+impl VersionJson {
+    fn all_of(held: &KeyState) -> Vec<Self> {
+        let versions = held.versions().iter().map(|version| Self {
+            write: version.id.to_string(),
+            value: ValueJson::new(&version.value),
+            expires_ns: version.expires.map(|deadline| deadline.0),
+        });
+        versions.collect()
+    }
+}
+
+#[derive(Serialize)]
+struct CacheJson<'a> {
+    /// What happened, such as `hit`, `miss`, `stored` or `deleted`.
+    event: &'static str,
+    /// The key; `null` for a failover.
+    key: Option<&'a str>,
+    /// The operation that caused the event, if any.
+    op: Option<u32>,
+    /// The client of that operation.
+    client: Option<&'a str>,
+    /// The kind of the message that the event is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kind: Option<&'static str>,
+    /// The replica that a load or a commit asked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at: Option<&'a str>,
+    /// The versions that were found, stored, refused or removed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    versions: Option<Vec<VersionJson>>,
+    /// Whether a miss got a lease, or a delete removed one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lease: Option<bool>,
+    /// The rule that refused a value, the reason for a drop, or the fault of a message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    why: Option<&'static str>,
+    /// The delay that was added to a message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    delay_ns: Option<u64>,
+}
+
+impl<'a> CacheJson<'a> {
+    fn new(event: &CacheEvent, names: &'a DisplayNames) -> Self {
+        let mut json = Self {
+            event: event.kind.name(),
+            key: event.key.map(|key| names.key(key)),
+            op: event.op.map(|op| op.0),
+            client: event.client.map(|client| names.client(client)),
+            kind: event.kind.message().map(CacheMessageKind::name),
+            at: event.kind.node().map(|node| names.node(node)),
+            versions: event.kind.value().map(VersionJson::all_of),
+            lease: None,
+            why: None,
+            delay_ns: None,
+        };
+        match event.kind {
+            CacheEventKind::Miss { has_lease: lease }
+            | CacheEventKind::Deleted {
+                had_lease: lease, ..
+            } => json.lease = Some(lease),
+            CacheEventKind::Refused { rule, .. } => json.why = Some(rule.name()),
+            CacheEventKind::Dropped { client_left, .. } => {
+                json.why = Some(if client_left { "client_left" } else { "drop" });
+            }
+            CacheEventKind::Faulted { fault, .. } => {
+                json.why = Some(fault_name(fault));
+                json.delay_ns = added_delay(fault);
+            }
+            _ => {}
+        }
+        json
+    }
+}
+
+fn fault_name(fault: MessageFault) -> &'static str {
+    match fault {
+        MessageFault::Deliver => "deliver",
+        MessageFault::Drop => "drop",
+        MessageFault::Duplicate => "duplicate",
+        MessageFault::Delay(_) => "delay",
+        MessageFault::Hold => "hold",
+    }
+}
+
+fn added_delay(fault: MessageFault) -> Option<u64> {
+    match fault {
+        MessageFault::Delay(span) => Some(span.0),
+        _ => None,
+    }
 }
 
 impl OutcomeJson {
@@ -744,13 +888,7 @@ impl OutcomeJson {
             OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
                 json.write = Some(write.to_string());
             }
-            OperationOutcome::Found(held) => {
-                let versions = held.versions().iter().map(|version| VersionJson {
-                    write: version.id.to_string(),
-                    value: ValueJson::new(&version.value),
-                });
-                json.versions = Some(versions.collect());
-            }
+            OperationOutcome::Found(held) => json.versions = Some(VersionJson::all_of(held)),
             _ => {}
         }
         json

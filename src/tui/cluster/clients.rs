@@ -231,6 +231,9 @@ impl OperationWords<'_> {
         }
         if detail == Detail::Full {
             remarks.extend(self.responders());
+        }
+        remarks.extend(self.attempt(detail));
+        if detail == Detail::Full {
             remarks.extend(waiting_time(self.operation));
         }
         for remark in remarks {
@@ -311,7 +314,9 @@ impl OperationWords<'_> {
         let snapshot = &self.view.snapshot;
         let trouble = |word: &str| (word.to_owned(), ColourRole::Trouble);
         let count = |some: usize, all: u16| (format!("{some} of {all}"), ColourRole::Dim);
-        let mut words = match &operation.answer {
+        let attempts = operation.attempts.as_ref();
+        let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
+        let mut words = match operation.answer.as_ref().or(failure) {
             None if snapshot.view.settings.protocol.has_no_leader() && operation.required > 1 => {
                 vec![count(operation.answered.len(), operation.required)]
             }
@@ -336,7 +341,31 @@ impl OperationWords<'_> {
         if self.is_lost() {
             words.push(trouble("but LOST"));
         }
+        if snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question() {
+            words.push(trouble("TWICE"));
+        }
         words
+    }
+
+    /// Returns the attempt of a write that its client repeats: `· attempt 2, key known`.
+    fn attempt(&self, detail: Detail) -> Option<String> {
+        let attempts = self.operation.attempts.as_ref()?;
+        if attempts.paused_after.is_some() {
+            let words = match detail {
+                Detail::Full | Detail::Brief => "· will retry",
+                Detail::Bare => "· retries",
+            };
+            return Some(words.to_owned());
+        }
+        if detail == Detail::Bare {
+            return None;
+        }
+        let key = match (attempts.has_key, attempts.recognised_by) {
+            (false, _) => "no key",
+            (true, Some(_)) => "key known",
+            (true, None) => "same key",
+        };
+        Some(format!("· attempt {}, {key}", attempts.count))
     }
 
     fn is_lost(&self) -> bool {
@@ -398,6 +427,12 @@ impl OperationWords<'_> {
         let snapshot = &self.view.snapshot;
         if snapshot.hidden_replica() == Some(self.node) || self.is_lost() {
             return false;
+        }
+        if let (Some(_), Some(OperationOutcome::Found(found))) =
+            (self.operation.cached, &self.operation.answer)
+        {
+            let entry = snapshot.cache_entry(self.view.key());
+            return entry.is_none_or(|entry| entry.value != *found);
         }
         let held = self.view.held(self.node);
         let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());

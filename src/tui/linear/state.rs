@@ -15,6 +15,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
+use super::cache::print_cache;
 use crate::{
     terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
     tui::{outage_label::OutageLabel, settings::SettingId, sql_status::SqlStatus, ui::Ui},
@@ -128,6 +129,7 @@ pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
 /// Prints whether the replicas agree, then a line for each replica, then partitions and lost writes.
 pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
     say(&describe_convergence(snapshot));
+    print_cache(snapshot, say);
 
     for node in snapshot.node_ids() {
         let mut line = describe_replica(node.index(), snapshot);
@@ -172,6 +174,14 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
     } else {
         ""
     };
+    // Whether the replicas agree would tell what the covered one holds.
+    if snapshot.hidden_replica().is_some() {
+        let key = snapshot.key_name(snapshot.focus);
+        return format!(
+            "At {}{past}: a question on {key}.",
+            snapshot.view.position.at
+        );
+    }
     let values = count_values(convergence.groups.iter().map(|(held, _)| held));
     format!(
         "At {}{past}: {} on {}: {} over {} replicas, {} in flight.",
@@ -180,7 +190,7 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
         snapshot.key_name(snapshot.focus),
         pluralize(values, "value"),
         convergence.copies,
-        snapshot.view.messages.len(),
+        snapshot.view.messages.len() + snapshot.cache_messages().len(),
     )
 }
 
@@ -188,7 +198,9 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
 fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
     let owns = replica.owns[snapshot.focus.index()];
-    let contents = if owns {
+    let contents = if snapshot.hidden_replica() == Some(NodeId::at(index)) {
+        "covered until the answer".into()
+    } else if owns {
         describe_contents(&replica.held[snapshot.focus.index()], &snapshot.view.names)
     } else {
         "keeps no copy".into()
@@ -235,7 +247,7 @@ fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
 }
 
 /// Returns a phrase such as `holds figs (v3) and keeps the loser jam (v2)`.
-fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
+pub(super) fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
     let name =
         |version: &Arc<Version>| format!("{} ({})", version.value, names.version(version.name()));
     let shown = held

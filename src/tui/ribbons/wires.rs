@@ -37,7 +37,9 @@ fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
         PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
             let node = |lane: usize| rows.lanes[lane].nodes[0];
             let uppers = 0..rows.lanes.len().saturating_sub(1);
-            let is_cut = |upper: &usize| cut.shape.blocks(node(*upper), node(upper + 1));
+            let is_cut = |upper: &usize| {
+                !rows.lanes[*upper].is_cache() && cut.shape.blocks(node(*upper), node(upper + 1))
+            };
             uppers.filter(is_cut).collect()
         }
     }
@@ -84,6 +86,15 @@ pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
 
 /// Draws the wires unless there are too many. Of two wires that would overlap, the first is drawn.
 pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    draw_some_wires(scene, grid, |_| true);
+}
+
+/// Draws those of the wires for which `is_wanted` returns true.
+pub(super) fn draw_some_wires(
+    scene: Scene<'_>,
+    grid: &mut Grid<'_>,
+    is_wanted: impl Fn(&Wire) -> bool,
+) {
     let Some(ended) = &scene.chart.wires else {
         return;
     };
@@ -97,7 +108,9 @@ pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
         return;
     }
     for wire in wires {
-        if let Some(route) = Route::of(scene, wire) {
+        if is_wanted(wire)
+            && let Some(route) = Route::of(scene, wire)
+        {
             route.draw(grid);
         }
     }

@@ -36,6 +36,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
             SettingChange::Protocol(rule) => setting_of_option(*rule),
             SettingChange::Apply { .. } => &[SettingId::Apply],
             SettingChange::StandbyNames(_) => &[SettingId::StandbyNames],
+            SettingChange::Cache(_) => &[SettingId::Cache, SettingId::CacheTtl],
             SettingChange::Hints(_) => &[SettingId::Hints, SettingId::HintHolder],
         },
         Command::SetLink { change, .. } => match change {
@@ -57,6 +58,8 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
         | Command::SetClient { .. }
         | Command::Promote(..)
         | Command::Admin(..)
+        | Command::Cache(_)
+        | Command::Members(_)
         | Command::Workload(_) => &[],
     }
 }

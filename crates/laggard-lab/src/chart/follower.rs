@@ -9,11 +9,15 @@ use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, OperationOutcome,
     RunPosition, Seed, SimTime, Simulation, WriteId,
     action::{NodeStatus, OperationKind},
-    data::Version,
+    cache::{CacheEvent, CacheEventKind},
+    data::{KeyState, Version},
     protocol::MessageKind,
 };
 
-use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd};
+use super::{
+    cache_recorder::{CacheRecorder, record_entry},
+    key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd},
+};
 
 /// A follower that is further behind than this skips the older steps.
 const MAX_STEPS: u64 = 300_000;
@@ -70,6 +74,7 @@ struct Follower {
     /// The unanswered operations on the key.
     requests: BTreeMap<OperationId, Request>,
     versions: BTreeMap<WriteId, Arc<Version>>,
+    cache: CacheRecorder,
 }
 
 /// A message in flight.
@@ -118,6 +123,7 @@ impl Follower {
             flights: BTreeMap::new(),
             requests: BTreeMap::new(),
             versions: BTreeMap::new(),
+            cache: CacheRecorder::default(),
         }
     }
 
@@ -166,6 +172,7 @@ impl Follower {
         let in_flight = self.flights.values();
         chart.in_flight = in_flight
             .filter_map(|flight| self.wire_if_new(flight))
+            .chain(self.cache.in_flight(&self.simulation))
             .collect();
     }
 
@@ -186,6 +193,14 @@ impl Follower {
                 };
                 chart.add_holding(node, unknown);
             }
+            if let Some(last) = chart.cache.last() {
+                let unknown = Holding {
+                    from,
+                    held: None,
+                    ..*last
+                };
+                chart.add_holding(KeyChart::CACHE, unknown);
+            }
         }
 
         chart.add_busy_period(from.at..to.at);
@@ -202,6 +217,7 @@ impl Follower {
         for node in self.simulation.node_ids() {
             self.record_holding(node, chart);
         }
+        record_entry(&self.simulation, self.key, chart);
         self.record_partitions(chart);
         chart.set_disagreement(self.replicas_differ(), None);
     }
@@ -218,7 +234,9 @@ impl Follower {
                 {
                     node
                 }
-                EventKind::NodeFault { node, .. } | EventKind::Replication { node, .. } => node,
+                EventKind::NodeFault { node, .. }
+                | EventKind::Membership { node, .. }
+                | EventKind::Replication { node, .. } => node,
                 EventKind::PartitionStarted { .. } | EventKind::PartitionHealed { .. } => {
                     self.record_partitions(chart);
                     chart.add_event(now, None);
@@ -232,11 +250,18 @@ impl Follower {
             }
         }
 
-        if !changed.is_empty() {
+        let has_new_owners = facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::Membership { .. }));
+        if !changed.is_empty() || has_new_owners {
             chart.set_disagreement(self.replicas_differ(), Some(now));
         }
 
+        record_entry(&self.simulation, self.key, chart);
         for fact in facts {
+            if let EventKind::Cache(event) = &fact.kind {
+                self.record_cache_event(event, fact.at, chart);
+            }
             self.record_operation(fact, chart);
             if chart.wires.is_some() {
                 self.record_message(fact, facts, &changed, chart);
@@ -244,15 +269,40 @@ impl Follower {
         }
     }
 
+    /// Records an event of the cache, and moves its request to the place that will answer it.
+    fn record_cache_event(&mut self, event: &CacheEvent, at: RunPosition, chart: &mut KeyChart) {
+        if event.key != Some(self.key) {
+            return;
+        }
+        self.cache.record(event, at, chart);
+        let place = match event.kind {
+            CacheEventKind::Hit(_) | CacheEventKind::SharedLoad(_) => KeyChart::CACHE,
+            CacheEventKind::AskedStore { node, .. } => node,
+            _ => return,
+        };
+        if let Some(request) = event.op.and_then(|op| self.requests.get_mut(&op)) {
+            request.node = place;
+        }
+    }
+
     /// Returns true if the replica has changed.
     fn record_holding(&self, node: NodeId, chart: &mut KeyChart) -> bool {
+        if chart.holdings.len() < self.simulation.replicas().len() {
+            chart
+                .holdings
+                .resize(self.simulation.replicas().len(), Vec::new());
+        }
         // A monitor has an id too, but holds no data.
         let Some(holdings) = chart.holdings.get(node.index()) else {
             return false;
         };
         let held = self.simulation.held(node, self.key);
         let status = self.simulation.status(node);
-        let is_same = |last: &Holding| last.held.as_ref() == Some(held) && last.status == status;
+        let is_same = |last: &Holding| {
+            let is_same_state =
+                |old: &KeyState| old == held && old.is_expired() == held.is_expired();
+            last.held.as_ref().is_some_and(is_same_state) && last.status == status
+        };
         if holdings.last().is_some_and(is_same) {
             return false;
         }
@@ -321,6 +371,26 @@ impl Follower {
                     request.node = *to;
                 }
                 return;
+            }
+            EventKind::AttemptFailed { op, outcome } => {
+                let Some(&request) = self.requests.get(op) else {
+                    return;
+                };
+                let kind = if outcome.is_refusal() {
+                    MarkKind::Refused(request.kind)
+                } else {
+                    MarkKind::Unanswered(request.kind)
+                };
+                (*op, request, kind)
+            }
+            EventKind::WriteRepeated {
+                op, to, attempt, ..
+            } => {
+                let Some(request) = self.requests.get_mut(op) else {
+                    return;
+                };
+                request.node = *to;
+                (*op, *request, MarkKind::Repeated(*attempt))
             }
             EventKind::Accepted { op, node, version } if version.key == self.key => {
                 self.versions.insert(version.id, Arc::clone(version));

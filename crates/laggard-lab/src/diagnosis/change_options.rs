@@ -3,7 +3,10 @@
 
 use std::collections::VecDeque;
 
-use laggard_run::{Timeline, check::AnomalyKind};
+use laggard_run::{
+    Timeline,
+    check::{AnomalyKind, CacheRace, run_history::RunOperation},
+};
 use laggard_sim::{
     EventKind, Fact, NodeId, OperationOutcome,
     action::{ClientChange, Command, NodeFault, SessionGuarantee},
@@ -15,7 +18,10 @@ use super::target::{PreventionTarget, TargetKind};
 use crate::{
     distinct::distinct,
     sentences::guarantee_text,
-    statistics::{is_spread, miss_changes, right_clocks, token_settings, with_reads_routed},
+    statistics::{
+        cache_changes, idempotency_keys, is_spread, miss_changes, right_clocks, token_settings,
+        with_bootstrap, with_reads_routed,
+    },
 };
 
 /// Returns the changes to test, the most promising first.
@@ -34,6 +40,10 @@ pub(super) fn change_candidates(
     {
         changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
     }
+    if target.kind == TargetKind::Anomaly(AnomalyKind::CountedTwice) {
+        changes.extend(idempotency_keys(scenario, &commands().collect::<Vec<_>>()));
+    }
+    changes.extend(with_bootstrap(commands()));
     changes.extend(right_clocks(scenario, commands()));
     // Consider both the current and the initial settings. A command may have changed a setting too
     // late, or the change itself may have done the harm.
@@ -63,6 +73,14 @@ pub(super) fn change_candidates(
     changes.extend(missing_guarantee(target));
     changes.extend(repeated_read(target, timeline));
     let all_commands: Vec<&Command> = commands().collect();
+    if let Some(read) = target_read(target, timeline) {
+        // If the cache alone is at fault, no setting of the store is worth a try.
+        let race = read.cached.and_then(|cached| cached.race);
+        if race.is_some_and(|race| race != CacheRace::LaggingReplica) {
+            changes.retain(|change| change.set.iter().all(|set| set.starts_with("clients.")));
+        }
+        changes.splice(..0, cache_changes(scenario, &all_commands));
+    }
     distinct(
         changes
             .into_iter()
@@ -70,6 +88,14 @@ pub(super) fn change_candidates(
             .map(|change| change.overriding(commands())),
     )
     .into()
+}
+
+/// Returns the operation of the target if it is a read that returned an old value.
+fn target_read<'a>(target: &PreventionTarget, timeline: &'a Timeline) -> Option<&'a RunOperation> {
+    let operation = timeline
+        .history()
+        .operation(target.operations.first()?.op)?;
+    matches!(operation.answer, Some(OperationOutcome::Found(_))).then_some(operation)
 }
 
 /// Returns the changes with which the client reads again, if the target is a read that found no
@@ -153,7 +179,8 @@ fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pr
         else {
             return None;
         };
-        let name = &target.scenario.replicas[node.index()].name;
+        // The preset has no priority for a replica that joined later.
+        let name = &target.scenario.replicas.get(node.index())?.name;
         let set = format!("cluster.replication.primary.priorities.{name}=0");
         matches!(how, PromotionCause::FailedOver | PromotionCause::Elected)
             .then(|| PresetChange::new(set, format!("no failover to {name}")))
@@ -179,7 +206,9 @@ fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pres
     let Some((primary, _)) = holders.first() else {
         return Vec::new();
     };
-    let name = |node: NodeId| &target.scenario.replicas[node.index()].name;
+    let names = timeline.simulation().names();
+    let name = |node: NodeId| names.node(node);
+    let is_founder = |node: NodeId| node.index() < target.scenario.replicas.len();
     let mut changes = Vec::new();
     for logged in target.log() {
         let holders = || {
@@ -189,13 +218,14 @@ fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pres
                 .map(|(node, _)| *node)
         };
         let (node, verb) = match logged.command {
+            Command::Promote(node, _) | Command::Fault(_, node) if !is_founder(node) => continue,
             Command::Promote(node, _) if holders().all(|holder| holder != node) => {
                 (node, "promoting")
             }
             Command::Fault(NodeFault::Restart, node) if node == *primary => (node, "restarting"),
             _ => continue,
         };
-        let Some(better) = holders().find(|holder| holder != primary) else {
+        let Some(better) = holders().find(|holder| holder != primary && is_founder(*holder)) else {
             continue;
         };
         let old = name(node);

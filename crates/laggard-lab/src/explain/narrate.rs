@@ -13,6 +13,7 @@ use laggard_sim::{
     },
     Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{Command, NodeStatus},
+    cache::CacheEventKind,
     data::{CausalOrder, Value},
     protocol::{CoordinatorAction, Liveness, primary::ReplicationEvent},
 };
@@ -183,6 +184,8 @@ impl Narrator<'_> {
             | Redirected { .. }
             | Deferred { .. }
             | ReadRepeated { .. }
+            | EventKind::AttemptFailed { .. }
+            | EventKind::WriteRepeated { .. }
             | EventKind::JobWaits { .. } => EventCategory::HeldBack,
             Dropped {
                 kind, to, carries, ..
@@ -225,13 +228,16 @@ impl Narrator<'_> {
                 | ReplicationEvent::AgreedDown { .. }
                 | ReplicationEvent::TooStale { .. }
                 | ReplicationEvent::NoCandidate { .. } => EventCategory::Failed,
+                ReplicationEvent::Expired { .. } => EventCategory::Dropped,
                 ReplicationEvent::Trusted { .. } => EventCategory::Stands(NodeStatus::Up),
                 _ => EventCategory::Knob,
             },
             ConfigChanged(command) if matches!(**command, Command::AddKey(_)) => return None,
-            SessionMoved { .. } | EventKind::MessageFault { .. } | ConfigChanged(_) => {
-                EventCategory::Knob
-            }
+            SessionMoved { .. }
+            | EventKind::MessageFault { .. }
+            | EventKind::Membership { .. }
+            | ConfigChanged(_) => EventCategory::Knob,
+            EventKind::Cache(event) => cache_category(&event.kind)?,
             Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => return None,
         })
     }
@@ -239,7 +245,10 @@ impl Narrator<'_> {
     /// Returns the replica at which an event happened, or the replica that gave an answer.
     fn place(self, event: &EventKind) -> Option<NodeId> {
         match event {
-            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.source),
+            Answered { op, .. } => {
+                let operation = self.timeline.ledger().answered(*op)?;
+                operation.cached.is_none().then_some(operation.source)
+            }
             _ => node_of(event),
         }
     }
@@ -248,6 +257,9 @@ impl Narrator<'_> {
     fn shown_value(self, event: &EventKind) -> Option<String> {
         match event {
             Accepted { version, .. } => Some(version.value.to_string()),
+            EventKind::Cache(event) => {
+                Some(event.kind.value()?.versions().first()?.value.to_string())
+            }
             Answered {
                 outcome: OperationOutcome::Found(held),
                 ..
@@ -360,6 +372,26 @@ impl Narrator<'_> {
     }
 }
 
+/// Returns the category of an event of the cache, or `None` if the lines of its operation cover it.
+fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
+    use CacheEventKind as Kind;
+    Some(match event {
+        Kind::Hit(_)
+        | Kind::SharedLoad(_)
+        | Kind::AskedStore { .. }
+        | Kind::Loaded { .. }
+        | Kind::Committed { .. } => return None,
+        Kind::Miss { .. } | Kind::Bypassed | Kind::GaveUp => EventCategory::Effort,
+        Kind::AwaitsLease | Kind::JoinedLoad => EventCategory::HeldBack,
+        Kind::Stored { .. } | Kind::Restored(_) => EventCategory::Stored,
+        Kind::Refused { .. } | Kind::Deleted { .. } | Kind::Expired(_) | Kind::Evicted(_) => {
+            EventCategory::Dropped
+        }
+        Kind::Dropped { .. } => EventCategory::Died,
+        Kind::Faulted { .. } | Kind::FailedOver => EventCategory::Knob,
+    })
+}
+
 fn number_read(event: &EventKind) -> Option<u32> {
     match event {
         Answered {
@@ -376,7 +408,14 @@ fn operation_of(event: &EventKind) -> Option<OperationId> {
         | Accepted { op, .. }
         | Redirected { op, .. }
         | Deferred { op, .. }
+        | EventKind::AttemptFailed { op, .. }
+        | EventKind::WriteRepeated { op, .. }
         | ReadRepeated { op, .. } => Some(*op),
+        // The cause of a fault is its own command, and not the operation that sent the message.
+        EventKind::Cache(event) => match event.kind {
+            CacheEventKind::Faulted { .. } | CacheEventKind::Dropped { .. } => None,
+            _ => event.op,
+        },
         _ => None,
     }
 }
@@ -393,9 +432,11 @@ pub fn node_of(event: &EventKind) -> Option<NodeId> {
         | Discarded { node, .. }
         | Replication { node, .. }
         | Purged { node, .. }
+        | EventKind::Membership { node, .. }
         | EventKind::NodeFault { node, .. }
         | Redirected { from: node, .. }
         | ReadRepeated { from: node, .. }
+        | EventKind::WriteRepeated { to: node, .. }
         | HintStored { holder: node, .. }
         | HintDelivered { holder: node, .. }
         | HintExpired { holder: node, .. }

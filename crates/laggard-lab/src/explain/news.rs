@@ -50,7 +50,11 @@ impl Event<'_> {
     fn at(self) -> RunPosition {
         match self {
             Self::Anomaly(anomaly) => anomaly.at,
-            Self::Operation(operation) => operation.returned.unwrap_or(operation.invoked).at,
+            Self::Operation(operation) => match (operation.returned, &operation.attempts) {
+                (Some(returned), _) => returned.at,
+                (None, Some(attempts)) => attempts.changed,
+                (None, None) => operation.invoked.at,
+            },
             Self::Fault(fault) => fault.at.at,
             Self::Promotion(promotion) => promotion.at,
         }
@@ -63,16 +67,25 @@ impl Snapshot {
         if self.is_busy() {
             return self.busy_news();
         }
-        let Some(event) = self.latest_event() else {
-            return self.start_news();
+        let event = self.latest_event();
+        let news = match event {
+            Some(event) => self
+                .state_after(event)
+                .unwrap_or_else(|| self.event_news(event)),
+            None => self.start_news(),
         };
-        let state = self.state_after(event);
-        state.unwrap_or_else(|| self.event_news(event))
+        let step = event.map_or(0, |event| event.at().step);
+        match self.cache_news(&news, step) {
+            Some(of_cache) => News::Cache(Box::new(of_cache)),
+            None => news,
+        }
     }
 
     /// Returns the step of the event that [`Self::news`] reports, or 0 if nothing has happened.
     pub fn news_step(&self) -> u64 {
-        self.latest_event().map_or(0, |event| event.at().step)
+        let of_store = self.latest_event().map_or(0, |event| event.at().step);
+        let of_cache = self.latest_cache_event().map_or(0, |event| event.at.step);
+        of_store.max(of_cache)
     }
 
     /// Returns true while the clock runs and too much happens to report each event.
@@ -159,6 +172,7 @@ impl Snapshot {
     fn state_after(&self, event: Event<'_>) -> Option<News> {
         match event {
             Event::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite => None,
+            Event::Anomaly(anomaly) if anomaly.kind == AnomalyKind::CountedTwice => None,
             // With two leaders, writes in the wrong order are only a symptom.
             Event::Anomaly(Anomaly {
                 kind: AnomalyKind::Broken(guarantee),
@@ -167,10 +181,15 @@ impl Snapshot {
                 self.two_leaders().or_else(|| self.convergence_after(event))
             }
             Event::Operation(operation) if operation.answer.is_none() => None,
+            Event::Operation(operation) if self.retry_news(operation).is_some() => None,
             Event::Operation(operation) if is_acknowledged_write(operation) => self
                 .two_leaders()
                 .or_else(|| self.conflict_news(operation))
                 .or_else(|| self.convergence_after(event)),
+            Event::Fault(Fault {
+                kind: FaultKind::Membership { .. },
+                ..
+            }) if self.view.transfer.is_some() => None,
             Event::Promotion(_) => self.two_leaders().or_else(|| self.convergence_after(event)),
             _ => self.convergence_after(event),
         }
@@ -217,6 +236,7 @@ impl Snapshot {
     fn is_leader(&self, node: NodeId) -> bool {
         let replica = self.replica(node);
         replica.status == NodeStatus::Up
+            && !self.run.simulation().topology().has_left(node)
             && replica.role.is_some_and(ReplicaRole::is_leader)
             && replica
                 .sql
@@ -276,6 +296,9 @@ impl Snapshot {
     }
 
     fn anomaly_news(&self, anomaly: &Anomaly) -> News {
+        if anomaly.kind == AnomalyKind::CountedTwice {
+            return self.double_count_news(anomaly);
+        }
         if anomaly.kind == AnomalyKind::LostWrite {
             let operation = anomaly
                 .write
@@ -285,6 +308,9 @@ impl Snapshot {
                 write: operation.and_then(|operation| self.write_words(operation)),
                 cause: version.map_or(LossCause::Unknown, |version| self.loss_cause(version)),
             };
+        }
+        if let Some(news) = self.stale_hit_news(anomaly) {
+            return News::Cache(Box::new(news));
         }
         self.stale_read_news(anomaly).unwrap_or_else(|| {
             let client = anomaly
@@ -372,6 +398,9 @@ impl Snapshot {
     }
 
     fn operation_news(&self, operation: &RunOperation) -> News {
+        if let Some(news) = self.retry_news(operation) {
+            return news;
+        }
         let client = self.short_client_name(operation);
         let replica = self.contact_name(operation);
         let is_read = operation.act.is_read();
@@ -500,6 +529,11 @@ impl Snapshot {
                 conflict: self
                     .conflicting_writes()
                     .map(|_| self.conflict_rule(self.focus)),
+            },
+            FaultKind::Membership { node, news } => News::Membership {
+                replica: name(node),
+                news: *news,
+                has_ring: self.view.settings.protocol.has_no_leader(),
             },
             FaultKind::Turned(_) => self.start_news(),
         }

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use laggard_run::check::CacheRace;
 use laggard_run::check::run_history::{Fault, FaultKind, Point, RunHistory, RunOperation};
 use laggard_sim::{
     ClientId, DisplayNames, KeyId, OperationOutcome, Seed, Simulation, WriteId,
@@ -32,7 +33,7 @@ pub(super) fn text(
 ) -> String {
     let scenario = simulation.scenario();
     let names = &simulation.names();
-    let replicas = scenario.replicas.iter().map(|replica| ReplicaJson {
+    let replicas = simulation.replicas().iter().map(|replica| ReplicaJson {
         name: &replica.name,
         zone: replica.zone.as_deref(),
         skew_ns: replica.skew,
@@ -166,8 +167,14 @@ struct OperationJson<'a> {
     versions: Option<Vec<VersionJson>>,
     /// The version that a write created.
     accepted: Option<AcceptedJson>,
+    /// The number of attempts. Only a write that was sent again has this field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attempts: Option<u8>,
     /// What a stale read missed.
     staleness: Option<StalenessJson>,
+    /// Only a read that the cache answered has this field. No replica took part in it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cache: Option<CachedReadJson>,
 }
 
 impl<'a> OperationJson<'a> {
@@ -206,7 +213,7 @@ impl<'a> OperationJson<'a> {
             value: operation.act.argument().as_ref().map(value_json),
             level: operation.level.to_string(),
             required: operation.required,
-            contacts: names.nodes(&operation.contacts),
+            contacts: names.nodes(operation.contacted()),
             coordinator: operation.coordinator.map(|node| names.node(node)),
             asked: names.nodes(&operation.asked),
             answered: names.nodes(&operation.answered),
@@ -217,9 +224,23 @@ impl<'a> OperationJson<'a> {
             result,
             versions,
             accepted,
+            attempts: operation
+                .attempts
+                .as_ref()
+                .map(|attempts| attempts.count)
+                .filter(|count| *count > 1),
             staleness,
+            cache: operation.cached.map(|cached| CachedReadJson {
+                race: cached.race.map(CacheRace::name),
+            }),
         }
     }
+}
+
+#[derive(Serialize)]
+struct CachedReadJson {
+    /// The race that made the answer stale, if one did.
+    race: Option<&'static str>,
 }
 
 #[derive(Serialize)]
@@ -279,6 +300,9 @@ struct VersionJson {
     write: String,
     /// The value; `null` for a tombstone.
     value: Value,
+    /// The reading of a replica's clock from which it hides the version, if that expires.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_ns: Option<i64>,
     /// The timestamp by which the last write wins.
     stamp: StampJson,
     /// The identity of the version in version vectors.
@@ -308,12 +332,13 @@ impl VersionJson {
         Self {
             write: version.id.to_string(),
             value: value_json(&version.value),
+            expires_ns: version.expires.map(|deadline| deadline.0),
             stamp: StampJson {
                 time: version.stamp.time,
                 count: version.stamp.count,
             },
             dot: DotJson {
-                actor: names.scenario().actor_name(version.dot.node),
+                actor: names.actor(version.dot.node),
                 counter: version.dot.counter,
             },
             context: vector_json(&version.context, names),
@@ -350,7 +375,7 @@ impl FaultJson {
         match fault.kind {
             FaultKind::Healed { killed, .. } => json.killed = Some(killed),
             FaultKind::Node { fault, count, .. } => json.count = fault_count(fault, count),
-            FaultKind::Partition { .. } | FaultKind::Turned(_) => {}
+            FaultKind::Membership { .. } | FaultKind::Partition { .. } | FaultKind::Turned(_) => {}
         }
         json
     }

@@ -11,12 +11,14 @@
 //! Each host counts its own events from 1; a receiver merges the sender's clock into its own. A message that never arrived
 //! is a send event that says why. Faults of links and clocks have no host, so they are left out.
 
+mod cache;
+
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, MessageId, NodeId, OperationId, OperationOutcome,
-    action::Command, scenario::Scenario,
+    action::Command, cache::WriteRule, scenario::Scenario,
 };
 
 use super::words::one_line;
@@ -36,14 +38,21 @@ type VectorClock = BTreeMap<usize, u64>;
 /// Turns the facts of a run into events.
 #[derive(Debug, Default)]
 pub(super) struct ShivizLog {
-    /// The unique names of the replicas and then of the clients, without spaces.
+    /// The unique names of the replicas and the clients, without spaces.
     hosts: Vec<String>,
-    replicas: usize,
+    /// The host of each replica.
+    replicas: Vec<usize>,
+    /// The host of each client.
+    clients: Vec<usize>,
     clocks: Vec<VectorClock>,
     events: Vec<ShivizEvent>,
     /// The index of the send event of each message in flight.
     sent: BTreeMap<MessageId, usize>,
     pending: BTreeMap<OperationId, PendingOperation>,
+    /// The host of the cache, once it has an event.
+    cache: Option<usize>,
+    /// For each operation that has used the cache, the event from which its next step follows.
+    cache_steps: BTreeMap<OperationId, usize>,
 }
 
 #[derive(Debug)]
@@ -65,15 +74,24 @@ struct PendingOperation {
 
 impl ShivizLog {
     pub(super) fn new(scenario: &Scenario) -> Self {
-        let mut log = Self {
-            replicas: scenario.replicas.len(),
-            ..Self::default()
-        };
-        let replicas = scenario.replicas.iter().map(|replica| &replica.name);
-        for name in replicas.chain(scenario.clients.iter().map(|client| &client.name)) {
-            log.add_host(name);
+        let mut log = Self::default();
+        for replica in &scenario.replicas {
+            log.add_replica(&replica.name);
+        }
+        for client in &scenario.clients {
+            log.add_client(&client.name);
         }
         log
+    }
+
+    fn add_replica(&mut self, name: &str) {
+        self.replicas.push(self.hosts.len());
+        self.add_host(name);
+    }
+
+    fn add_client(&mut self, name: &str) {
+        self.clients.push(self.hosts.len());
+        self.add_host(name);
     }
 
     fn add_host(&mut self, name: &str) {
@@ -100,7 +118,7 @@ impl ShivizLog {
     }
 
     fn client_host(&self, client: ClientId) -> usize {
-        self.replicas + usize::from(client.0)
+        self.clients[client.index()]
     }
 
     /// Adds an event on `host` that causally follows the event `after`. Returns its index.
@@ -146,11 +164,11 @@ impl ShivizLog {
     pub(super) fn observe(&mut self, fact: &Fact, timeline: &Timeline) {
         let simulation = timeline.simulation();
         let line = || Narrator { timeline }.line(fact).map(|line| line.text);
-        let name = |node: &NodeId| {
-            simulation.scenario().replicas[node.index()]
-                .name
-                .to_string()
-        };
+        let name = |node: &NodeId| simulation.replicas()[node.index()].name.to_string();
+        for added in simulation.replicas().iter().skip(self.replicas.len()) {
+            self.add_replica(&added.name);
+        }
+
         match &fact.kind {
             EventKind::Asked {
                 op,
@@ -165,12 +183,20 @@ impl ShivizLog {
                 let value = action
                     .argument()
                     .map_or_else(String::new, |value| format!("={value}"));
-                let text = format!(
-                    "asks {}: {} {key}{value} at {level}",
-                    name(node),
-                    action.verb()
-                );
+                let policy = simulation.settings().cache.as_ref();
+                let asks_cache = policy.is_some_and(|policy| {
+                    action.is_read() || policy.on_write == WriteRule::DeleteFirst
+                });
+                let asked = if asks_cache {
+                    "the cache".to_owned()
+                } else {
+                    name(node)
+                };
+                let text = format!("asks {asked}: {} {key}{value} at {level}", action.verb());
                 self.add_request(*op, *client, *node, &text);
+                if asks_cache {
+                    self.cache_steps.insert(*op, self.events.len() - 1);
+                }
             }
             EventKind::Redirected { op, from, to, .. } => {
                 let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
@@ -186,6 +212,13 @@ impl ShivizLog {
                 let text = format!("found nothing, and now asks {}", name(to));
                 self.add_request(*op, client, *to, &text);
             }
+            EventKind::WriteRepeated { op, to, .. } => {
+                let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
+                    return;
+                };
+                let text = format!("sends the write again, to {}", name(to));
+                self.add_request(*op, client, *to, &text);
+            }
             EventKind::SessionMoved { client, to, .. } => {
                 self.add_event(
                     self.client_host(*client),
@@ -198,7 +231,7 @@ impl ShivizLog {
             | EventKind::CoordinatorActed { op, node, .. } => {
                 if let Some(text) = line() {
                     let after = self.take_request_event(*op, *node);
-                    self.add_event(node.index(), &text, after);
+                    self.add_event(self.replicas[node.index()], &text, after);
                 }
             }
             EventKind::Sent {
@@ -213,7 +246,7 @@ impl ShivizLog {
                 let after = op.and_then(|op| self.take_request_event(op, *from));
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
                 let text = format!("sends {}: {}{cargo}", name(to), kind.name());
-                let sending = self.add_event(from.index(), &text, after);
+                let sending = self.add_event(self.replicas[from.index()], &text, after);
                 self.sent.insert(*message, sending);
             }
             EventKind::Delivered {
@@ -227,7 +260,7 @@ impl ShivizLog {
                 let after = self.sent.remove(message);
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
                 let text = format!("receives from {}: {}{cargo}", name(from), kind.name());
-                self.add_event(to.index(), &text, after);
+                self.add_event(self.replicas[to.index()], &text, after);
             }
             EventKind::Dropped {
                 message, reason, ..
@@ -237,6 +270,7 @@ impl ShivizLog {
                     DropReason::Partition(id) => format!("dropped at {}", partition_name(*id)),
                     DropReason::Down => "its target was down".to_owned(),
                     DropReason::InboxFull => "its target was frozen and its queue full".to_owned(),
+                    DropReason::NoMember => "one end had left the cluster".to_owned(),
                     DropReason::Expired => "its target dropped it, too late".to_owned(),
                 };
                 let event = self
@@ -247,10 +281,11 @@ impl ShivizLog {
                     let _ = write!(event.text, " ({end})");
                 }
             }
+            EventKind::Cache(event) => self.add_cache_event(event, &simulation.names()),
             EventKind::Answered { op, outcome } => self.record_answer(*op, outcome),
             EventKind::ConfigChanged(command) => {
                 if let Command::Join(newcomer) = &**command {
-                    self.add_host(&newcomer.name);
+                    self.add_client(&newcomer.name);
                     let text = format!("joins, at {}", name(&newcomer.node));
                     self.add_event(self.hosts.len() - 1, &text, None);
                 } else if let Command::Leave(client) = **command {
@@ -261,7 +296,7 @@ impl ShivizLog {
                 if let Some(node) = node_of(other)
                     && let Some(text) = line()
                 {
-                    self.add_event(node.index(), &text, None);
+                    self.add_event(self.replicas[node.index()], &text, None);
                 }
             }
         }
@@ -296,11 +331,14 @@ impl ShivizLog {
             other => outcome_name(other).replace('_', " "),
         };
         let mut after = None;
-        if comes_from_replica(outcome) && !matches!(outcome, OperationOutcome::NotFresh(_)) {
+        let cache_step = self.cache_steps.get(&op).copied();
+        if outcome.is_ok() && cache_step.is_some() {
+            after = cache_step;
+        } else if comes_from_replica(outcome) && !matches!(outcome, OperationOutcome::NotFresh(_)) {
             let asked = self.take_request_event(op, node);
             let client_name = self.hosts[client].clone();
             after = Some(self.add_event(
-                node.index(),
+                self.replicas[node.index()],
                 &format!("answers {client_name}: {text}"),
                 asked,
             ));
@@ -308,7 +346,11 @@ impl ShivizLog {
         // The value may be a set, so the text needs two words before it. Otherwise ShiViz's default
         // expression, which applies to a pasted file, would mistake `word {…}` for a host with its
         // clock.
-        self.add_event(client, &format!("receives the answer: {text}"), after);
+        let answer = self.add_event(client, &format!("receives the answer: {text}"), after);
+        if cache_step.is_some() {
+            // A fill or a second delete follows the answer.
+            self.cache_steps.insert(op, answer);
+        }
         self.pending.remove(&op);
     }
 

@@ -174,6 +174,7 @@ impl Breach<'_> {
                     node, write, why, ..
                 } if write == loss.write && !destroyed.contains(&node) => match why {
                     DiscardReason::Crashed => (node, &mut crashed),
+                    DiscardReason::CleanedUp => continue,
                     DiscardReason::Resynced | DiscardReason::RolledBack => (node, &mut followers),
                 },
                 _ => continue,
@@ -238,6 +239,14 @@ impl Breach<'_> {
         }
         let read = self.operations().rfind(|read| read.staleness.is_some())?;
         let missed = *read.staleness.as_ref()?.missing.last()?;
+        if read.cached.is_some() {
+            return Some(format!(
+                "{}, but {}'s read at {} was answered by the cache, which had an older value",
+                self.confirmation(missed)?,
+                client_name(read.client, self.timeline),
+                time_text(read.invoked.at.at),
+            ));
+        }
         let mut nodes: Vec<NodeId> = read.answered.to_vec();
         if nodes.is_empty() {
             nodes.extend(read.contacts.last());
@@ -418,7 +427,7 @@ impl Breach<'_> {
     }
 
     fn name(&self, node: NodeId) -> &str {
-        &self.timeline.simulation().scenario().replicas[node.index()].name
+        &self.timeline.simulation().replicas()[node.index()].name
     }
 
     fn names(&self, nodes: &[NodeId]) -> String {

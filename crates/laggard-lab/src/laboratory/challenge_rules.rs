@@ -61,6 +61,8 @@ fn action_name(command: &Command) -> &'static str {
         Command::Repair(_) => "repair",
         Command::Message { .. } => "message",
         Command::Admin(..) => "admin",
+        Command::Cache(_) => "cache",
+        Command::Members(change) => change.step_name(),
     }
 }
 
@@ -69,6 +71,7 @@ fn action_name(command: &Command) -> &'static str {
 fn forbidden_field(command: &Command) -> Option<&'static str> {
     match command {
         Command::Submit(ClientOperation { level: Some(_), .. }) => Some("level"),
+        Command::Submit(operation) if operation.action.ttl().is_some() => Some("ttl"),
         Command::Submit(ClientOperation { wait: Some(_), .. }) => Some("wait"),
         Command::Submit(ClientOperation {
             action: KeyOperation::Write { context, stamp, .. },

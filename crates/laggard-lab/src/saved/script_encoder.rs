@@ -1,5 +1,7 @@
 //! Converts commands back to the script steps that give them. Serde then writes the steps.
 
+mod cache;
+
 use std::sync::Arc;
 
 use laggard_preset::{
@@ -12,12 +14,13 @@ use laggard_sim::{
     ClientId, NodeId,
     action::{
         AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
-        ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
-        MissHandling, PromotionMethod, ReplicaWait, ReplicationFactor, RoutingPolicy,
-        SettingChange, WritePrecondition,
+        ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MemberChange,
+        MessageFault, MissHandling, NewReplica, PromotionMethod, ReplicaWait, ReplicationFactor,
+        RoutingPolicy, SettingChange, WritePrecondition,
     },
     data::{CrdtUpdate, Value},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+    protocol::{ActorIds, actor_name},
     scenario::Scenario,
 };
 
@@ -25,6 +28,8 @@ use laggard_sim::{
 /// set.
 pub(super) struct ScriptEncoder<'a> {
     scenario: &'a Scenario,
+    replicas: Vec<Arc<str>>,
+    actors: ActorIds,
     keys: Vec<Arc<str>>,
     clients: Vec<Arc<str>>,
     /// How far each replica's clock is ahead. A command has the absolute skew, but a step has the
@@ -46,6 +51,12 @@ impl<'a> ScriptEncoder<'a> {
             .collect();
         Self {
             scenario,
+            replicas: scenario
+                .replicas
+                .iter()
+                .map(|replica| Arc::clone(&replica.name))
+                .collect(),
+            actors: ActorIds::new(scenario.replicas.len()),
             keys: scenario.keys.clone(),
             clients,
             skews,
@@ -112,6 +123,8 @@ impl<'a> ScriptEncoder<'a> {
             Command::SetClient { client, change } => {
                 step.set = Some(self.client_change(client, change)?);
             }
+            Command::Cache(command) => step.cache = Some(self.cache_step(command)?),
+            Command::Members(change) => self.member_change(&change, &mut step),
             Command::Workload(switch) => step.workload = Some(switch),
             Command::Message { id, fault } => {
                 let (fault, by) = match fault {
@@ -131,8 +144,54 @@ impl<'a> ScriptEncoder<'a> {
         Some(step)
     }
 
+    fn member_change(&mut self, change: &MemberChange, step: &mut StepConfig) {
+        match *change {
+            MemberChange::Add(ref replica) => {
+                let name = replica.name.to_string();
+                step.add_replica = Some(if **replica == NewReplica::named(&name) {
+                    file::AddReplicaStep::Named(name)
+                } else {
+                    file::AddReplicaStep::Described(file::NewReplicaConfig {
+                        name,
+                        zone: replica.zone.as_deref().map(Into::into),
+                        bootstrap: (!replica.bootstrap).then_some(false),
+                        before: replica.before.map(|node| self.node(node)),
+                    })
+                });
+                self.replicas.push(Arc::clone(&replica.name));
+                self.skews.push(0);
+                // A preset is read with this numbering, whichever one the run has.
+                self.actors.make_room(0);
+            }
+            MemberChange::Remove { node, force } => {
+                let name = self.node(node);
+                step.remove_replica = Some(if force {
+                    file::RemoveReplicaStep::Described(file::RemovalConfig {
+                        name,
+                        force: Some(true),
+                    })
+                } else {
+                    file::RemoveReplicaStep::Named(name)
+                });
+            }
+            MemberChange::Replace(node) => step.replace_replica = Some(self.node(node)),
+            MemberChange::Cleanup(node) => {
+                step.cleanup = Some(node.map_or_else(|| "all".into(), |node| self.node(node)));
+            }
+        }
+    }
+
+    /// Returns the name of an actor, or a name that no preset accepts if it has no replica.
+    fn actor(&self, actor: NodeId) -> String {
+        let (node, epoch) = self.actors.replica_of(actor);
+        actor_name(
+            self.replicas.get(node.index()).map_or("", |name| name),
+            epoch,
+        )
+    }
+
     fn node(&self, node: NodeId) -> String {
-        self.scenario.replicas[node.index()].name.to_string()
+        self.replicas[node.index()].to_string()
     }
 
     fn client(&self, client: ClientId) -> Option<String> {
@@ -146,6 +205,7 @@ impl<'a> ScriptEncoder<'a> {
             when_unable,
             route,
             on_miss,
+            on_timeout,
         } = &client.policy;
         // Presets have one level for reads and writes.
         if client.read_level != client.write_level {
@@ -162,6 +222,7 @@ impl<'a> ScriptEncoder<'a> {
             when_unable: has_guarantees.then_some(*when_unable),
             route: (*route != RoutingPolicy::Fixed).then_some(*route),
             on_miss: on_miss.map(miss_config),
+            on_timeout: (!on_timeout.gives_up()).then(|| (*on_timeout).into()),
         })
     }
 
@@ -176,6 +237,7 @@ impl<'a> ScriptEncoder<'a> {
                 value,
                 context,
                 stamp,
+                ttl,
             } => {
                 let precondition = match context {
                     CausalContext::Conditional(precondition) => Some(precondition),
@@ -211,6 +273,7 @@ impl<'a> ScriptEncoder<'a> {
                     value,
                     level,
                     stamp,
+                    ttl,
                     wait,
                     if_absent,
                     if_version,
@@ -262,7 +325,7 @@ impl<'a> ScriptEncoder<'a> {
         match context {
             CausalContext::None => Some(file::WriteContext::Word(CausalContext::None)),
             CausalContext::Vector(vector) => {
-                let entry = |(actor, count)| (self.scenario.actor_name(actor), count);
+                let entry = |(actor, count)| (self.actor(actor), count);
                 Some(file::WriteContext::Vector(
                     vector.entries().map(entry).collect(),
                 ))
@@ -362,7 +425,7 @@ impl<'a> ScriptEncoder<'a> {
             }
             SettingChange::StandbyNames(names) => {
                 step.synchronous_standby_names =
-                    Some(names.text(|node| &self.scenario.replicas[node.index()].name));
+                    Some(names.text(|node| &self.replicas[node.index()]));
             }
             SettingChange::Timeout(timeout) => step.timeout = Some(timeout),
             SettingChange::MinReplicas(count) => step.min_replicas = Some(count.into()),
@@ -370,6 +433,7 @@ impl<'a> ScriptEncoder<'a> {
             SettingChange::Hints(rules) => {
                 step.hints = Some(rules.map_or(HintsConfig::Off(OffKeyword::Off), HintsConfig::On));
             }
+            SettingChange::Cache(change) => step.cache = Some(self.cache_config(change.as_deref())),
             SettingChange::Protocol(option) => step.rules = option.into(),
         }
         step
@@ -382,6 +446,7 @@ impl<'a> ScriptEncoder<'a> {
             mechanism: by,
             when_unable,
             route,
+            on_timeout,
         } = change;
         let client = Some(self.client(client)?);
         let at = node.map(|node| self.node(node));
@@ -391,6 +456,7 @@ impl<'a> ScriptEncoder<'a> {
             by,
             when_unable,
             route,
+            on_timeout: on_timeout.map(Into::into),
             at,
             ..SettingsStep::default()
         })

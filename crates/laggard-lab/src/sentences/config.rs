@@ -12,10 +12,9 @@ use laggard_sim::{
         LinkChange::{Delay, Duplicate, Loss, Order},
         LinkSelector,
     },
-    scenario::Scenario,
 };
 
-use super::{protocols::option_text, text::guarantee_text};
+use super::{cache_events::cache_change_text, protocols::option_text, text::guarantee_text};
 
 /// Describes a command that changed the configuration of a run.
 pub fn config_text(command: &Command, names: &DisplayNames) -> String {
@@ -39,7 +38,16 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
                 Order(DeliveryOrder::Unordered) => format!("{links} may reorder"),
             }
         }
-        Command::Set(setting) => setting_text(setting, names.scenario()),
+        Command::Set(setting @ SettingChange::Copies(_))
+            if names.scenario().follows_cassandra() =>
+        {
+            format!(
+                "{}; no data moves, so a new replica of a key needs a full repair",
+                setting_text(setting, names)
+            )
+        }
+        Command::Set(setting) => setting_text(setting, names),
+
         Command::Join(ClientSpec {
             name, node, policy, ..
         }) => {
@@ -49,6 +57,7 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
                 mechanism: None,
                 when_unable: None,
                 route: None,
+                on_timeout: None,
             };
             if !policy.guarantees.is_empty() {
                 rules.guarantees = Some(policy.guarantees.clone());
@@ -57,6 +66,9 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
             }
             if policy.route != RoutingPolicy::Fixed {
                 rules.route = Some(policy.route);
+            }
+            if !policy.on_timeout.gives_up() {
+                rules.on_timeout = Some(policy.on_timeout);
             }
             format!("{name} joined: {}", client_text(&rules, names))
         }
@@ -94,17 +106,23 @@ fn client_text(change: &ClientChange, names: &DisplayNames) -> String {
     if let Some(route) = change.route {
         parts.push(format!("route {}", route.name().replace('_', " ")));
     }
+    if let Some(handling) = change.on_timeout {
+        parts.push(format!(
+            "after a timeout: {}",
+            super::timeout_handling_text(handling)
+        ));
+    }
     parts.join("; ")
 }
 
 /// Returns the name of a setting with its new value.
-pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
-    let name = |node: NodeId| &*scenario.replicas[node.index()].name;
+pub fn setting_text(setting: &SettingChange, names: &DisplayNames) -> String {
+    let name = |node: NodeId| names.node(node);
     match setting {
         SettingChange::LatencyPercent(percent) => format!("latency ×{}", ratio(*percent)),
         SettingChange::Copies(ReplicationFactor::InAll(n)) => format!("N = {n}"),
         SettingChange::Copies(ReplicationFactor::PerZone(counts)) => {
-            let topology = scenario.topology();
+            let topology = names.scenario().topology();
             let each = topology
                 .zones()
                 .iter()
@@ -127,6 +145,7 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::StandbyNames(names) => {
             format!("synchronous_standby_names = '{}'", names.text(name))
         }
+        SettingChange::Cache(change) => cache_change_text(change.as_deref(), name),
         SettingChange::MinReplicas(count) => format!("min replicas {count}"),
         SettingChange::MaxLag(lag) => format!("max lag {lag}"),
         SettingChange::Hints(None) => "replicas store no more hints".into(),

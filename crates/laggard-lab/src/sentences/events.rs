@@ -13,7 +13,9 @@ use laggard_sim::{
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
-        CoordinatorAction::{DigestsDiffered, Forwarded, Relayed, Repaired, Speculated, StoodIn},
+        CoordinatorAction::{
+            DigestsDiffered, Forwarded, Recognised, Relayed, Repaired, Speculated, StoodIn,
+        },
         Liveness, MessageKind,
         primary::{
             DiscardReason, MongoError, PromotionCause,
@@ -30,7 +32,9 @@ use laggard_sim::{
 };
 
 use super::{
+    cache_events::cache_event_text,
     config::config_text,
+    members::member_news_text,
     outcomes::{effect_text, outcome_text},
     partitions::partition_name,
     sql::sql_event_text,
@@ -163,6 +167,10 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     format!("{node} passed the request for {key} on to {}", name(to))
                 }
                 Relayed { from } => format!("{node} got {key} from {}", name(from)),
+                Recognised { write: earlier } => format!(
+                    "{node} knows the idempotency key of {}, and does not apply it again",
+                    write(earlier)
+                ),
                 DigestsDiffered => {
                     format!("{node} got different digests of {key}, and asked for the data")
                 }
@@ -275,6 +283,30 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 )
             }
         }
+        EventKind::AttemptFailed { outcome, .. } => {
+            let error = match outcome {
+                OperationOutcome::TimedOut { .. } => "timed out",
+                _ if outcome.is_refusal() => "was refused",
+                _ => "lost its connection",
+            };
+            format!("the write of {client} {error}, and will be sent again")
+        }
+        EventKind::WriteRepeated {
+            to,
+            attempt,
+            has_key,
+            ..
+        } => {
+            let key = if *has_key {
+                "with the same"
+            } else {
+                "without an"
+            };
+            format!(
+                "attempt {attempt} of {client} goes to {}, {key} idempotency key",
+                name(to)
+            )
+        }
         SessionMoved { client, from, to } => {
             let client = names.client(*client);
             let from = name(from);
@@ -302,6 +334,9 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     format!(
                         "{node} rolled back {gone}{whither}: {others} did not have it; now {now}"
                     )
+                }
+                DiscardReason::CleanedUp => {
+                    format!("{node} deleted {gone}: it no longer replicates the key")
                 }
                 DiscardReason::Crashed => {
                     format!("{node} lost {gone} from its memory; the disk has {now}")
@@ -391,6 +426,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 DropReason::Partition(id) => format!("{} stopped it", partition_name(*id)),
                 DropReason::Down => format!("{to} is down"),
                 DropReason::InboxFull => format!("{to} is frozen and its queue is full"),
+                DropReason::NoMember => "one of them has left the cluster".to_owned(),
                 DropReason::Expired => format!("{to} dropped it after too long a wait"),
             };
             format!("{}→{to} {cargo}: {why}", name(from))
@@ -418,7 +454,9 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 MessageFault::Delay(span) => format!("the user delayed {message} by {span}"),
             }
         }
+        EventKind::Membership { node, news } => member_news_text(name(node), *news),
         ConfigChanged(command) => config_text(command, names),
+        EventKind::Cache(event) => cache_event_text(event, names),
         Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => String::new(),
     }
 }
@@ -466,6 +504,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 )
             });
             let place = match ctx.operation {
+                Some(read) if read.cached.is_some() => "the cache".to_owned(),
                 Some(read) if read.source != read.node => {
                     format!("{} through {place}", names.node(read.source))
                 }
@@ -635,6 +674,9 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
         StartedElection { term } => format!("{node} stands for election in term {term}"),
         ReplicationEvent::Sql(event) => {
             sql_event_text(node, event, ctx.names, |write| ctx.write(write))
+        }
+        ReplicationEvent::Expired { key } => {
+            format!("{node} deleted {}, which has expired", ctx.names.key(key))
         }
         Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
     }

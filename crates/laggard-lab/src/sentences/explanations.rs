@@ -7,12 +7,14 @@ use std::fmt;
 use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, pluralize};
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
-    action::{Command, MessageFault, NodeStatus},
+    action::{Command, MemberChange, MessageFault, NodeStatus},
+    cache::CacheCommand,
     data::Version,
 };
 
 use super::{
     absence::{absence_clause, absence_time},
+    cache_events::cache_message_text,
     partitions::partition_name,
     sql::order_text,
     write_words::CopyState,
@@ -191,6 +193,9 @@ fn copy_text(node: &str, trace: &MissingWriteTrace, now: SimTime) -> String {
                 DropReason::InboxFull => {
                     format!("the queue of {node} was full when the copy arrived at {at}")
                 }
+                DropReason::NoMember => format!(
+                    "the copy was refused at {at}: its sender or receiver had left the cluster"
+                ),
                 DropReason::Expired => {
                     format!("{node} dropped the copy at {at}: it had waited too long")
                 }
@@ -264,10 +269,20 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
         Command::Repair(Some(node)) => format!("repair {} now", names.node(*node)),
         Command::Promote(node, _) => format!("promote {}", names.node(*node)),
         Command::Repair(None) => "repair each replica".into(),
+        Command::Members(MemberChange::Replace(node)) => format!("replace {}", names.node(*node)),
         Command::Message {
             fault: MessageFault::Deliver,
             ..
         } => "deliver the message that you hold".into(),
+        Command::Cache(CacheCommand::Fault(fault)) if fault.fault == MessageFault::Deliver => {
+            format!(
+                "deliver the {} that you hold",
+                cache_message_text(fault.message)
+            )
+        }
+        Command::Cache(CacheCommand::Evict(key)) => {
+            format!("evict {} from the cache", names.key(*key))
+        }
         Command::SetLink { .. } => "stop the links from losing messages".into(),
         Command::Admin(node, order) => order_text(names.node(*node), *order, names).0,
         other => other.name().to_owned(),

@@ -5,10 +5,13 @@ use laggard_run::check::pluralize;
 use laggard_sim::{
     SimDuration, SimTime,
     action::{NodeFault, SessionGuarantee},
-    protocol::primary::PromotionCause,
+    protocol::{MemberNews, primary::PromotionCause},
 };
 
 use super::{
+    RetryNews, RetryStage,
+    cache_news::{CacheNews, CacheTopic},
+    members::{member_consequence, member_headline},
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
         ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, mid_sentence,
@@ -161,6 +164,8 @@ pub enum News {
         /// Why it is lost.
         cause: LossCause,
     },
+    /// A client repeats a write, or has repeated it.
+    Retry(RetryNews),
     /// Two writes are concurrent.
     Conflict {
         /// The earlier write.
@@ -215,6 +220,15 @@ pub enum News {
         /// What happened to it.
         fault: NodeFault,
     },
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The name of the replica.
+        replica: String,
+        /// What happened.
+        news: MemberNews,
+        /// True in a leaderless cluster, whose keys are placed on a ring.
+        has_ring: bool,
+    },
     /// A partition cuts this replica off from all others.
     Isolated(String),
     /// The link between these two replicas is cut.
@@ -239,6 +253,8 @@ pub enum News {
         /// The rule that will decide their conflict, if they have one.
         conflict: Option<ConflictRule>,
     },
+    /// Something has happened at the cache.
+    Cache(Box<CacheNews>),
     /// Too much happens for each event to get a caption.
     Busy {
         /// The latest notable event.
@@ -269,7 +285,9 @@ impl News {
             | Self::Lost { .. }
             | Self::Conflict { .. }
             | Self::GuaranteeBroken { .. } => true,
+            Self::Retry(news) => news.stage == RetryStage::CountedTwice,
             Self::TwoLeaders { both_wrote, .. } => *both_wrote,
+            Self::Cache(news) => news.topic == CacheTopic::StaleHit,
             _ => false,
         }
     }
@@ -285,6 +303,7 @@ impl News {
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]
     fn lead(&self) -> String {
         match self {
+            Self::Retry(news) => news.headline().lead,
             Self::Start { value: None, .. } => "The replicas hold different values.".into(),
             Self::Start {
                 copies,
@@ -439,6 +458,7 @@ impl News {
             } => {
                 format!("{first} and {second} both believe that they are the {role}.")
             }
+            Self::Membership { replica, news, .. } => member_headline(replica, *news),
             Self::Fault { replica, fault } => match fault {
                 NodeFault::Crash => format!("{replica} has crashed."),
                 NodeFault::Stop => format!("{replica} was shut down."),
@@ -452,6 +472,7 @@ impl News {
             Self::OneWayCut { from, to, .. } => format!("The link from {from} to {to} is cut."),
             Self::Partitioned => "A partition divides the replicas.".into(),
             Self::Healed { .. } => "The partition has healed.".into(),
+            Self::Cache(news) => news.lead(),
             Self::Busy {
                 latest: Some(latest),
                 ..
@@ -462,6 +483,7 @@ impl News {
 
     fn rest(&self) -> String {
         match self {
+            Self::Retry(news) => news.headline().rest,
             Self::Waiting {
                 answers: Some((answered, required)),
                 ..
@@ -524,6 +546,7 @@ impl News {
                 fault: NodeFault::Crash | NodeFault::Stop | NodeFault::Destroy,
                 ..
             } => "It answers nothing until it restarts.".into(),
+            Self::Membership { news, has_ring, .. } => member_consequence(*news, *has_ring).into(),
             Self::Fault {
                 fault: NodeFault::Freeze,
                 ..
@@ -545,6 +568,7 @@ impl News {
                 ..
             } => format!("Two writes conflict. {}", rule.text()),
             Self::Healed { differ: true, .. } => "The replicas still differ.".into(),
+            Self::Cache(news) => news.outlook.text(),
             Self::Busy { totals, .. } => totals.text(),
             _ => String::new(),
         }

@@ -93,6 +93,7 @@ fn version(id: u32, value: Value) -> Arc<Version> {
         context: VersionVector::default(),
         revisions: RevisionPath::NONE,
         dependencies: None,
+        expires: None,
     })
 }
 
@@ -148,6 +149,7 @@ fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperatio
     let answered = SimTime(1);
     let staleness = staleness.map(Arc::new);
     FinishedOperation {
+        cached: None,
         op: OP,
         client: ALICE,
         node: AMS,
@@ -315,6 +317,7 @@ fn tips() -> Vec<Tip> {
         Tip::SwitchBranch,
         Tip::FindLoss("jam".into()),
         Tip::FirstWrite("write jam".into(), ams.clone()),
+        Tip::ReadThroughCache,
         Tip::WriteAlone,
         Tip::Isolate(nyc.clone()),
         Tip::Run,
@@ -396,6 +399,7 @@ fn status_messages() -> Vec<StatusMessage> {
             helps: Vec::new(),
             words: "; what helps: heal the partition".into(),
         },
+        S::OtherRunNeverConverges,
         S::NotReached("converged".into()),
         S::GivenUp {
             at: SimTime(0),
@@ -487,6 +491,7 @@ fn finished_write() -> FinishedOperation {
         value: Value::text("jam"),
         context: CausalContext::Last,
         stamp: None,
+        ttl: None,
     };
     answered(write, None)
 }

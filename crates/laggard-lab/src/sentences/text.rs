@@ -17,7 +17,10 @@ pub fn guarantee_text(guarantee: SessionGuarantee) -> String {
 
 /// Returns the values of a state, such as `jam + fig`.
 pub fn values_text(held: &KeyState) -> String {
-    join_or_nothing(held.versions().iter().map(|version| &version.value), " + ")
+    join_or_nothing(
+        held.versions().iter().map(|version| version.value_text()),
+        " + ",
+    )
 }
 
 /// Returns the values of a state with their versions, such as `jam (v2) + fig (v3)`.
@@ -32,6 +35,9 @@ pub fn versions_text(held: &KeyState, names: &DisplayNames) -> String {
 
 /// Returns a value with the name of its version: `jam (v2)`, or `jam (cart:v2)`.
 pub fn version_text(version: &Version, names: &DisplayNames) -> String {
+    if version.is_expired() {
+        return format!("nothing ({} has expired)", names.version(version.name()));
+    }
     format!(
         "{} ({})",
         brief(&version.value),

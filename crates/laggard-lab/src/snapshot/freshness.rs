@@ -38,7 +38,7 @@ pub enum ReplicaFreshness<'a> {
 pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness>> {
     let simulation = timeline.simulation();
     let ledger = timeline.ledger();
-    let mut behind = vec![None; simulation.scenario().replicas.len()];
+    let mut behind = vec![None; simulation.replicas().len()];
     for node in simulation.owners(key) {
         behind[node.index()] = ledger.staleness(key, simulation.held(node, key), simulation);
     }
@@ -84,7 +84,7 @@ pub(crate) fn conflicts_in(
     ledger: &Ledger,
     key: KeyId,
 ) -> Vec<Option<VersionConflict>> {
-    let mut conflicts = vec![None; simulation.scenario().replicas.len()];
+    let mut conflicts = vec![None; simulation.replicas().len()];
     if simulation.settings().is_crdt(key) {
         return conflicts;
     }
@@ -179,6 +179,7 @@ struct CachedForecast {
     settings: ClusterSettings,
     network: Network,
     key: KeyId,
+    owners: Vec<NodeId>,
     forecast: Arc<ForecastResult>,
 }
 
@@ -189,6 +190,7 @@ impl ForecastCache {
         let network = simulation.network();
         self.0.take_if(|cached| {
             cached.key != key
+                || !simulation.owners(key).eq(cached.owners.iter().copied())
                 || cached.settings != *settings
                 || !cached.network.has_same_delays(network)
         });
@@ -196,6 +198,7 @@ impl ForecastCache {
             settings: settings.clone(),
             network: network.clone(),
             key,
+            owners: simulation.owners(key).collect(),
             forecast: Arc::new(StalenessForecast::of(simulation, key, timeline.seed())),
         });
         Arc::clone(&cached.forecast)

@@ -3,13 +3,16 @@
 use laggard_preset::systems::profile_of;
 use laggard_sim::{
     SharedSort,
-    action::{ClientSpec, Command, RoutingPolicy, SessionGuarantee},
+    action::{ClientSpec, Command, MemberChange, RoutingPolicy, SessionGuarantee},
     scenario::{PresetChange, Scenario, StepAction},
 };
 use strum::IntoStaticStr;
 
 use super::{
-    client_cures::{clients_that_can_miss, miss_changes, tokens_for_all, with_reads_routed},
+    cache_cures::cache_changes,
+    client_cures::{
+        clients_that_can_miss, idempotency_keys, miss_changes, tokens_for_all, with_reads_routed,
+    },
     figure::Figure,
     pooled_figures::FigureEstimates,
 };
@@ -213,6 +216,7 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     // With one key and correct clocks, the conflict rule already keeps a client's writes in order.
     let can_reorder = scenario.keys.len() > 1 || clocks.is_some();
     changes.extend(clocks);
+    changes.extend(with_bootstrap(commands()));
     let sticky = "sticky sessions: one replica for each client";
     changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
     // A SQL database has its own setting for session guarantees: `wait_for_own_write`.
@@ -234,8 +238,10 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
         changes.extend(tokens_for_all(scenario, guarantees, token));
     }
     let all_commands: Vec<&Command> = commands().collect();
+    changes.extend(cache_changes(scenario, &all_commands));
     let readers = clients_that_can_miss(scenario, &all_commands);
     changes.extend(miss_changes(scenario, &readers));
+    changes.extend(idempotency_keys(scenario, &all_commands));
     changes
         .into_iter()
         .map(|change| with_reads_routed(change, scenario, &all_commands))
@@ -255,6 +261,19 @@ pub fn right_clocks<'a>(
         .any(|replica| replica.skew != 0 || replica.drift != 0)
         || commands.any(|command| matches!(command, Command::Skew { .. }));
     is_wrong.then(|| PresetChange::new("clocks=right", "correct clocks"))
+}
+
+/// Returns the change that makes new replicas copy their keys, or `None` if all of them do.
+pub(crate) fn with_bootstrap<'a>(
+    mut commands: impl Iterator<Item = &'a Command>,
+) -> Option<PresetChange> {
+    let joins_empty = |command: &Command| matches!(command, Command::Members(MemberChange::Add(replica)) if !replica.bootstrap);
+    commands.any(joins_empty).then(|| {
+        PresetChange::new(
+            "bootstrap=true",
+            "a new replica copies its keys first (bootstrap)",
+        )
+    })
 }
 
 /// True if the client's requests do not always go to the same replica.
@@ -290,8 +309,10 @@ fn for_clients(
 /// 1`. Returns `None` if the preset names no system, or the system has no such setting.
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
     let profile = profile_of(scenario.system?);
-    let is_outside_the_server =
-        |set: &String| set.starts_with("clients.") || set.starts_with("script.");
+    let is_outside_the_server = |set: &String| {
+        let sections = ["clients.", "script.", "cache.", "set.cache.", "retries="];
+        sections.iter().any(|section| set.starts_with(section))
+    };
     if change.set.iter().all(is_outside_the_server) {
         return Some("in your application or its driver".into());
     }

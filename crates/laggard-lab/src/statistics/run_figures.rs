@@ -38,12 +38,25 @@ run_counts! {
     TimedOut "timed_out" "Operations that ended with an unknown outcome",
     BrokenGuarantees "broken_guarantees" "Violations of the four session guarantees, promised or not",
     SplitBrain "split_brain" "1 if two primaries took writes at the same time, else 0",
+    CountedTwice "counted_twice" "Updates of counters that were sent again and counted twice",
     Diverged "diverged" "1 if replicas differ at the end, else 0",
     Messages "messages" "Messages between replicas, background traffic included",
     FailedSteps "failed_steps" "Steps of the script that were refused or waited in vain",
     CutOff "cut_off" "1 if the run was too long and ended early, else 0",
     FailedExpectations "failed_expectations" "Claims, expectations and steps that failed",
     UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged",
+    CacheHits "cache_hits" "Reads that found their key in the cache",
+    CacheLoads "cache_loads" "Reads that went past the cache to the store",
+}
+
+impl RunCount {
+    /// Returns the counts that the rows of a sweep have as columns. Those of a cache appear only in
+    /// tables, so that the rows have the same columns for every preset.
+    pub fn in_rows() -> impl Iterator<Item = Self> {
+        Self::ALL
+            .into_iter()
+            .filter(|count| !matches!(count, Self::CacheHits | Self::CacheLoads))
+    }
 }
 
 /// The counts and latencies of one run. Index it by a [`RunCount`] to get a count.
@@ -177,8 +190,11 @@ impl LatencyRecorder {
         figures[RunCount::TimedOut] = ledger.tally.timed_out;
         figures[RunCount::BrokenGuarantees] = broken.iter().sum();
         figures[RunCount::SplitBrain] = anomalies(AnomalyKind::SplitBrain).min(1);
+        figures[RunCount::CountedTwice] = anomalies(AnomalyKind::CountedTwice);
         figures[RunCount::Diverged] = u64::from(!simulation.converged());
         figures[RunCount::Messages] = ledger.tally.sent;
+        figures[RunCount::CacheHits] = ledger.tally.cache_hits;
+        figures[RunCount::CacheLoads] = ledger.tally.cache_loads;
         figures
     }
 }

@@ -69,6 +69,15 @@
 //! hints are lost       convergence::handoff::hints_do_not_converge_…
 //! ```
 //!
+//! **Changes of members.** A replica that joins with a copy, or hands its keys over when it leaves,
+//! breaks no guarantee of its protocol.
+//!
+//! ```text
+//! it holds             members::joining_and_leaving_…
+//! no bootstrap         members::joining_without_bootstrap_breaks_overlap
+//! the checkers agree   honesty::members::…
+//! ```
+//!
 //! **No going back.** Hints, repair and anti-entropy never replace a version by an older one.
 //!
 //! ```text
@@ -88,6 +97,23 @@
 //!                      randomness::no_message_of_a_stream_or_an_election_moves_…
 //! ```
 //!
+//! **Retries.** A double count is reported exactly if it happens. With an idempotency key, one log
+//! never has one.
+//!
+//! ```text
+//! it holds             retries::a_double_count_is_reported_…
+//!                      retries::with_a_key_one_log_counts_…
+//! several coordinators retries::with_a_key_replicas_without_a_leader_…
+//! ```
+//!
+//! **Expiry.** No replica shows a value after its deadline, by its own clock. Expiry alone causes no
+//! anomaly.
+//!
+//! ```text
+//! it holds             expiry::no_read_returns_a_value_after_its_deadline_…
+//!                      expiry::expiry_alone_…
+//! ```
+//!
 //! **Observers.** An observer to whom each operation appears to last longer than it does may miss a
 //! violation, but never sees a false one.
 //!
@@ -102,17 +128,27 @@
 //! it holds             quiet::passing_over_quiet_time_…
 //! ```
 //!
+//! **Caches.** A lease, or a versioned set, keeps every read fresh.
+//!
+//! ```text
+//! it holds             caches::a_lease_…
+//!                      caches::a_versioned_set_…
+//! any premise dropped  caches::without_any_one_premise_…
+//! ```
+//!
 //! The other modules check further properties, which their first lines describe. Two modules hold
 //! the helpers: `generate` makes random runs, and `schedule` is for runs that are written by hand.
 
 mod alarms;
 mod anomalies;
 mod bounded;
+mod caches;
 mod chain;
 mod convergence;
 mod crdt;
 mod digests;
 mod experiments;
+mod expiry;
 mod generate;
 mod going_back;
 mod honesty;
@@ -120,6 +156,7 @@ mod instants;
 mod joining;
 mod lanes;
 mod linearizable;
+mod members;
 mod merging;
 mod network;
 mod overlap;
@@ -130,6 +167,7 @@ mod randomness;
 mod regions;
 mod replay;
 mod replication;
+mod retries;
 mod revisions;
 mod saved;
 mod scenarios;

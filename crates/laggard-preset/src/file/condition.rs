@@ -48,6 +48,9 @@ pub struct ConditionFields {
     pub replica: Option<String>,
     /// The key to check. Used together with `replica`.
     pub key: Option<String>,
+    /// The key whose entry in the cache is checked. Requires one of `holds`, `lacks` and
+    /// `siblings`. Without an entry, the cache holds no value.
+    pub cache: Option<String>,
     /// The replica holds exactly this value. A list means these siblings, and `null` means no
     /// value.
     #[serde(default, deserialize_with = "present")]
@@ -93,6 +96,8 @@ pub struct ConditionFields {
     pub refused: Option<ExactOrBounds<u64>>,
     /// How many operations timed out, so that their clients do not know whether they took effect.
     pub timed_out: Option<ExactOrBounds<u64>>,
+    /// How many updates of counters were sent again and counted twice.
+    pub counted_twice: Option<ExactOrBounds<u64>>,
     /// The share of operations answered without an error. A single share is a minimum.
     pub available: Option<ExactOrBounds<Probability>>,
     /// How long writes take until every replica of their key reflects them.

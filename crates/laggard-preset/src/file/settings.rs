@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{either::either, network::LatencyConfig};
+use super::{cache::CacheConfig, either::either, network::LatencyConfig};
 
 /// Settings that can change during a run. Settings that are left out keep their values.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
@@ -45,7 +45,10 @@ pub struct SettingsStep {
     /// Whether replicas store hints from now on, which are writes kept for unreachable replicas.
     /// Hints that are already stored are still delivered.
     pub hints: Option<HintsConfig>,
-    /// The client whose `guarantees`, `by`, `when_unable`, `route` or `at` changes.
+    /// Changes the named settings of the cache, and turns it on if it was off. `off` turns it off
+    /// and empties it.
+    pub cache: Option<CacheConfig>,
+    /// The client whose `guarantees`, `by`, `when_unable`, `route`, `on_timeout` or `at` changes.
     pub client: Option<String>,
     /// The client's session guarantees from now on; `[]` for none.
     pub guarantees: Option<Vec<SessionGuarantee>>,
@@ -55,6 +58,8 @@ pub struct SettingsStep {
     pub when_unable: Option<GuaranteeFallback>,
     /// Which replica receives the client's operations that do not name one.
     pub route: Option<RoutingPolicy>,
+    /// What the client does about its later writes, if they time out or their connection breaks.
+    pub on_timeout: Option<super::TimeoutConfig>,
     /// The replica that the client talks to from now on.
     pub at: Option<String>,
     /// Under a primary: how many good replicas (see `max_lag`) the primary needs to accept a write.

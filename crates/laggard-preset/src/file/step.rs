@@ -5,14 +5,17 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     SimDuration,
     action::{AdminTask, CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
+    scenario::Drawing,
     units::SignedDuration,
 };
 use serde::{Deserialize, Serialize};
 
 use super::{
+    cache::CacheStep,
     client::ClientConfig,
     condition::ConditionConfig,
     either::either,
+    members::{AddReplicaStep, RemoveReplicaStep},
     precondition::VersionPrecondition,
     settings::{ConsistencyLevelConfig, ReplicaWaitConfig, SettingsStep},
     value::{ExpectedValues, Literal, PauseDuration, present},
@@ -93,9 +96,22 @@ pub struct StepConfig {
     /// Starts a crashed replica again.
     pub restart: Option<String>,
     /// Destroys a replica's machine with its disk: all that it held is gone. `restart` brings it back empty.
+    /// Under Cassandra it needs `replace_replica` instead.
     pub destroy: Option<String>,
     /// One replica, or `all` of them one after the other, makes all replicas of its keys agree, now.
     pub repair: Option<String>,
+    /// Adds a replica, which first copies the data. Later steps may name it. `until: settled` waits
+    /// until it has joined.
+    pub add_replica: Option<AddReplicaStep>,
+    /// Removes a replica for good. In a leaderless cluster, one that runs hands its keys over first
+    /// (`nodetool decommission`), and those of one that is down are copied from the survivors
+    /// (`nodetool removenode`).
+    pub remove_replica: Option<RemoveReplicaStep>,
+    /// Leaderless: an empty machine takes the place of a replica that is down, and copies its keys
+    /// from the survivors (Cassandra: `replace_address`).
+    pub replace_replica: Option<String>,
+    /// Leaderless: one replica, or `all` that run, deletes the keys that it no longer replicates.
+    pub cleanup: Option<String>,
     /// Halts a replica without losing anything; messages wait.
     pub freeze: Option<String>,
     /// Lets a frozen replica go on.
@@ -104,6 +120,9 @@ pub struct StepConfig {
     pub skew: Option<SkewStep>,
     /// Delivers, drops, duplicates, delays or holds one message in flight.
     pub message: Option<MessageStep>,
+    /// Holds, delivers, delays or drops a message of the cache, evicts a key, or lets the cache fail
+    /// over.
+    pub cache: Option<CacheStep>,
 
     /// Changes settings while everything runs.
     pub set: Option<SettingsStep>,
@@ -119,6 +138,9 @@ pub struct StepConfig {
     /// A note for the speaker, which the screen never shows. `laggard notes` shows it in a second
     /// terminal from this step until the next. It may be used together with an action, or alone.
     pub note: Option<String>,
+    /// What the screen draws from this step on. Used together with an action. Default: the same as
+    /// before, which is `replicas` at first.
+    pub show: Option<Drawing>,
     /// A question for the audience, answered by a later read, write or `judge` with an `answer`.
     pub predict: Option<String>,
     /// The answers to choose from, by letter: values that a read may return, `OK` for a write,
@@ -209,6 +231,9 @@ pub struct WriteStep {
     /// The timestamp of the write, as a time since the start. Default: the time on the
     /// coordinator's clock.
     pub stamp: Option<SignedDuration>,
+    /// Under Redis: the key expires this long after the primary has accepted the write. Default: it
+    /// does not expire, even if its earlier value would have.
+    pub ttl: Option<SimDuration>,
     /// Under a primary: how many replicas to wait for after the primary has accepted the write, and
     /// for how long.
     pub wait: Option<ReplicaWaitConfig>,

@@ -11,7 +11,7 @@ use laggard_sim::{
     },
     data::{CrdtUpdate, Timestamp, Value, VersionVector},
     net::PartitionShape,
-    protocol::actor,
+    protocol::ActorIds,
     scenario::limits::MAX_KEYS,
 };
 
@@ -92,10 +92,14 @@ impl PresetResolver<'_> {
             self.heal(name, &at.key("heal"))
         } else if let Some(name) = &step.repair {
             self.repair(name, &at.key("repair"))
+        } else if let Some(change) = self.member_change(step, at) {
+            Command::Members(change)
         } else if let Some(skew) = &step.skew {
             self.skew_clock(skew, state, &at.key("skew"))
         } else if let Some(message) = &step.message {
             self.message(message, &at.key("message"))
+        } else if let Some(cache) = &step.cache {
+            self.cache_step(cache, &at.key("cache"))
         } else if let Some(promote) = &step.promote {
             self.promote(promote, &at.key("promote"))
         } else if let Some(admin) = &step.admin {
@@ -146,6 +150,7 @@ impl PresetResolver<'_> {
             value,
             context,
             stamp,
+            ttl: write.ttl.map(|ttl| self.ttl(ttl, &at.key("ttl"))),
         };
         let operation = self.operation(fields, action, at);
         let wait = write
@@ -153,6 +158,15 @@ impl PresetResolver<'_> {
             .as_ref()
             .map(|wait| self.wait(wait, &at.key("wait")));
         Command::Submit(ClientOperation { wait, ..operation })
+    }
+
+    fn ttl(&mut self, ttl: SimDuration, at: PathRef) -> SimDuration {
+        if !self.settings.has_expiry() {
+            let message = "keys expire only by the rules of Redis";
+            let help = "write `system: redis`, or let a later step delete the key";
+            self.add_error(at, message, help);
+        }
+        self.nonzero_span(ttl, "a time to live", at)
     }
 
     fn causal_context(&mut self, fields: ContextFields, at: PathRef) -> CausalContext {
@@ -173,14 +187,17 @@ impl PresetResolver<'_> {
 
     /// Resolves a version vector whose keys are replica names. `ams#2` is the second disk of `ams`.
     fn vector_context(&mut self, vector: &BTreeMap<String, u32>, at: PathRef) -> CausalContext {
-        let nodes = self.replica_count();
+        let mut actors = ActorIds::new(self.founders);
+        if self.replicas.list().len() > self.founders {
+            actors.make_room(0);
+        }
         let mut entries = Vec::new();
         for (name, count) in vector {
             let (replica, disk) = name.split_once('#').unwrap_or((name.as_str(), "1"));
             let node = self.node(replica, at);
             let disk = disk.parse().unwrap_or(0);
             if disk > 0 {
-                entries.push((actor(node, nodes, disk - 1), *count));
+                entries.push((actors.actor(node, disk - 1), *count));
             } else {
                 let help = "write ams#2 for what ams wrote on its second disk";
                 self.add_error(at, "a disk has a number from 1", help);
@@ -220,6 +237,7 @@ impl PresetResolver<'_> {
             value: Value::Tombstone,
             context,
             stamp: None,
+            ttl: None,
         };
         Command::Submit(self.operation(fields, action, at))
     }

@@ -96,6 +96,7 @@ impl PresetResolver<'_> {
                     action,
                     claim: None,
                     note: None,
+                    show: None,
                     line,
                     text,
                 });
@@ -108,6 +109,7 @@ impl PresetResolver<'_> {
                 action: last,
                 claim,
                 note,
+                show: step.show,
                 line,
                 text,
             });
@@ -309,6 +311,7 @@ impl PresetResolver<'_> {
     ) -> Command {
         let node = self.node(&skew.replica, &at.key("replica"));
         let by = self.offset(skew.by, &at.key("by"));
+        state.skews.resize(self.replicas.list().len(), 0);
         let offset = &mut state.skews[node.index()];
         *offset = offset.saturating_add(by);
         if offset.unsigned_abs() > MAX_SPAN.0 {

@@ -14,6 +14,30 @@ use crate::{
 /// first.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["nodes", "servers", "machines", "hosts"], &["replicas"]),
+    (
+        &[
+            "add_node",
+            "add_member",
+            "add_server",
+            "new_replica",
+            "new_node",
+            "scale_out",
+        ],
+        &["add_replica"],
+    ),
+    (
+        &[
+            "remove_node",
+            "removenode",
+            "remove_member",
+            "remove_server",
+            "decommission",
+            "scale_in",
+        ],
+        &["remove_replica"],
+    ),
+    (&["replace_node", "replace_address"], &["replace_replica"]),
+    (&["auto_bootstrap"], &["bootstrap"]),
     (&["users", "people"], &["clients"]),
     (&["name", "heading"], &["title"]),
     (&["description", "summary"], &["about", "note"]),
@@ -29,6 +53,11 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["wait", "sleep"], &["pause", "after", "latency"]),
     (&["delay", "ping"], &["latency", "pause", "after"]),
     (&["acks", "write_concern"], &["acks", "write"]),
+    (
+        &["time_to_live", "expire", "expires", "expiry", "expiration"],
+        &["ttl"],
+    ),
+    (&["retry", "retries", "idempotent"], &["on_timeout"]),
     (&["lag"], &["latency"]),
     (&["mysql"], &["mariadb"]),
     (&["postgresql", "pg"], &["postgres"]),
@@ -154,6 +183,11 @@ impl SettingLocation {
             .collect();
         if let Some(index) = found.iter().position(Self::is_in_step) {
             return Some(found.swap_remove(index));
+        }
+        if found.len() > 1 {
+            // Most presets have no cache, so its settings are an unlikely meaning.
+            let cache = [PathSegment::Key("cache".to_owned())];
+            found.retain(|location| location.path != cache || is_written(location));
         }
         if found.len() > 1 {
             found.retain(is_written);

@@ -4,27 +4,8 @@
 
 use crate::problem::normalized;
 
-/// The help for a preset that tries to add a replica during a run.
-pub(crate) const NEW_REPLICA_HELP: &str = "the replicas are fixed: list the new one in `cluster.replicas`, and let `destroy` and `restart` start it empty";
-
 /// Each entry has a list of names, separated by spaces, and the help text for them.
 const UNMODELLED: &[(&str, &str)] = &[
-    (
-        "ttl time_to_live expire expires expiry expiration evict eviction",
-        "no value expires here: a later step can delete it",
-    ),
-    (
-        "cache caches caching cache_aside cdn memcached",
-        "clients read from the replicas themselves: a replica behind a slow link can stand for a cache",
-    ),
-    (
-        "add_replica add_replicas add_node add_nodes add_member add_server new_replica new_node scale_out bootstrap",
-        NEW_REPLICA_HELP,
-    ),
-    (
-        "remove_replica remove_node remove_member remove_server decommission scale_in",
-        "the replicas are fixed: `destroy` takes one away, but it still counts as a member",
-    ),
     (
         "index indexes indices secondary_index gsi lsi view views materialized_view",
         "clients find a value only by its key: a second key can stand for an index",
@@ -47,10 +28,10 @@ const UNMODELLED: &[(&str, &str)] = &[
     ),
     (
         "shard shards sharding vnodes num_tokens rebalance",
-        "the cluster has fixed replicas, and a preset does not say which of them hold a key",
+        "each replica has one token on the ring, and a preset does not say which replicas hold a key",
     ),
     (
-        "watch subscribe publish trigger notify",
+        "subscribe publish trigger notify",
         "a client learns a value only by a read",
     ),
     (
@@ -90,11 +71,7 @@ mod tests {
             .values()
             .chain([&schema]);
         for settings in maps.filter_map(|map| map["properties"].as_object()) {
-            // Patroni has a real setting called `ttl`, for its leader lock.
-            for name in settings
-                .keys()
-                .filter(|name| *name != "ttl" || !settings.contains_key("loop_wait"))
-            {
+            for name in settings.keys() {
                 assert_eq!(unmodelled_help(name), None, "{name}");
             }
         }

@@ -82,10 +82,24 @@ pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
         "SettingsStep" => &[
             OnlyWith {
                 keys: &["client"],
-                of: &["guarantees", "by", "when_unable", "route", "at"],
+                of: &[
+                    "guarantees",
+                    "by",
+                    "when_unable",
+                    "route",
+                    "on_timeout",
+                    "at",
+                ],
             },
             OnlyWith {
-                keys: &["guarantees", "by", "when_unable", "route", "at"],
+                keys: &[
+                    "guarantees",
+                    "by",
+                    "when_unable",
+                    "route",
+                    "on_timeout",
+                    "at",
+                ],
                 of: &["client"],
             },
             OnlyWith {
@@ -227,9 +241,17 @@ static CONDITION_RULES: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
             key: "replica",
             of: &["key"],
         },
+        RequiresOne {
+            key: "cache",
+            of: &["holds", "lacks", "siblings"],
+        },
         OnlyWith {
-            keys: &["key", "holds", "lacks", "siblings"],
+            keys: &["key"],
             of: &["replica"],
+        },
+        OnlyWith {
+            keys: &["holds", "lacks", "siblings"],
+            of: &["replica", "cache"],
         },
         RequiresOne {
             key: "read",
@@ -282,8 +304,15 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "repair",
         "skew",
         "message",
+        "cache",
     ];
     let settings = ["set", "promote", "admin", "workload"];
+    let members = [
+        "add_replica",
+        "remove_replica",
+        "replace_replica",
+        "cleanup",
+    ];
     let faults = NodeFault::ALL.map(|fault| fault.info().name);
     [
         &OPERATIONS[..],
@@ -291,6 +320,7 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         &settings,
         &PASSIVE_ACTIONS,
         &faults,
+        &members,
     ]
     .concat()
 });
@@ -314,6 +344,7 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let states = [
         "converged",
         "replica",
+        "cache",
         "primary",
         "read",
         "write",
@@ -325,6 +356,7 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "lost_writes",
         "refused",
         "timed_out",
+        "counted_twice",
     ];
     let measures = [
         "available",

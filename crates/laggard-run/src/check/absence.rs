@@ -30,6 +30,24 @@ pub enum GapKind {
     RolledBack,
     /// A change of the replication factor made the node a replica of the key.
     BecameReplica,
+    /// The replica was added under a protocol with a leader.
+    Joined,
+    /// The replica was added without bootstrap, so it copied nothing.
+    JoinedEmpty,
+    /// The replica took the key over when a replica joined or left.
+    TookOver,
+    /// The replica replaced a lost machine, and copied the key from a survivor.
+    Replaced,
+    /// The replica deleted the key, which it no longer replicated.
+    CleanedUp,
+}
+
+/// A change of the replicas of a key.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct OwnerChange {
+    pub(super) at: RunPosition,
+    /// The gap of the replicas that the change has added.
+    pub(super) kind: GapKind,
 }
 
 /// A time during which a replica was down.
@@ -47,6 +65,12 @@ pub enum AbsenceCause {
     Gap(GapKind, SimTime),
     /// The replication factor changed at this time, and only former replicas have the write.
     HoldersRemoved(SimTime),
+    /// A replica joined or left at this time, and only former replicas have the write.
+    MembersChanged(SimTime),
+    /// The replica has left the cluster, but still answers clients.
+    HasLeft,
+    /// Only replicas that have left the cluster have the write.
+    HoldersLeft,
     /// Another replica keeps the write as a hint for this one.
     Hinted,
     /// The replica was down when the write was made.
@@ -82,6 +106,10 @@ pub(super) fn absence_cause(
     let record = ledger.record(key, version.id);
     let written = record.map(|record| record.accepted);
     let is_later = |at: RunPosition| written.is_none_or(|written| written < at);
+    let topology = simulation.topology();
+    if topology.has_left(node) {
+        return Some(AbsenceCause::HasLeft);
+    }
     if let Some(gap) = ledger.last_gap(node, key)
         && is_later(gap.at)
         && last_drop.is_none_or(|dropped| dropped <= gap.at.at)
@@ -97,11 +125,17 @@ pub(super) fn absence_cause(
     let all_holders = |holds: &dyn Fn(NodeId) -> bool| {
         !holders.is_empty() && holders.iter().all(|holder| holds(*holder))
     };
+    if all_holders(&|holder| topology.has_left(holder)) {
+        return Some(AbsenceCause::HoldersLeft);
+    }
     if let Some(changed) = ledger.last_change_of_owners(key)
-        && is_later(changed)
+        && is_later(changed.at)
         && all_holders(&|holder| !simulation.is_owner(holder, key))
     {
-        return Some(AbsenceCause::HoldersRemoved(changed.at));
+        return Some(match changed.kind {
+            GapKind::BecameReplica => AbsenceCause::HoldersRemoved(changed.at.at),
+            _ => AbsenceCause::MembersChanged(changed.at.at),
+        });
     }
     if last_drop.is_some() || simulation.status(node) == NodeStatus::Frozen {
         return None;

@@ -94,6 +94,7 @@ impl<'a> ConditionJudge<'a> {
                 key,
                 expected,
             } => self.judge_replica(*node, *key, expected),
+            Condition::Cached { key, expected } => self.judge_cached(*key, expected),
             Condition::Primary(node) => self.judge_primary(*node),
             Condition::LastRead(read) => self.judge_read(read),
             Condition::LastOperation {
@@ -120,6 +121,14 @@ impl<'a> ConditionJudge<'a> {
             }
             Condition::TimedOut(wanted) => {
                 count("operations timed out", wanted, self.ledger.tally.timed_out)
+            }
+            Condition::CountedTwice(wanted) => {
+                let anomalies = self.ledger.anomalies().of(super::AnomalyKind::CountedTwice);
+                count(
+                    "updates counted twice",
+                    wanted,
+                    anomalies.map_or(0, |it| it.count),
+                )
             }
             Condition::Upholds { guarantee, client } => self.ledger.guarantee(*guarantee, *client),
             Condition::Violated { guarantee, client } => {
@@ -151,6 +160,9 @@ impl<'a> ConditionJudge<'a> {
     }
 
     fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
+        if node.index() >= self.simulation.replicas().len() {
+            return Verdict::Unknown("that replica has not been added yet".into());
+        }
         let held = self.simulation.held(node, key);
         let other = || {
             let names = self.simulation.names();
@@ -164,6 +176,22 @@ impl<'a> ConditionJudge<'a> {
         };
         self.verdict(
             (!satisfies(held, expected)).then_some(&other),
+            self.simulation.position(),
+        )
+    }
+
+    fn judge_cached(&self, key: KeyId, expected: &ReplicaCondition) -> Verdict {
+        let held = self.simulation.cached(key).cloned().unwrap_or_default();
+        let other = || {
+            format!(
+                "the cache holds {} = {}, expected {}",
+                self.simulation.names().key(key),
+                format_versions(held.all_versions()),
+                format_expected(expected)
+            )
+        };
+        self.verdict(
+            (!satisfies(&held, expected)).then_some(&other),
             self.simulation.position(),
         )
     }

@@ -12,9 +12,11 @@
 //! operations      requests and their answers     atomicity    the k that reads need
 //! forgetting      which records go               forgotten    the rule for that, and a summary of older writes
 //! initial_value   the loss of an initial value
+//! retries         writes that were sent again, and double counts
 //! ```
 
 mod atomicity;
+mod cache;
 mod client_history;
 mod forgetting;
 mod forgotten;
@@ -22,9 +24,11 @@ mod guarantees;
 mod initial_value;
 mod key_history;
 mod losses;
+mod members;
 mod observe;
 mod operations;
 mod queries;
+mod retries;
 mod staleness;
 mod state;
 mod suspects;

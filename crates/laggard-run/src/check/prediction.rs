@@ -33,6 +33,9 @@ pub enum ForecastError {
     /// The protocol has a leader.
     #[error("replicas follow a leader here, and the model is of quorums")]
     HasLeader,
+    /// Reads go through a cache.
+    #[error("reads go through a cache here, and the model is of quorums")]
+    HasCache,
     /// Writes spread by gossip only.
     #[error("writes spread only by anti-entropy here, and the model sends them to all replicas")]
     OnlyGossip,
@@ -98,6 +101,9 @@ impl<'a> CoordinatorModel<'a> {
             .protocol
             .read_targets()
             .ok_or(ForecastError::HasLeader)?;
+        if settings.cache.is_some() {
+            return Err(ForecastError::HasCache);
+        }
         if settings.propagation == WritePropagation::Gossip {
             return Err(ForecastError::OnlyGossip);
         }
@@ -256,9 +262,7 @@ fn coordinators(
             .min_by_key(|node| zone(*node) != zone(asked));
         nearest.unwrap_or(asked)
     };
-    (0..scenario.replicas.len())
-        .map(|index| coordinator_for(NodeId::at(index)))
-        .collect()
+    simulation.member_ids().map(coordinator_for).collect()
 }
 
 /// Returns the quorums for each replica of the cluster in the role of coordinator.
@@ -284,7 +288,7 @@ fn quorums_by_coordinator(
             read_targets,
         }
     };
-    (0..simulation.scenario().replicas.len())
+    (0..simulation.replicas().len())
         .map(|index| quorums(NodeId::at(index)))
         .collect()
 }

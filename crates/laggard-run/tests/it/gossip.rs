@@ -41,6 +41,7 @@ fn version(key: KeyId, id: WriteId) -> Version {
         context: VersionVector::EMPTY,
         revisions: RevisionPath::NONE,
         dependencies: None,
+        expires: None,
     }
 }
 
@@ -85,6 +86,7 @@ impl Cluster {
     ) -> Vec<(NodeId, ProtocolMessage)> {
         let mut next_write = WriteId(1);
         let mut around = ReplicaInputs {
+            attempts: None,
             etcd: &mut LockStore::default(),
             partitions: &ActivePartitions::new(0),
             network: &Network::new(

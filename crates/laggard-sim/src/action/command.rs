@@ -7,11 +7,12 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{
-    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind,
+    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, MemberChange, NodeFault, OperationKind,
     PromotionMethod, ReplicaWait, SettingChange,
 };
 use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
+    cache::CacheCommand,
     data::{CrdtUpdate, Timestamp, Value, ValueKind, VersionVector},
     net::{LinkChange, LinkSelector, PartitionShape},
 };
@@ -76,6 +77,10 @@ pub enum Command {
     },
     /// An administrator acts on a SQL server.
     Admin(NodeId, AdminOrder),
+    /// Acts on the cache or on one of its messages.
+    Cache(CacheCommand),
+    /// Adds, removes or replaces a replica.
+    Members(MemberChange),
 }
 
 impl Command {
@@ -121,6 +126,10 @@ impl Command {
             Self::Promote(..) => "promote",
             Self::Workload(_) => "workload",
             Self::Admin(_, order) => order.task.name(),
+            Self::Cache(CacheCommand::Fault(_)) => "cache message fault",
+            Self::Cache(CacheCommand::Evict(_)) => "eviction",
+            Self::Cache(CacheCommand::FailOver) => "cache failover",
+            Self::Members(change) => change.step_name(),
         }
     }
 
@@ -215,6 +224,9 @@ pub enum KeyOperation {
         context: CausalContext,
         /// A timestamp from the client, or `None` if the coordinator stamps the write.
         stamp: Option<Timestamp>,
+        /// The time after which the key expires, or `None` if it stays.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ttl: Option<SimDuration>,
     },
     /// Updates a counter or a set.
     Update(CrdtUpdate),
@@ -228,6 +240,7 @@ impl KeyOperation {
             value,
             context: CausalContext::Last,
             stamp: None,
+            ttl: None,
         }
     }
 
@@ -275,6 +288,14 @@ impl KeyOperation {
             } => "delete",
             Self::Write { .. } => "write",
             Self::Update(update) => update.verb(),
+        }
+    }
+
+    /// Returns the time to live of a write that has one.
+    pub fn ttl(&self) -> Option<SimDuration> {
+        match self {
+            Self::Write { ttl, .. } => *ttl,
+            Self::Read | Self::Update(_) => None,
         }
     }
 

@@ -35,6 +35,11 @@ pub enum CoordinatorAction {
         /// The newest write that it was sent.
         write: WriteId,
     },
+    /// The coordinator knew the idempotency key of a write, and did not apply the write again.
+    Recognised {
+        /// The version that another attempt has made.
+        write: WriteId,
+    },
     /// `node` received the write in place of `instead_of`, which the coordinator believes to be
     /// down.
     StoodIn {
@@ -105,6 +110,9 @@ pub enum OperationOutcome {
     },
     /// The replica that the client asked is down. The operation did not happen.
     CoordinatorDown,
+    /// The replica that the client asked is joining, and serves no clients until it has copied the
+    /// data. The operation did not happen.
+    StillJoining,
     /// No replica that the client asked can meet the session guarantee, because each lacks writes
     /// that the client depends on. The operation did not happen.
     NotFresh(SessionGuarantee),

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::{
-    CoordinatorAction, Liveness, MessageKind, OperationOutcome,
+    CoordinatorAction, Liveness, MemberNews, MessageKind, OperationOutcome,
     primary::{DiscardReason, ReplicationEvent},
 };
 use crate::{
@@ -14,6 +14,7 @@ use crate::{
     base::{
         ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, SimDuration, SimTime, WriteId,
     },
+    cache::CacheEvent,
     data::{CausalOrder, Version},
 };
 
@@ -184,6 +185,26 @@ pub enum EventKind {
         /// The time for which the client has waited since the miss.
         pause: SimDuration,
     },
+    /// An attempt of a write ended with an error, and its client will send the write again.
+    AttemptFailed {
+        /// The client's operation.
+        op: OperationId,
+        /// The error.
+        outcome: OperationOutcome,
+    },
+    /// A client sent a write again. All attempts count as one operation.
+    WriteRepeated {
+        /// The client's operation.
+        op: OperationId,
+        /// The replica that was asked before.
+        from: NodeId,
+        /// The replica that is asked now.
+        to: NodeId,
+        /// The number of this attempt, which is 2 for the first repetition.
+        attempt: u8,
+        /// True if the attempts carry an idempotency key.
+        has_key: bool,
+    },
     /// The replica of a sticky session was down, so the load balancer bound the session to another.
     SessionMoved {
         /// The client.
@@ -316,6 +337,15 @@ pub enum EventKind {
     },
     /// The user changed a setting, a clock, the keys, the clients or the workload.
     ConfigChanged(Arc<Command>),
+    /// Something happened at the cache, or to an operation that uses it.
+    Cache(Arc<CacheEvent>),
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The replica.
+        node: NodeId,
+        /// What happened.
+        news: MemberNews,
+    },
 }
 
 /// The reason why a message did not arrive.
@@ -331,6 +361,8 @@ pub enum DropReason {
     InboxFull,
     /// The message waited at the frozen receiver for longer than the timeout.
     Expired,
+    /// The sender or the receiver has been removed from the cluster.
+    NoMember,
 }
 
 impl EventKind {

@@ -15,6 +15,7 @@
 //! hints            writes kept for replicas that could not receive them
 //! anti_entropy     background exchange of missing data, in full or by digests first
 //! tombstones       purging old tombstones, and the data that a crash loses
+//! members          pending owners, copies of ranges and cleanup
 //! message          the messages between replicas
 //! policy           the settings
 //! quiescence       whether a message brings new data, and whether a write can still spread
@@ -23,8 +24,10 @@
 mod anti_entropy;
 mod causal;
 mod coordinate;
+mod exchange;
 pub(super) mod handlers;
 mod hints;
+mod members;
 pub(super) mod message;
 pub mod policy;
 pub(crate) mod quiescence;
@@ -34,6 +37,8 @@ pub(super) mod replica;
 mod tombstones;
 
 pub use coordinate::needs_replica_coordinator;
+pub use exchange::{ExchangeMessage, TreeNodes};
+pub(crate) use members::pending_requirement;
 pub use message::LeaderlessMessage;
 use message::{DigestComparison, Digests, KeySubset, ReadKind};
 pub use quorum::{is_met, minimal_quorum};
@@ -41,5 +46,5 @@ pub(crate) use replica::LeaderlessReplica;
 
 use super::{
     ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer,
-    owners, primary, replica_of, replica_protocol::ReplicaContext, store::Store,
+    owners, primary, replica_protocol::ReplicaContext, store::Store,
 };

@@ -28,11 +28,13 @@
 mod commit_point;
 mod data;
 mod election;
+mod expiry;
 mod full_resync;
 pub(super) mod handlers;
 mod link;
 mod log;
 mod member_context;
+mod members;
 pub(super) mod message;
 mod mongodb;
 mod monitor;

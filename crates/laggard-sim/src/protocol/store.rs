@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::ActorIds;
 use crate::{
     base::{KeyId, NodeId, mix},
     data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
@@ -36,6 +37,8 @@ pub(crate) struct Store {
     slots: Vec<KeySlot>,
     digest: u64,
     disks_lost: u16,
+    /// True once the store has held a version that expires.
+    has_deadlines: bool,
     /// The result of [`Self::shared_contents`], until a key changes.
     shared: Option<Arc<[(KeyId, KeyState)]>>,
 }
@@ -49,6 +52,7 @@ impl Store {
             slots: vec![KeySlot::default(); keys],
             digest: 0,
             disks_lost: 0,
+            has_deadlines: false,
             shared: None,
         }
     }
@@ -94,12 +98,20 @@ impl Store {
 
     /// Replaces the state of `key` without merging.
     pub(super) fn set(&mut self, key: KeyId, held: KeyState) {
+        if let KeyState::One(version) = &held {
+            self.has_deadlines |= version.expires.is_some();
+        }
         let slot = self.slot(key);
         let before = slot.held.digest();
         let after = held.digest();
         slot.held = held;
         self.shared = None;
         self.digest ^= Self::key_digest(key, before) ^ Self::key_digest(key, after);
+    }
+
+    /// Returns false if no version in the store can expire.
+    pub(super) fn has_deadlines(&self) -> bool {
+        self.has_deadlines
     }
 
     /// Returns all versions, sorted by key.
@@ -121,11 +133,11 @@ impl Store {
         }
     }
 
-    /// Returns the next dot of `key` at `node`, in a cluster of `nodes`. Each disk has its own
+    /// Returns the next dot of `key` at `node`. Each disk has its own
     /// actor, so that no dot names two writes and no context claims to include writes that were
     /// lost with an earlier disk. Riak calls this actor epochs.
-    pub(super) fn next_dot(&mut self, node: NodeId, nodes: u16, key: KeyId) -> Dot {
-        let node = actor(node, nodes, self.disks_lost);
+    pub(super) fn next_dot(&mut self, node: NodeId, actors: ActorIds, key: KeyId) -> Dot {
+        let node = actors.actor(node, self.disks_lost);
         let slot = self.slot(key);
         slot.counter += 1;
         Dot {

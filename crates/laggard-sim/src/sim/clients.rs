@@ -10,15 +10,19 @@
 //! driver        finds the primary, and sends an operation again after a failover
 //! guarantees    checks whether that replica can provide the session guarantees
 //! misses        repeats a read that found no value
+//! cache         puts a cache between the clients and the store
+//! retries       repeats a write whose outcome the client has not learned
 //! balancer      chooses the server for an operation on a SQL database
 //! health_check  decides whether the balancer offers a server
 //! ```
 
 pub(super) mod balancer;
+pub(super) mod cache;
 mod driver;
 mod guarantees;
 pub(super) mod health_check;
 mod misses;
+mod retries;
 mod routing;
 pub(super) mod state;
 pub(super) mod workload;
@@ -26,7 +30,9 @@ pub(super) mod workload;
 use self::{
     balancer::Balancer,
     misses::MissState,
+    retries::RetryState,
     state::{ClientState, LastCommit, OpenOperation, OperationSource},
+    workload::DrawnOperation,
 };
 use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
@@ -38,6 +44,7 @@ use crate::{
     data::VersionVector,
     protocol::{
         ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaEvent,
+        leaderless::pending_requirement,
         sql::{ServerPool, SqlError},
     },
 };
@@ -67,6 +74,7 @@ impl Simulation {
 
     /// Ends a client's operations without an answer. Replicas may still perform them.
     pub(super) fn leave(&mut self, client: ClientId) {
+        self.leave_cache(client);
         for op in self.open.ids(|open| open.client == client) {
             self.give_up(op, |_, _| OperationOutcome::ClientLeft);
         }
@@ -80,9 +88,27 @@ impl Simulation {
         source: OperationSource,
         seed_key: u64,
     ) {
-        let server = self.choose_coordinator(request);
+        if self.settings.cache.is_none() || !self.submit_to_cache(request, source, seed_key) {
+            self.submit_to_store(request, source, seed_key, None);
+        }
+    }
+
+    fn take_operation_id(&mut self) -> OperationId {
         let op = self.next_op;
         self.next_op.0 = op.0.wrapping_add(1);
+        op
+    }
+
+    /// Sends an operation to the store. `begun` is its id if it has been at the cache already.
+    fn submit_to_store(
+        &mut self,
+        request: &ClientOperation,
+        source: OperationSource,
+        seed_key: u64,
+        begun: Option<OperationId>,
+    ) {
+        let server = self.choose_coordinator(request);
+        let op = begun.unwrap_or_else(|| self.take_operation_id());
         let ClientOperation {
             client, key, wait, ..
         } = *request;
@@ -95,22 +121,35 @@ impl Simulation {
             self.clients[client.index()].level(request.action.kind(), &self.settings)
         });
         let block_for = self.block_for(level, node);
-        let required = self
+        let mut required = self
             .settings
             .protocol
             .required(block_for.count, request, node);
+        if self.transfer.is_some()
+            && request.action != KeyOperation::Read
+            && pending_requirement(block_for, key, self.placement(), &self.settings).is_some()
+        {
+            required += 1;
+        }
         let connect_timeout =
             Balancer::of(self).and_then(|balancer| balancer.connect_timeout(request, node));
         let action = SharedOperation::from(request.action.clone());
-        self.record(EventKind::Asked {
-            op,
-            client,
-            node,
-            key,
-            level,
-            required,
-            action: action.clone(),
-        });
+        if begun.is_some() {
+            self.record_store_contact(op, node, action.is_read());
+        } else {
+            self.record(EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                level,
+                required,
+                action: action.clone(),
+            });
+        }
+        if server.is_none() && begun.is_some() {
+            return self.end_cached_operation(op, OperationOutcome::Sql(SqlError::NoServer));
+        }
         if server.is_none() {
             return self.record(EventKind::Answered {
                 op,
@@ -129,6 +168,7 @@ impl Simulation {
             seed_key,
             token: state.read_token(&action, key),
             dependencies: state.write_dependencies(&action),
+            retry: RetryState::new(op, &action, state.policy.on_timeout),
             action,
             tried: Vec::new(),
             attempts: 0,
@@ -193,6 +233,9 @@ impl Simulation {
             // The request stays in the socket of a frozen process and times out.
             return;
         }
+        if self.turns_clients_away(node) {
+            return self.finish(op, OperationOutcome::StillJoining);
+        }
         if let Some(guarantee) = guarantees::unmet_by_write(self, op) {
             return self.on_ineligible_replica(op, guarantee);
         }
@@ -214,6 +257,7 @@ impl Simulation {
         let action = open.action.clone();
         let dependencies = open.dependencies.clone();
         let earlier_attempt = open.version.clone();
+        let request_id = open.request_id(op);
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
@@ -232,7 +276,7 @@ impl Simulation {
             KeyOperation::Read | KeyOperation::Update(_) => VersionVector::EMPTY,
         };
         let request = ClientRequest {
-            op,
+            op: request_id,
             cause,
             key,
             action,
@@ -438,10 +482,16 @@ impl Simulation {
     }
 
     /// Ends an operation for its client, unless it has ended already.
-    pub(super) fn finish(&mut self, op: OperationId, outcome: OperationOutcome) {
-        let Some(open) = self.open.remove(op) else {
+    pub(super) fn finish(&mut self, op: OperationId, mut outcome: OperationOutcome) {
+        let Some(mut open) = self.open.remove(op) else {
             return;
         };
+        if open.retry.is_some() {
+            let Some(last) = self.end_attempt(op, &mut open, outcome) else {
+                return self.open.insert(op, open);
+            };
+            outcome = last;
+        }
         let conflicts = self.settings.conflict_resolution(open.key);
         let client = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
@@ -460,6 +510,9 @@ impl Simulation {
                 }
             }
             _ => {}
+        }
+        if self.cache.is_some() {
+            return self.after_store(op, &open, outcome);
         }
         self.record(EventKind::Answered { op, outcome });
     }
@@ -500,7 +553,9 @@ impl Simulation {
         let required = open.required;
         let node = open.chosen_primary().unwrap_or(open.node);
         let placement = Placement::new(&self.topology, &self.settings);
-        let received = self.nodes[node.index()].replica.abandon(op, placement);
+        let received = self.nodes[node.index()]
+            .replica
+            .abandon(open.request_id(op), placement);
         self.finish(op, outcome(received, required));
     }
 
@@ -556,7 +611,7 @@ impl Simulation {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        if let Some(drawn) = self.workload.next_operation(&self.scenario, &self.clients) {
+        if let Some(drawn) = self.draw_workload_operation() {
             let count = self.workload.submitted;
             let mut request = drawn.request(self.settings.kind(drawn.key), count);
             if self.settings.leaderless().is_none() {
@@ -565,6 +620,36 @@ impl Simulation {
             self.submit(&request, OperationSource::Workload, count);
         }
         self.schedule_workload();
+    }
+
+    /// Draws the next operation of the workload, for one of the replicas that serve clients.
+    #[inline]
+    fn draw_workload_operation(&mut self) -> Option<DrawnOperation> {
+        if self.topology.changed.is_some() {
+            return self.draw_operation_among_members();
+        }
+        self.workload
+            .next_operation(&self.scenario, &self.clients, self.nodes.len())
+    }
+
+    #[cold]
+    fn draw_operation_among_members(&mut self) -> Option<DrawnOperation> {
+        let serving: Vec<NodeId> = self
+            .node_ids()
+            .filter(|node| self.is_offered_to_clients(*node))
+            .collect();
+        let count = if serving.is_empty() {
+            self.nodes.len()
+        } else {
+            serving.len()
+        };
+        let mut drawn = self
+            .workload
+            .next_operation(&self.scenario, &self.clients, count)?;
+        if !serving.is_empty() {
+            drawn.node = drawn.node.map(|nth| serving[nth.index()]);
+        }
+        Some(drawn)
     }
 
     /// Returns the replica for a workload operation under a protocol with a leader. Real

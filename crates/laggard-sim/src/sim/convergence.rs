@@ -34,10 +34,13 @@ impl Simulation {
         if !self.partitions.active().is_empty() {
             return Some(ConvergenceBlocker::Partition);
         }
-        if let Some(node) = self.nodes.iter().find(|node| node.status != NodeStatus::Up) {
-            return Some(ConvergenceBlocker::AbsentReplica(node.replica.id));
+        if let Some(node) = self
+            .member_ids()
+            .find(|node| self.status(*node) != NodeStatus::Up)
+        {
+            return Some(ConvergenceBlocker::AbsentReplica(node));
         }
-        if self.workload.running || !self.open.is_empty() {
+        if self.workload.running || self.open_operations() > 0 {
             return Some(ConvergenceBlocker::Clients);
         }
         None
@@ -65,6 +68,8 @@ impl Simulation {
                 .arrivals()
                 .any(|(_, message)| self.will_arrive(message) && self.carries_new_data(message))
             && !self.has_job_with_work()
+            && !self.has_cache_traffic()
+            && !self.is_transfer_scheduled()
             && !self.may_come(AwaitedChange::Data)
     }
 
@@ -147,11 +152,14 @@ impl Simulation {
         };
         // A write that already has its version does not count, because it only waits for
         // acknowledgements.
-        let may_write = |open: &OpenOperation| open.version.is_none() || open.driver.is_some();
+        let may_write = |open: &OpenOperation| {
+            open.version.is_none() || open.driver.is_some() || open.retry.is_some()
+        };
         let has_data_to_move = self.open.iter().any(|(_, open)| may_write(open))
             || arriving().any(has_data)
             || self.has_pending_deliveries()
             || self.has_hidden_writes()
+            || self.transfer.is_some()
             || replicas_compare() && self.connected_replicas_differ();
         !has_data_to_move
     }

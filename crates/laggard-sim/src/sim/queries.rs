@@ -13,8 +13,11 @@ use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, OperationId, Probability, SimTime, WriteId},
     data::{KeyState, Version},
     net::{ActivePartitions, MessageSeedKey, Network},
-    protocol::{LogView, Placement, Replica, Topology, sql::ServerPool},
-    scenario::Scenario,
+    protocol::{
+        LogView, Placement, ProtocolMessage, Replica, Topology, leaderless::ExchangeMessage,
+        sql::ServerPool,
+    },
+    scenario::{ReplicaSpec, Scenario},
 };
 
 /// The largest cluster in which knowledge can be tracked.
@@ -72,6 +75,11 @@ impl Simulation {
         self.names.clone()
     }
 
+    /// Returns every replica that has ever taken part, indexed by [`NodeId`].
+    pub fn replicas(&self) -> &[ReplicaSpec] {
+        self.names.replicas()
+    }
+
     /// Returns the names of the keys, indexed by [`KeyId`].
     pub fn keys(&self) -> &[Arc<str>] {
         &self.keys
@@ -93,6 +101,15 @@ impl Simulation {
         view::messages(self)
     }
 
+    /// Returns the contents of a message of anti-entropy that is in flight.
+    pub fn exchange_message(&self, id: MessageId) -> Option<ExchangeMessage> {
+        let (_, message) = self.arrivals().find(|(_, message)| message.id == id)?;
+        match &message.body {
+            ProtocolMessage::Leaderless(body) => body.in_exchange(),
+            _ => None,
+        }
+    }
+
     /// Returns the key for the random draws of each message in flight. A duplicate has the key of
     /// its original.
     pub fn message_seed_keys(&self) -> impl Iterator<Item = (MessageId, MessageSeedKey)> {
@@ -111,7 +128,8 @@ impl Simulation {
             .map(|client| 3 + client.session.weight())
             .sum();
         let slots = self.nodes.len() * self.keys.len();
-        self.queue.len() + (self.held_messages.len() + slots + logs + clients) as u64
+        let cache = self.cache.as_ref().map_or(0, |cache| cache.weight());
+        self.queue.len() + (self.held_messages.len() + slots + logs + clients + cache) as u64
     }
 }
 
@@ -194,7 +212,15 @@ impl Simulation {
     /// Returns true if `node` is one of the replicas of `key`.
     #[inline]
     pub fn is_owner(&self, node: NodeId, key: KeyId) -> bool {
-        usize::from(self.settings.copies) == self.nodes.len() || self.is_placed(node, key)
+        usize::from(self.settings.copies) == self.nodes.len() && self.topology.changed.is_none()
+            || self.is_placed(node, key)
+    }
+
+    /// Returns true if `node` is a replica of `key`, or gets its writes because it is about to be.
+    #[inline]
+    pub fn stores(&self, node: NodeId, key: KeyId) -> bool {
+        self.is_owner(node, key)
+            || self.transfer.is_some() && self.placement().pending_owner(key) == Some(node)
     }
 
     #[inline(never)]
@@ -319,6 +345,9 @@ impl Simulation {
         self.open
             .iter()
             .any(|(_, open)| open.client == client && open.source == OperationSource::Command)
+            || self
+                .cache_waiters()
+                .any(|waiter| waiter == (client, OperationSource::Command))
     }
 
     /// Returns true if an open operation that a command submitted has a deadline.
@@ -326,6 +355,9 @@ impl Simulation {
         self.open
             .iter()
             .any(|(_, open)| open.source == OperationSource::Command && open.has_deadline())
+            || self
+                .cache_waiters()
+                .any(|(_, source)| source == OperationSource::Command)
     }
 
     /// Returns the id of the next operation.
@@ -335,7 +367,7 @@ impl Simulation {
 
     /// Returns the number of operations that clients still wait for.
     pub fn open_operations(&self) -> usize {
-        self.open.len()
+        self.open.len() + self.cache_waiters().count()
     }
 
     /// Returns the number of open operations that have a deadline. `WAIT` with a timeout of 0 has
@@ -345,6 +377,7 @@ impl Simulation {
             .iter()
             .filter(|(_, open)| open.has_deadline())
             .count()
+            + self.cache_waiters().count()
     }
 
     /// Returns the number of operations that coordinators still work on, even if their clients no

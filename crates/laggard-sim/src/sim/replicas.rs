@@ -59,7 +59,7 @@ impl Simulation {
         };
         self.queue
             .push(self.now + settings.every, ScheduledEvent::Gossip(node));
-        if self.is_up(node) {
+        if self.is_up(node) && !self.is_replacing(node) {
             self.run_replica(
                 node,
                 0,
@@ -115,6 +115,7 @@ impl Simulation {
             etcd: &mut self.etcd,
             partitions: &self.partitions,
             network: &self.network,
+            attempts: self.attempts.as_deref(),
         };
         let commit_point = replica.commit_point();
         replica.handle(event, &mut inputs, &mut outputs);
@@ -126,6 +127,9 @@ impl Simulation {
             self.apply_output(node, output, cause);
         }
         self.outputs = outputs;
+        if self.transfer.is_some() {
+            self.finish_join_if_copied();
+        }
         if (stored || has_committed) && self.waiting_operations > 0 {
             self.resume_operations(node);
         }
@@ -141,6 +145,9 @@ impl Simulation {
         };
         match output {
             ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
+            ReplicaOutput::Reply { op, answer, source } if self.attempts.is_some() => {
+                self.on_attempt_reply(op, node, answer, source);
+            }
             ReplicaOutput::Reply { op, answer, source } => {
                 if !self.has_driver_moved_on(op, node) {
                     self.on_reply(op, answer, source);
@@ -156,11 +163,17 @@ impl Simulation {
             ReplicaOutput::LivenessChanged { about, belief } => {
                 self.set_liveness(node, about, belief);
             }
+            ReplicaOutput::Accepted { op, version } if self.attempts.is_some() => {
+                self.on_attempt_accepted(op, node, version);
+            }
             ReplicaOutput::Accepted { op, version } => {
                 if let Some(open) = self.open.get_mut(op) {
                     open.version = Some(Arc::clone(&version));
                 }
                 self.record(EventKind::Accepted { op, node, version });
+            }
+            ReplicaOutput::Report(event) if self.cache.is_some() => {
+                self.record_watched(node, event);
             }
             ReplicaOutput::Report(event) => self.record(event),
         }
@@ -176,7 +189,17 @@ impl Simulation {
         self.nodes[node.index()].clock(self.now)
     }
 
+    /// Returns the time until `version` expires by the clock of `node`, which is zero once it has
+    /// expired. Returns `None` if it never expires.
+    pub fn time_left(&self, node: NodeId, version: &crate::data::Version) -> Option<SimDuration> {
+        version.expires?;
+        version.time_left(self.clock(node))
+    }
+
     pub(super) fn set_liveness(&mut self, by: NodeId, about: NodeId, belief: Liveness) {
+        if self.topology.has_left(about) {
+            return;
+        }
         let now = self.monotonic();
         if let Some(opinion) = &mut self.nodes[by.index()].liveness {
             opinion.set(about, belief, now);

@@ -8,11 +8,13 @@ use super::{
     DisplayNames, EventQueue, Fact, NetworkMessage,
     clients::{
         balancer,
+        cache::{CacheState, CacheTimer},
         health_check::HealthCheck,
         state::{ClientState, OpenOperation},
         workload::WorkloadGenerator,
     },
     convergence::forecast::ForecastCache,
+    members::transfer::Transfer,
     network::{
         connections::StalledConnections,
         index::LazyMessageIndex,
@@ -33,7 +35,8 @@ use crate::{
     },
     net::{ActivePartitions, Network},
     protocol::{
-        EventKind, Placement, ReplicaOutput, Timer, Topology, chain::ChainMaster, sql::LockStore,
+        EventKind, Placement, ReplicaOutput, Timer, Topology, WriteAttempts, chain::ChainMaster,
+        sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -81,6 +84,8 @@ pub struct Simulation {
     pub(super) version_counts: VersionCounts,
     /// See [`Self::track_knowledge`].
     pub(super) tracks_knowledge: bool,
+    /// The change of members that is under way.
+    pub(super) transfer: Option<Box<Transfer>>,
 
     // The clients.
     pub(super) clients: Vec<ClientState>,
@@ -92,7 +97,10 @@ pub struct Simulation {
     pub(super) waiting_operations: usize,
     /// True while a [`ScheduledEvent::DriverCheck`] is in the queue.
     pub(super) has_driver_check: bool,
+    /// `None` until a client repeats a write.
+    pub(super) attempts: Option<Arc<WriteAttempts>>,
     pub(super) workload: WorkloadGenerator,
+    pub(super) cache: Option<Box<CacheState>>,
 
     // Services that only some protocols use.
     /// The process that decides the order of a chain.
@@ -130,6 +138,8 @@ pub(super) enum ScheduledEvent {
     Timeout(OperationId),
     /// A read tries again. It has waited at a replica without a copy, or has paused after a miss.
     ReadRetry(OperationId),
+    /// A write is sent again, because the pause after its failed attempt is over.
+    WriteRetry(OperationId),
     /// The workload submits its next operation. The event is ignored if the workload has been
     /// restarted since, which `era` shows.
     WorkloadOperation { era: u32 },
@@ -139,6 +149,10 @@ pub(super) enum ScheduledEvent {
     DriverCheck,
     /// A replication job that broke off is tried again.
     JobTry(JobEnds),
+    /// A message of the cache arrives, or one of its timers fires.
+    Cache(CacheTimer),
+    /// A change of members takes its next step.
+    Transfer,
 }
 
 impl Simulation {
@@ -170,6 +184,7 @@ impl Simulation {
             names: DisplayNames::new(&scenario),
             etcd: LockStore::new(scenario.settings.sql()),
             health_checks: Vec::new(),
+            cache: CacheState::new(scenario.settings.cache.as_ref()),
             scenario,
             seed,
             now: SimTime::ZERO,
@@ -190,8 +205,10 @@ impl Simulation {
             workload: WorkloadGenerator::new(workload_seed),
             master: ChainMaster::new(count),
             tracks_knowledge: false,
+            transfer: None,
             waiting_operations: 0,
             has_driver_check: false,
+            attempts: None,
             facts: Vec::new(),
             outputs: Vec::new(),
             #[cfg(feature = "testing")]
@@ -272,6 +289,7 @@ impl Simulation {
             context,
             revisions,
             dependencies: None,
+            expires: None,
         })
     }
 
@@ -333,10 +351,13 @@ impl Simulation {
             ScheduledEvent::Timer { node, life, timer } => self.on_timer(node, life, timer),
             ScheduledEvent::Timeout(op) => self.on_timeout(op),
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
+            ScheduledEvent::WriteRetry(op) => self.end_pause(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
             ScheduledEvent::HealthCheck => balancer::check_health(self),
             ScheduledEvent::DriverCheck => self.check_drivers(),
             ScheduledEvent::JobTry(ends) => self.try_job(ends),
+            ScheduledEvent::Cache(timer) => self.on_cache_timer(timer),
+            ScheduledEvent::Transfer => self.continue_transfer(),
         }
     }
 

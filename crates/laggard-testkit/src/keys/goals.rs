@@ -4,7 +4,7 @@
 ///
 /// An attempt starts with the clock paused. A `|` lets at least one second pass, and much more on a
 /// busy machine. So a key that must come before some event is pressed while the clock is paused.
-pub const GOAL_KEYS: [(&str, &str); 15] = [
+pub const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-replicas", "w2r"),
     ("lesson-lag", "4p1w ||||||P|||"),
     ("lesson-copies", "pw ||"),
@@ -20,4 +20,9 @@ pub const GOAL_KEYS: [(&str, &str); 15] = [
     ("lesson-redis", "pw ||||||||P||||||||||||||||||||||||"),
     ("lesson-cassandra", "w3r |"),
     ("lesson-dynamo", "1c2c5w || 1C2C1r |"),
+    ("lesson-clocks", "w2w |||"),
+    ("lesson-merging", "w2w ||"),
+    ("lesson-retries", "pw |||"),
+    ("lesson-gossip", "w2w ||||||||"),
+    ("lesson-caches", "w2r |||| ||||"),
 ];

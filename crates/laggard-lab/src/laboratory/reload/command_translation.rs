@@ -6,7 +6,11 @@ use std::sync::Arc;
 use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, PartitionId, Simulation,
-    action::{CausalContext, Command, HealTarget, KeyOperation, SettingChange, WritePrecondition},
+    action::{
+        CausalContext, Command, HealTarget, KeyOperation, MemberChange, SettingChange,
+        WritePrecondition,
+    },
+    cache::CacheCommand,
     net::{LinkSelector, PartitionShape},
     scenario::ReplicaSpec,
 };
@@ -17,6 +21,8 @@ use crate::sentences::SkipReason;
 #[derive(Debug, Default)]
 pub(crate) struct CommandTranslator {
     replicas: Vec<ReplicaSpec>,
+    /// The number of `replicas` with which the old run started.
+    founders: usize,
     clients: Vec<Arc<str>>,
     keys: Vec<Arc<str>>,
     partitions: Vec<(Option<Arc<str>>, PartitionShape)>,
@@ -32,9 +38,11 @@ impl CommandTranslator {
             .collect();
         let mut keys = scenario.keys.clone();
         let mut partitions = Vec::new();
+        let mut replicas = scenario.replicas.clone();
         for logged in old.log() {
             match &logged.command {
                 Command::Join(client) => clients.push(Arc::clone(&client.name)),
+                Command::Members(MemberChange::Add(replica)) => replicas.push(replica.spec()),
                 Command::AddKey(key) => keys.push(Arc::clone(key)),
                 Command::Partition { name, shape } => {
                     partitions.push((name.clone(), shape.clone()));
@@ -43,7 +51,8 @@ impl CommandTranslator {
             }
         }
         Self {
-            replicas: scenario.replicas.clone(),
+            replicas,
+            founders: scenario.replicas.len(),
             clients,
             keys,
             partitions,
@@ -57,8 +66,9 @@ impl CommandTranslator {
         new: &Simulation,
     ) -> Result<Command, SkipReason> {
         let mut command = logged.command.clone();
-        let is_same_run =
-            || new.position() == logged.at && new.scenario().replicas == self.replicas;
+        let is_same_run = || {
+            new.position() == logged.at && new.scenario().replicas == self.replicas[..self.founders]
+        };
         if names_an_event(&command) && !is_same_run() {
             return Err(SkipReason::OtherRun);
         }
@@ -70,6 +80,15 @@ impl CommandTranslator {
             }
             Command::Leave(client) | Command::SetClient { client, .. } => {
                 *client = self.client(*client, new)?;
+            }
+            Command::Cache(CacheCommand::Evict(key)) => *key = self.key(*key, new)?,
+            Command::Cache(CacheCommand::Fault(fault)) => {
+                if let Some(client) = &mut fault.client {
+                    *client = self.client(*client, new)?;
+                }
+                if let Some(key) = &mut fault.key {
+                    *key = self.key(*key, new)?;
+                }
             }
             Command::Heal(HealTarget::One(id)) => {
                 *id = self
@@ -85,7 +104,7 @@ impl CommandTranslator {
         for node in nodes {
             let name = &self.replicas[node.index()].name;
             *node = new
-                .scenario()
+                .names()
                 .node_named(name)
                 .ok_or_else(|| unknown("replica", name))?;
         }
@@ -160,7 +179,13 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         Command::Set(SettingChange::StandbyNames(names)) => {
             names.standbys.iter_mut().flatten().collect()
         }
+        Command::Set(SettingChange::Cache(Some(change))) => change.nodes_mut(),
         Command::Join(client) => vec![&mut client.node],
+        Command::Members(change) => match change {
+            MemberChange::Add(replica) => Arc::make_mut(replica).before.iter_mut().collect(),
+            MemberChange::Remove { node, .. } | MemberChange::Replace(node) => vec![node],
+            MemberChange::Cleanup(node) => node.iter_mut().collect(),
+        },
         Command::SetClient { change, .. } => change.node.iter_mut().collect(),
         Command::Admin(node, order) => order.primary.iter_mut().chain([node]).collect(),
         Command::AddKey(_)
@@ -168,6 +193,7 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         | Command::Set(_)
         | Command::Leave(_)
         | Command::Workload(_)
+        | Command::Cache(_)
         | Command::Message { .. } => Vec::new(),
     }
 }

@@ -81,7 +81,7 @@ fn any_special_command(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
 }
 
 /// Returns true if the screen can issue this command. Other commands need not fit into a preset.
-fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
+pub(super) fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
     let settings = timeline.simulation().settings();
 
     // A preset rejects W > 1 if writes spread only by gossip, because such a write could never
@@ -136,7 +136,9 @@ fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
         | Command::SetClient { .. }
         | Command::Promote(..)
         | Command::Workload(_)
+        | Command::Members(_)
         | Command::Repair(_)
+        | Command::Cache(_)
         | Command::Message { .. } => true,
     }
 }
@@ -190,7 +192,7 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
     timeline.journal().facts().cloned().collect()
 }
 
-fn visible_state(timeline: &Timeline) -> String {
+pub(super) fn visible_state(timeline: &Timeline) -> String {
     format!(
         "{:?}\n{:?}\n{:?}",
         timeline.simulation().view(),
@@ -200,7 +202,7 @@ fn visible_state(timeline: &Timeline) -> String {
 }
 
 /// Runs a saved session. Returns its timeline at `end`, and all facts up to there.
-fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
+pub(super) fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
     let scenario =
         laggard_preset::parse("saved", text.as_bytes()).expect("what was saved can be read");
     assert_eq!(scenario.seed, seed);
@@ -217,6 +219,16 @@ fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact
     (report.timeline, all)
 }
 
+/// Asserts that `timeline`, saved as a preset, replays to the same state.
+pub(super) fn assert_survives_saving(timeline: &Timeline) {
+    let scenario = timeline.simulation().scenario();
+    let end = timeline.position();
+    let text = encode_session(scenario, timeline.seed(), timeline.log(), end)
+        .expect("a preset can say it");
+    let (loaded, _) = load_and_run(&text, timeline.seed(), end);
+    assert_eq!(visible_state(&loaded), visible_state(timeline), "{text}");
+}
+
 #[test]
 fn a_saved_session_keeps_the_version_that_a_write_names() {
     let scenario = Arc::new(built_in_preset("dynamodb-global"));
@@ -231,6 +243,7 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
             value,
             context,
             stamp: None,
+            ttl: None,
         };
         let operation = ClientOperation {
             client: ClientId(0),

@@ -16,7 +16,10 @@ use super::{
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
-use crate::check::{GapKind, LossReason, absence::Outage};
+use crate::check::{
+    GapKind, LossReason,
+    absence::{Outage, OwnerChange},
+};
 
 /// The limit for remembered dropped copies of one write.
 const MAX_DROPPED_COPIES: usize = 64;
@@ -153,6 +156,9 @@ impl Ledger {
         }
         self.on_state(state, at);
         self.judge_order(node, key, held, Some(write), at, simulation);
+        if self.retried.is_some() {
+            self.judge_double_counts(node, key, at, simulation);
+        }
     }
 
     #[inline(never)]
@@ -201,6 +207,13 @@ impl Ledger {
             EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
                 self.on_new_contact(op, to);
             }
+            EventKind::AttemptFailed { op, .. } => self.on_failed_attempt(op),
+            EventKind::WriteRepeated {
+                op, to, has_key, ..
+            } => {
+                self.on_new_contact(op, to);
+                self.on_repetition(op, has_key);
+            }
             EventKind::CoordinatorActed {
                 op,
                 effort: CoordinatorAction::Relayed { from },
@@ -218,26 +231,8 @@ impl Ledger {
                 content,
                 ..
             } => {
-                let history = &mut self.keys[key.index()];
-                history.record_gap(node, at, gap_after(why));
-                history.note_dropped_data(node, loss_after(why));
-                if why != DiscardReason::Crashed
-                    && let Some(record) = history.record_mut(write)
-                {
-                    record.removal = Some(LossReason::RolledBack);
-                    history.blame_rollback(write, simulation.held(node, key), simulation);
-                }
-                if simulation.settings().protocol.has_no_leader() {
-                    // The replica has fallen back to the content of its disk, so it reflects only
-                    // the writes that are on the disk.
-                    history.wipe(node);
-                }
-                self.disturbed = at.at;
-                self.on_data_loss(
-                    ReplicaState::new(node, key, content, simulation),
-                    at,
-                    simulation,
-                );
+                let state = ReplicaState::new(node, key, content, simulation);
+                self.on_discarded(state, write, why, at, simulation);
             }
             EventKind::Purged { node, key, write } => {
                 self.keys[key.index()].purge(write);
@@ -245,6 +240,8 @@ impl Ledger {
                     self.on_state(ReplicaState::new(node, key, 0, simulation), at);
                 }
             }
+            EventKind::Cache(ref event) => self.on_cache_event(event, at, simulation),
+            EventKind::Membership { node, news } => self.on_membership(node, news, at, simulation),
             EventKind::PartitionHealed { .. } => self.disturbed = at.at,
             EventKind::NodeFault { node, fault, count } => {
                 self.on_fault(node, fault, count, at, simulation);
@@ -254,28 +251,66 @@ impl Ledger {
                     self.add_keys_and_clients(simulation);
                     self.anomalies.set_names(simulation.names());
                 }
-                Command::Set(SettingChange::Copies(_)) => self.on_owners_changed(at, simulation),
+                Command::Set(SettingChange::Copies(_)) => {
+                    self.on_owners_changed(GapKind::BecameReplica, at, simulation);
+                }
                 _ => {}
             },
             _ => {}
         }
     }
 
-    fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
+    fn on_discarded(
+        &mut self,
+        state: ReplicaState<'_>,
+        write: WriteId,
+        why: DiscardReason,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let ReplicaState { node, key, .. } = state;
+        let history = &mut self.keys[key.index()];
+        history.record_gap(node, at, gap_after(why));
+        history.note_dropped_data(node, loss_after(why));
+        if loss_after(why) == LossReason::RolledBack
+            && let Some(record) = history.record_mut(write)
+        {
+            record.removal = Some(LossReason::RolledBack);
+            history.blame_rollback(write, simulation.held(node, key), simulation);
+        }
+        if simulation.settings().protocol.has_no_leader() {
+            // The replica has fallen back to the content of its disk, so it reflects only
+            // the writes that are on the disk.
+            history.wipe(node);
+        }
+        self.disturbed = at.at;
+        self.on_data_loss(state, at, simulation);
+    }
+
+    pub(super) fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
         if let Some(open) = self.open.get_mut(op) {
             open.request.node = contact;
             open.request.source = contact;
         }
     }
 
-    fn on_owners_changed(&mut self, position: RunPosition, simulation: &Simulation) {
+    pub(super) fn on_owners_changed(
+        &mut self,
+        kind: GapKind,
+        position: RunPosition,
+        simulation: &Simulation,
+    ) {
         let at = position.at;
         // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
         self.pasts_are_incomplete = true;
         for key in &mut self.keys {
-            key.change_owners(position, simulation, &mut self.times_to_consistency);
+            key.change_owners(
+                OwnerChange { at: position, kind },
+                simulation,
+                &mut self.times_to_consistency,
+            );
         }
         self.set_diverged(
             self.keys.iter().filter(|key| key.replicas_differ()).count(),
@@ -344,7 +379,10 @@ impl Ledger {
         match copy.reason {
             DropReason::Lost => self.tally.lost += 1,
             DropReason::Partition(_) => self.tally.partition += 1,
-            DropReason::Down | DropReason::InboxFull | DropReason::Expired => self.tally.down += 1,
+            DropReason::Down
+            | DropReason::InboxFull
+            | DropReason::Expired
+            | DropReason::NoMember => self.tally.down += 1,
         }
         let Some((write, key)) = write.and_then(|write| Some((write, self.key_of(write)?))) else {
             return;
@@ -366,6 +404,9 @@ impl Ledger {
         relation: CausalOrder,
         at: RunPosition,
     ) {
+        if self.retried.is_some() {
+            self.supersede_own_attempt(key, loser, winner);
+        }
         if self.keys[key.index()].drop_for(loser, winner, relation, at) {
             self.suspect(key, loser);
         }
@@ -406,18 +447,17 @@ impl Ledger {
 }
 
 fn gap_after(discard: DiscardReason) -> GapKind {
-    if discard == DiscardReason::Crashed {
-        GapKind::MemoryLost
-    } else {
-        GapKind::RolledBack
+    match discard {
+        DiscardReason::Crashed => GapKind::MemoryLost,
+        DiscardReason::CleanedUp => GapKind::CleanedUp,
+        DiscardReason::Resynced | DiscardReason::RolledBack => GapKind::RolledBack,
     }
 }
 
 /// Returns why a value is lost if its last copy is discarded for this reason.
 fn loss_after(why: DiscardReason) -> LossReason {
-    if why == DiscardReason::Crashed {
-        LossReason::StorageLost
-    } else {
-        LossReason::RolledBack
+    match why {
+        DiscardReason::Crashed | DiscardReason::CleanedUp => LossReason::StorageLost,
+        DiscardReason::Resynced | DiscardReason::RolledBack => LossReason::RolledBack,
     }
 }

@@ -78,8 +78,10 @@ impl Ledger {
         version: &Arc<Version>,
         simulation: &Simulation,
     ) {
+        let is_retried = self.retried.is_some() && self.add_attempt(op, node, at, version);
         // A driver sends a write again only after its first attempt has failed.
-        if let Some(earlier) = self.open.get(op).and_then(|open| open.version.as_ref())
+        if !is_retried
+            && let Some(earlier) = self.open.get(op).and_then(|open| open.version.as_ref())
             && let Some(record) = self.keys[earlier.key.index()].record_mut(earlier.id)
         {
             record.reply = WriteReply::Failed;
@@ -177,6 +179,9 @@ impl Ledger {
         if self.newest_read.take_if(|newest| *newest == op).is_none() {
             self.copy_known_versions();
         }
+        if self.retried.is_some() {
+            self.end_attempts(op, outcome);
+        }
         let Some(open) = self.open.remove(op) else {
             self.suspects.wake(None);
             return;
@@ -246,6 +251,7 @@ impl Ledger {
             failed_action,
             at: request.at.at,
             answered: at.at,
+            cached: self.cached_read(request.op, staleness.as_deref()),
             staleness,
         });
     }
@@ -318,7 +324,11 @@ impl Ledger {
             self.judge_new_read(request, known, found, at, simulation)
         };
         self.tally.reads += 1;
-        if simulation.settings().leaderless().is_none() && simulation.is_primary(node) {
+        let cached = self.cached_read(op, staleness.as_deref());
+        if cached.is_none()
+            && simulation.settings().leaderless().is_none()
+            && simulation.is_primary(node)
+        {
             self.tally.primary_reads += 1;
         }
         self.clients[client.index()].on_success(request.recent(
@@ -335,6 +345,7 @@ impl Ledger {
             key,
             found,
             staleness: staleness.clone(),
+            cached,
             at,
             age,
         });
@@ -382,7 +393,7 @@ impl Ledger {
             };
             let detail = AnomalyDetail::StaleRead {
                 asked,
-                contact: request.node,
+                contact: self.read_contact(request),
                 found: found.clone(),
                 staleness,
                 missed,
@@ -391,6 +402,16 @@ impl Ledger {
         }
         self.judge_and_remember_read(request, known, found, at, simulation);
         staleness
+    }
+}
+
+impl Ledger {
+    /// Returns the replica that a read asked, or `None` if the cache is answering it.
+    pub(super) fn read_contact(&self, request: &OperationRequest) -> Option<NodeId> {
+        match self.cached_read(request.op, None) {
+            Some(_) => None,
+            None => Some(request.node),
+        }
     }
 }
 

@@ -77,10 +77,13 @@ impl<'a> CheckableHistory<'a> {
         let first = FirstReturns::of(history);
         for (number, operation) in (self.forgotten..).zip(history.operations.iter()) {
             let action = match (operation.write(), operation.outcome()) {
-                (Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown)
+                (Some(_), HistoryOutcome::Ok | HistoryOutcome::Unknown)
                     if operation.act.writes_value() =>
                 {
-                    writes.insert(id, self.calls.len());
+                    // All attempts of a repeated write are one operation for its client.
+                    for accepted in operation.all_accepted() {
+                        writes.insert(accepted.version.id, self.calls.len());
+                    }
                     RegisterAction::Write
                 }
                 // The write that it read is looked up once all writes are known.
@@ -156,6 +159,8 @@ impl<'a> CheckableHistory<'a> {
             };
             let source = match held.versions() {
                 [] if found_no_write(operation) => Some(None),
+                // A register has no expiry, and any write that has expired may explain this read.
+                [one] if one.is_expired() => None,
                 [one] => match writes.get(&one.id) {
                     Some(write) => Some(u32::try_from(*write).ok()),
                     // A value without a write was there at the beginning.
@@ -392,7 +397,7 @@ impl<'a> CheckableHistory<'a> {
     }
 }
 
-/// For each key: when replicas first accepted a delete.
+/// For each key: when replicas first accepted a delete, or a write that expires.
 fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
     let mut first: BTreeMap<KeyId, RunPosition> = BTreeMap::new();
     for operation in history
@@ -401,9 +406,9 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
         .filter(|operation| operation.outcome() != HistoryOutcome::Fail)
     {
         if let Some(accepted) = operation
-            .accepted
-            .as_ref()
-            .filter(|it| it.version.value.is_tombstone())
+            .all_accepted()
+            .first()
+            .filter(|it| it.version.value.is_tombstone() || it.version.expires.is_some())
         {
             let first = first.entry(operation.key).or_insert(accepted.at);
             *first = accepted.at.min(*first);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use laggard_sim::{
     ChunkedList, EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
     action::Command,
+    cache::CacheEventKind,
     data::Version,
     protocol::{CoordinatorAction, MessageKind},
 };
@@ -101,7 +102,9 @@ impl Recorder {
                     asked: Nodes::default(),
                     answered: Nodes::default(),
                     accepted: None,
+                    attempts: None,
                     staleness: None,
+                    cached: None,
                 });
                 self.history.revision += 1;
                 self.waiting += 1;
@@ -112,7 +115,37 @@ impl Recorder {
             EventKind::Answered { op, outcome } => {
                 self.answered(*op, outcome, fact.at, simulation, ledger);
             }
+            EventKind::AttemptFailed { .. }
+            | EventKind::WriteRepeated { .. }
+            | EventKind::CoordinatorActed {
+                effort: CoordinatorAction::Recognised { .. },
+                ..
+            } => self.observe_attempt(fact),
             _ => self.observe_rare(fact, simulation),
+        }
+    }
+
+    #[cold]
+    fn observe_attempt(&mut self, fact: &Fact) {
+        match fact.kind {
+            EventKind::AttemptFailed { op, ref outcome } => {
+                if let Some(operation) = self.find(op) {
+                    operation.fail_attempt(outcome, fact.at);
+                }
+            }
+            EventKind::WriteRepeated {
+                op, to, has_key, ..
+            } => {
+                if let Some(operation) = self.find(op) {
+                    operation.begin_attempt(to, has_key, fact.at);
+                }
+            }
+            EventKind::CoordinatorActed { op, node, .. } => {
+                if let Some(operation) = self.find(op) {
+                    operation.recognise(node);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -123,6 +156,13 @@ impl Recorder {
             EventKind::Redirected { op, to, .. } => {
                 if let Some(operation) = self.find(*op) {
                     operation.contacts.push(*to);
+                }
+            }
+            EventKind::Cache(event) => {
+                if let CacheEventKind::AskedStore { node, .. } = event.kind
+                    && let Some(operation) = event.op.and_then(|op| self.find(op))
+                {
+                    operation.contacts = Nodes::of(node);
                 }
             }
             EventKind::ReadRepeated { op, from, to, .. } => {
@@ -188,6 +228,9 @@ impl Recorder {
                     },
                 );
             }
+            &EventKind::Membership { node, news } => {
+                self.record_fault(at, FaultKind::Membership { node, news });
+            }
             EventKind::NodeFault { node, fault, count } => {
                 self.record_fault(
                     at,
@@ -251,10 +294,14 @@ impl Recorder {
         let Some(operation) = self.find(op) else {
             return;
         };
-        operation.accepted = Some(Accepted {
+        let accepted = Accepted {
             at,
             version: Arc::clone(version),
-        });
+        };
+        if !operation.add_attempt(&accepted) {
+            return;
+        }
+        operation.accepted = Some(accepted);
         operation.coordinator = Some(node);
         if owner {
             operation.asked.note(node);
@@ -307,6 +354,8 @@ impl Recorder {
         };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
+        operation.cached = ledger.answered(op).and_then(|answered| answered.cached);
+        operation.end_attempts(outcome);
         operation.source = ledger.answered(op).map(|answered| answered.source);
         operation.staleness = ledger
             .answered(op)
@@ -314,6 +363,7 @@ impl Recorder {
         if is_leaderless
             && matches!(outcome, OperationOutcome::Found(_))
             && operation.asked.is_empty()
+            && operation.cached.is_none()
         {
             // The coordinator answered from its own data.
             let contact = operation.contacts.last().copied();

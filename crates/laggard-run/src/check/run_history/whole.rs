@@ -12,10 +12,11 @@ use laggard_sim::{
     },
     data::Version,
     net::PartitionShape,
+    protocol::MemberNews,
 };
 
-use super::nodes::Nodes;
-use crate::check::{Anomalies, Anomaly, AnomalyKind, Staleness};
+use super::{Attempts, nodes::Nodes};
+use crate::check::{Anomalies, Anomaly, AnomalyKind, CachedRead, Staleness};
 
 /// A point in a history. Several points can share one step of the simulation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -62,8 +63,12 @@ pub struct RunOperation {
     pub answered: Nodes,
     /// The version that a write created, even if its client had given up by then.
     pub accepted: Option<Accepted>,
+    /// Set once an attempt of a write has failed that its client repeats.
+    pub attempts: Option<Arc<Attempts>>,
     /// How far the result of a read was behind. `None` if it was not stale.
     pub staleness: Option<Arc<Staleness>>,
+    /// Set if the cache answered the read, so that no replica did.
+    pub cached: Option<CachedRead>,
 }
 
 /// A write that a replica has accepted.
@@ -102,6 +107,13 @@ pub enum FaultKind {
         id: PartitionId,
         /// The number of messages that it had dropped.
         killed: u64,
+    },
+    /// A replica joins or leaves the cluster.
+    Membership {
+        /// The replica.
+        node: NodeId,
+        /// What happened.
+        news: MemberNews,
     },
     /// A replica failed or recovered.
     Node {
@@ -156,6 +168,15 @@ impl RunHistory {
 }
 
 impl RunOperation {
+    /// Returns the replicas that the client contacted, which are none if the cache answered.
+    pub fn contacted(&self) -> &[NodeId] {
+        if self.cached.is_some() {
+            &[]
+        } else {
+            &self.contacts
+        }
+    }
+
     /// Returns the outcome. It is `Fail` if the operation certainly had no effect. It is `Unknown`
     /// if no answer came in time, the coordinator crashed, or the run ended first.
     pub fn outcome(&self) -> HistoryOutcome {

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::{
-    base::{NodeId, SimDuration},
+    base::{KeyId, NodeId, SimDuration},
     protocol::sql::SqlEvent,
 };
 
@@ -110,6 +110,11 @@ pub enum ReplicationEvent {
         /// The end of its log.
         offset: u64,
     },
+    /// The member deleted an expired key. A replica does so when the primary's delete arrives.
+    Expired {
+        /// The key.
+        key: KeyId,
+    },
     /// An event of PostgreSQL, Patroni or MariaDB.
     Sql(SqlEvent),
 }
@@ -153,6 +158,8 @@ pub enum DiscardReason {
     RolledBack,
     /// The write was only in memory when the replica crashed.
     Crashed,
+    /// The replica no longer replicates the key, and an operator has cleaned it up.
+    CleanedUp,
 }
 
 /// The role that a member of a replica set believes it has.

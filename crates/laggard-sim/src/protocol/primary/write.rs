@@ -12,13 +12,13 @@ use crate::{
     base::{OperationId, SimDuration, WriteId},
     data::{ConflictResolution, Version},
     protocol::{
-        ClientRequest, OperationOutcome, actor,
+        ClientRequest, OperationOutcome,
         in_order::{failed_condition, next_version},
     },
 };
 
 use super::{
-    MemberRole, MemberTimer, MongoError, ReplicaSetMember, ReplicaSetMessage,
+    MemberRole, MemberTimer, MongoError, ReplicaSetMember, ReplicaSetMessage, expiry::deadline,
     member_context::MemberContext, regional::reject_outdated, replica::ReplicatingWrite,
 };
 
@@ -79,6 +79,7 @@ impl ReplicaSetMember {
 
     /// Executes a request as the primary.
     fn execute(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+        self.delete_if_expired(request.key, ctx);
         if request.is_read() && ctx.uses_timestamps() {
             self.confirm_read(request, ctx);
         } else if request.is_read() {
@@ -88,6 +89,10 @@ impl ReplicaSetMember {
             reply(request, OperationOutcome::NotPrimary { primary: None }, ctx);
         } else if let Some(earlier) = surviving_attempt(request, ctx) {
             self.await_replicas(request, earlier, ctx);
+        } else if let Some(earlier) = ctx.recognise(request) {
+            self.await_replicas(request, earlier.id, ctx);
+            // The replicas may have acknowledged the log already.
+            self.answer_acknowledged(ctx);
         } else if ctx.policy.access == PrimaryAccess::ReadOnly {
             reply(request, OperationOutcome::ReadOnly { primary: ctx.me }, ctx);
         } else if let Some(handover) = &mut self.handover {
@@ -170,11 +175,12 @@ impl ReplicaSetMember {
     /// read.
     fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
         let mut version = next_version(request, ctx)?;
-        version.dot.node = actor(
-            ctx.me,
-            ctx.inputs.placement.nodes,
-            self.leaderships.saturating_sub(1),
-        );
+        version.expires = request.action.ttl().map(|ttl| deadline(ttl, ctx));
+        version.dot.node = ctx
+            .inputs
+            .placement
+            .actors()
+            .actor(ctx.me, self.leaderships.saturating_sub(1));
         if ctx.uses_timestamps() {
             // The leader's previous write precedes this one, even if that write lost to a write
             // from another region.

@@ -3,12 +3,26 @@
 
 use crate::{
     action::{
-        CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
-        SettingChange, WritePrecondition,
+        CausalContext, ClientOperation, Command, KeyOperation, MemberChange, NewReplica, NodeFault,
+        PromotionMethod, SettingChange, TimeoutHandling, WritePrecondition,
     },
     base::NodeId,
+    cache::CacheChange,
     scenario::{PresetChange, Scenario},
 };
+
+/// Adds an idempotency key to the retries that `command` sets, if it sets any.
+fn with_idempotency_key(mut command: Command) -> Command {
+    let handling = match &mut command {
+        Command::Join(client) => Some(&mut client.policy.on_timeout),
+        Command::SetClient { change, .. } => change.on_timeout.as_mut(),
+        _ => None,
+    };
+    if let Some(TimeoutHandling::Retry(retries)) = handling {
+        retries.has_key = true;
+    }
+    command
+}
 
 impl PresetChange {
     /// Returns the command as the changed run receives it, or `None` if it would undo the change.
@@ -20,12 +34,30 @@ impl PresetChange {
             Command::Submit(operation) => {
                 Some(Command::Submit(self.changed_operation(operation, scenario)))
             }
+            Command::Join(_) | Command::SetClient { .. } if self.value_of("retries").is_some() => {
+                Some(with_idempotency_key(command.clone()))
+            }
             Command::Promote(node, method) => self
                 .promoted_instead_of(*node, scenario)
                 .map(|other| Command::Promote(other, *method)),
+            Command::Members(MemberChange::Add(replica))
+                if self.value_of("bootstrap").is_some() =>
+            {
+                let replica = NewReplica {
+                    bootstrap: true,
+                    ..NewReplica::clone(replica)
+                };
+                Some(Command::Members(MemberChange::Add(replica.into())))
+            }
             Command::Fault(NodeFault::Restart, node) => self
                 .promoted_instead_of(*node, scenario)
                 .map(|other| Command::Promote(other, PromotionMethod::Hand)),
+            Command::Set(SettingChange::Cache(Some(change))) => {
+                let is_overridden =
+                    |key: &str| self.value_of(&format!("set.cache.{key}")).is_some();
+                let rest = change.without(is_overridden);
+                Some(Command::Set(SettingChange::Cache(Some(Box::new(rest)))))
+            }
             _ => None,
         };
         Some(replacement.unwrap_or_else(|| command.clone()))
@@ -62,6 +94,10 @@ impl PresetChange {
             let Command::Set(setting) = command else {
                 continue;
             };
+            if let SettingChange::Cache(Some(change)) = setting {
+                self.override_cache_change(change);
+                continue;
+            }
             let key = step_key(setting);
             let Some(value) = self.set.iter().find_map(|set| step_value(set, key)) else {
                 continue;
@@ -72,6 +108,20 @@ impl PresetChange {
             }
         }
         self
+    }
+
+    /// Adds an assignment for each setting of the cache that both this change and `change` have.
+    fn override_cache_change(&mut self, change: &CacheChange) {
+        for set in self.set.clone() {
+            let Some((key, _)) = set.strip_prefix("cache.").and_then(|it| it.split_once('='))
+            else {
+                continue;
+            };
+            let assignment = format!("set.{set}");
+            if change.without(|other| other == key) != *change && !self.set.contains(&assignment) {
+                self.set.push(assignment);
+            }
+        }
     }
 
     fn value_of(&self, path: &str) -> Option<&str> {
@@ -121,6 +171,7 @@ pub fn step_key(setting: &SettingChange) -> &'static str {
         SettingChange::MinReplicas(_) => "min_replicas",
         SettingChange::MaxLag(_) => "max_lag",
         SettingChange::Hints(_) => "hints",
+        SettingChange::Cache(_) => "cache",
         SettingChange::Protocol(option) => option.key(),
         SettingChange::Apply { .. } => "apply",
         SettingChange::StandbyNames(_) => "synchronous_standby_names",

@@ -9,6 +9,7 @@ use crate::{
     base::NodeId,
     data::ValueKind,
     scenario::limits::{MAX_CLIENTS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
+    sim::MemberError,
 };
 
 /// The reason why a command was refused.
@@ -80,6 +81,9 @@ pub enum CommandError {
     /// The consistency level cannot be used.
     #[error(transparent)]
     Level(#[from] LevelError),
+    /// The rules for adding and removing replicas do not allow the command.
+    #[error(transparent)]
+    Members(#[from] MemberError),
     /// The command needs the leaderless protocol.
     #[error("this is only for leaderless clusters; here the replicas follow one order of writes")]
     LeaderlessOnly,
@@ -106,6 +110,12 @@ pub enum CommandError {
         "conditional writes need a leader to check them; lightweight transactions are not modelled"
     )]
     NoConditionalWrites,
+    /// A write has a time to live, but the system does not follow the rules of Redis.
+    #[error("keys expire only by the rules of Redis")]
+    NoExpiry,
+    /// A delete has a time to live, or a write has one that is zero or too long.
+    #[error("only a value can have a time to live, which must be above 0 and at most 3650d")]
+    InvalidTtl,
     /// A write is conditional on the client's last read, but the client has not read the key.
     #[error("that client has neither read nor written the key yet")]
     NoKnownVersion,
@@ -148,6 +158,18 @@ pub enum CommandError {
     /// The workload is already started, or already stopped.
     #[error("the workload does that already")]
     WorkloadUnchanged,
+    /// The command needs a cache.
+    #[error("this run has no cache: turn it on first")]
+    NoCache,
+    /// No message of the cache matches a delivery.
+    #[error("no such message of the cache is in flight: hold one first")]
+    NoCacheMessage,
+    /// The run has reached the limit of faults that wait for a message of the cache.
+    #[error("too many faults already wait for a message of the cache")]
+    TooManyCacheFaults,
+    /// A setting sends loads to the primary, but the protocol has none that serves single reads.
+    #[error("this cluster has no primary to load from")]
+    NoPrimaryToLoadFrom,
 }
 
 /// Returns advice on how to bring up a replica that has this status.

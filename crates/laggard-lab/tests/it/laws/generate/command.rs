@@ -62,9 +62,10 @@ pub(crate) fn command_kind(command: &Command) -> usize {
         Command::Message { .. } => {
             unreachable!("which messages there are depends on the run: see its own tests")
         }
-        Command::Join(_) | Command::Leave(_) => {
+        Command::Members(_) | Command::Join(_) | Command::Leave(_) => {
             unreachable!("see `joining` and `saved`: who is there depends on the run")
         }
+        Command::Cache(_) => unreachable!("only some runs have a cache: see `caches`"),
         Command::Admin(..) => unreachable!("only SQL servers take orders: see `sql`"),
         Command::Promote(..) => unreachable!("only a replica set has a primary: see `replication`"),
     }
@@ -112,6 +113,7 @@ fn any_operation(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientOperation {
             stamp: dice
                 .one_in(8)
                 .then(|| Timestamp::at(dice.signed(3_000) * 1_000_000)),
+            ttl: None,
         },
     };
     let operation = operation_with(dice, scenario, action);
@@ -296,6 +298,7 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => {
             unreachable!("only a replica set has a primary: see `replication`")
         }
+        SettingChange::Cache(_) => unreachable!("see `caches`"),
         SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => unreachable!("see `sql`"),
     };
     assert_eq!(kind, generated, "every setting is generated");

@@ -1,0 +1,76 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lesson retries`: a write that is sent again may be applied again.
+
+title: Retries
+about: A like times out, and the app sends it again. How often does it count?
+lesson:
+  minutes: 4
+  predict: what a counter shows after a write was sent twice, with and without an idempotency key
+  terms: [retry, idempotency key]
+  rule: A write that is sent again may count twice. An idempotency key prevents that only at a replica that has the first attempt.
+  beyond: If one primary takes all writes and stores each key with its write, no retry counts twice.
+  goal:
+    say: Make one of Ann's likes count twice.
+    actions: 2
+    reached: {counted_twice: {at_least: 1}}
+    hints:
+      - When does Ann's app send a like again?
+      - Cut off Amsterdam (p), add a like there (w), and let time run (Space).
+    solution: [isolate: ams, increment: {by: ann, key: likes}, pause: 3s]
+
+cluster:
+  replicas: [ams, lon, nyc]
+  replication: {leaderless: {write: quorum, read: quorum, timeout: 1s, anti_entropy: {every: 1s}}}
+network: {latency: 100ms}
+clients: [{name: ann, at: ams, on_timeout: {retry_after: 1s}}]
+data: {likes: {counter: 10}}
+
+script:
+  - isolate: ams
+  - increment: {by: ann, key: likes}
+  - pause: 1200ms
+  - say: "Amsterdam is cut off. It counts Ann's like, but no other replica confirms it: a timeout. Her app will send it again, which is a retry."
+    claim: {all: [{replica: ams, key: likes, holds: 11}, {replica: lon, key: likes, holds: 10}]}
+  - predict: There were 10 likes, and Ann added one. The partition will end, and her retry will get an OK. What will the counter show?
+    choices: {a: 11, b: 12}
+    note: Most say a, because Ann pressed the button once. Ask how Amsterdam could tell a retry from a new like.
+  - heal: all
+  - until: {write: last, by: ann, outcome: ok}
+  - until: converged
+  - judge: {a: {replica: ams, key: likes, holds: 11}, b: {replica: ams, key: likes, holds: 12}}
+    answer: b
+  - say: 12. Attempt 2 looked like a new like, so Amsterdam counted it too. Ann got one OK, and her like counts twice.
+    claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 12}]}
+  - set: {client: ann, on_timeout: {retry_after: 1s, idempotency_key: true}}
+  - pause: 300ms
+  - isolate: ams
+  - increment: {by: ann, key: likes}
+  - pause: 1200ms
+  - predict: Ann's next like timed out too. Now her app gives all its attempts one idempotency key. What will the counter show after the retry?
+    choices: {a: 13, b: 14}
+  - heal: all
+  - pause: 1200ms
+  - until: converged
+  - judge: {a: {replica: ams, key: likes, holds: 13}, b: {replica: ams, key: likes, holds: 14}}
+    answer: a
+  - say: 13. Amsterdam stored the key with attempt 1. It knew the key of attempt 2, so it said OK and did not count again.
+    claim: {all: [{counted_twice: 1}, {available: 100%}, {replica: nyc, key: likes, holds: 13}]}
+  - isolate: ams
+  - increment: {by: ann, key: likes}
+  - pause: 1200ms
+  - set: {client: ann, at: lon}
+  - predict: Her third like timed out at Amsterdam. This time she will retry at London, with the same key. Will London count attempt 2?
+    choices: {a: "no", b: "yes"}
+    note: Most say a, because the key worked a moment ago. Ask where the key is stored.
+  - pause: 1200ms
+  - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
+    answer: b
+  - say: Yes. The key is stored with attempt 1, which only Amsterdam has. Each side of the partition has now counted the like.
+    claim: {all: [{counted_twice: 1}, {replica: ams, key: likes, holds: 14}, {replica: lon, key: likes, holds: 14}]}
+  - heal: all
+  - until: converged
+  - say: The partition ends, and the replicas add up what Amsterdam and London have counted. That makes 15, so the like counts twice.
+    claim: {all: [{counted_twice: 2}, {replica: nyc, key: likes, holds: 15}]}
+
+expect: [converged, {counted_twice: 2}, {lost_writes: 0}]
