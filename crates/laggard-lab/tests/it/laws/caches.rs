@@ -17,7 +17,7 @@ use proptest::prelude::*;
 
 use super::{
     generate::{Dice, Move, any_move, for_draws, min_coverage, node, play, play_move},
-    quiet::{any_script, assert_same_run, clusters},
+    quiet::{ClusterText, any_script, assert_same_run, clusters},
     saved::{is_offered_on_screen, load_and_run, visible_state},
 };
 
@@ -35,8 +35,8 @@ const POLICIES: [&str; 7] = [
     "on_write: nothing, fill: lease, single_flight: true, latency: 0",
 ];
 
-fn scenario(store: &(String, String), cache: &str, rest: &str) -> Arc<Scenario> {
-    let (system, cluster) = store;
+fn scenario(store: &ClusterText, cache: &str, rest: &str) -> Arc<Scenario> {
+    let ClusterText { system, cluster } = store;
     let text = format!(
         "title: Cached\n{system}\ncluster: {{{cluster}}}\nnetwork: {{latency: 20ms}}\n\
          cache: {{{cache}}}\nclients: [{{name: ann}}, {{name: ben, at: b}}, \
@@ -241,7 +241,7 @@ fn passing_over_quiet_time_changes_nothing() {
 /// A busy PostgreSQL whose standbys lag.
 fn busy_store(cache: &str, seed: u16) -> Timeline {
     let cluster = "replicas: [a, b, c], replication: {postgres: {apply: 150ms}}";
-    let cluster = ("system: postgres".to_owned(), cluster.to_owned());
+    let cluster = ClusterText::new("system: postgres", cluster);
     let cache = format!("pause: {{exponential: {{mean: 60ms}}}}, {cache}");
     let scenario = scenario(&cluster, &cache, "workload: {rate: 40/s, reads: 75%}");
     Timeline::new(scenario, Seed(seed.into()))

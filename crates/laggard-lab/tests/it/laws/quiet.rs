@@ -29,7 +29,7 @@ pub(super) struct ClusterText {
 }
 
 impl ClusterText {
-    fn new(system: &str, cluster: &str) -> Self {
+    pub(super) fn new(system: &str, cluster: &str) -> Self {
         Self {
             system: system.to_owned(),
             cluster: cluster.to_owned(),
