@@ -30,6 +30,7 @@ mod key_line;
 mod lesson_menu;
 pub mod linear;
 mod list_window;
+mod members;
 mod metrics;
 mod operations;
 mod outage_label;

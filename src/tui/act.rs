@@ -148,6 +148,9 @@ impl Ui {
             }
             RepairNow => self.execute(action, CommandPlan::repair(selection, snapshot)?, snapshot),
             Promote => self.promote(snapshot)?,
+            AddReplica | AddEmptyReplica | RemoveReplica | ReplaceReplica | Cleanup => {
+                self.change_members(action, snapshot)
+            }
             LessLatency | MoreLatency => {
                 self.execute(action, CommandPlan::latency(action, snapshot)?, snapshot)
             }

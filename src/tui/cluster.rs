@@ -1,7 +1,8 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
 //! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
-//! [`row`] of cards, a [`grid`] of low cards, or [`tiles`]. A [`cache`] stands above them.
+//! [`row`] of cards, a row for each zone ([`zone_rows`]), a [`grid`] of low cards, or [`tiles`].
+//! A [`cache`] stands above them.
 //!
 //! These modules use the following terms:
 //!
@@ -28,11 +29,14 @@ pub(super) mod logs;
 mod quorum;
 #[cfg(all(feature = "native", unix))]
 pub(super) mod real_pair;
+mod ring;
 mod row;
 mod scene;
 mod strip;
 mod tiles;
+mod transfer;
 mod wires;
+mod zone_rows;
 
 use cache::CacheAndStore;
 use chips::MessageNote;
@@ -48,6 +52,8 @@ use ratatui::{
 use row::CardRow;
 use scene::{Placement, Scene, SceneOptions};
 use tiles::Tiles;
+use transfer::Transfer;
+use zone_rows::ZoneRows;
 
 use crate::terminal::theme::Styles;
 
@@ -60,6 +66,8 @@ const MAX_STACKED_REPLICAS: usize = 8;
 const MAX_OWNER_CARDS: usize = 6;
 /// The minimum height at which the arrangements other than a single row leave room for a fork.
 const MIN_HEIGHT_WITH_FORK: u16 = 13;
+/// The minimum height at which the picture gives a row to the progress of a copy.
+const MIN_HEIGHT_WITH_PROGRESS: u16 = 5;
 /// The height of the picture with cards of the normal size.
 const HEIGHT: u16 = 15;
 /// The height of the picture with cards of twice the size.
@@ -129,6 +137,14 @@ impl StatefulWidget for ClusterPicture<'_> {
             return;
         }
         let scene = Scene::new(self.snapshot, self.styles, self.options);
+        let mut area = area;
+        if let Some(transfer) = Transfer::of(&scene)
+            && area.height >= MIN_HEIGHT_WITH_PROGRESS
+        {
+            let progress;
+            [area, progress] = band::split_top(area, area.height - 1);
+            transfer.render(progress, buffer);
+        }
         let places = if scene.has_cache() {
             CacheAndStore::new(&scene).draw(area, buffer)
         } else {
@@ -148,11 +164,11 @@ impl Widget for ClusterPicture<'_> {
 
 /// Draws the first arrangement that fits. Returns the area of each replica.
 fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
-    let all: Vec<NodeId> = scene.snapshot.node_ids().collect();
-    let is_owner = |node: &NodeId| scene.views.iter().any(|view| view.is_owner(*node));
+    let all = &scene.replicas;
+    let is_owner = |node: &NodeId| scene.views.iter().any(|view| view.takes_writes(*node));
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
-    let nodes = if has_few_owners { &owners } else { &all };
+    let nodes = if has_few_owners { &owners } else { all };
     // A single row of cards draws the fork in its own band. The other arrangements give up rows for
     // it.
     let fork = scene.fork.as_ref();
@@ -170,6 +186,8 @@ fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placeme
         stack.draw(buffer)
     } else if let Some(row) = CardRow::new(scene, nodes, area) {
         return row.draw(buffer);
+    } else if let Some(zones) = ZoneRows::new(scene, nodes, above) {
+        zones.draw(buffer)
     } else if let Some(grid) = CardGrid::rows(scene, nodes, above) {
         grid.draw(buffer)
     } else {

@@ -27,9 +27,10 @@ use laggard_lab::{
 };
 use laggard_run::check::Loss;
 use laggard_sim::{NodeId, action::KeyOperation};
-use replication::{about_repair, advise, advise_at, clip_name, name, recover};
+use replication::{about_repair, advise, advise_at, clip_name, name};
 
 use super::{
+    members::waits_for_copy,
     registry::{self, Action, KeymapLayer},
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, next_write},
@@ -124,8 +125,8 @@ pub(super) fn is_within_script(snapshot: &Snapshot) -> bool {
 
 /// Suggests bringing the selected replica back up.
 fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let fault = snapshot.replica(ui.selection.replica).status.recovery()?;
-    Some(advise(recover(fault, ui.selection.replica, snapshot)))
+    let recovery = snapshot.run.simulation().recovery(ui.selection.replica)?;
+    Some(about_repair(&recovery, snapshot))
 }
 
 /// Suggests a read while the client's route, rather than the selection, chooses the replica.
@@ -142,7 +143,7 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Inspector {
         return None;
     }
-    let is_up = |node: &NodeId| snapshot.is_up(*node);
+    let is_up = |node: &NodeId| snapshot.is_up(*node) && !waits_for_copy(snapshot, *node);
     let false_belief = |by: NodeId| {
         let about = snapshot
             .replica(by)
@@ -171,7 +172,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             .map(|command| about_repair(command, snapshot));
     }
 
-    let is_stale = |node: &NodeId| snapshot.is_stale(*node);
+    let is_stale = |node: &NodeId| snapshot.is_stale(*node) && !waits_for_copy(snapshot, *node);
     let is_moving = snapshot
         .view
         .messages

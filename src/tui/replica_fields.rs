@@ -22,7 +22,7 @@ use super::{
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, badges},
 };
-use crate::tui::role_label::RoleLabel;
+use crate::tui::{members::membership_words, role_label::RoleLabel};
 
 #[derive(Debug)]
 pub(super) struct Field {
@@ -72,6 +72,9 @@ pub(super) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     if let Some(outage) = OutageLabel::of_replica(view) {
         let text = format!("{}; {}", outage.large, describe_messages(view));
         fields.add_trouble("status", &text);
+    }
+    if let Some(word) = membership_words(snapshot, node).first() {
+        fields.add("cluster", word);
     }
     add_contents(&mut fields, node, snapshot);
     fields.0.push(freshness_field(node, snapshot));

@@ -25,7 +25,8 @@ use laggard_sim::{
 pub(super) use links::{LatencyRange, parse_probability};
 pub(super) use requests::parse_level;
 pub(super) use restart::{
-    CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, parse_replica_count,
+    CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, new_name,
+    parse_replica_count,
 };
 
 /// Defines [`SettingId`] from rows of the form `Variant "name" state_function, parser;`.

@@ -22,6 +22,7 @@ mod hold;
 mod joining;
 mod keys;
 mod lanes;
+mod members;
 mod operations;
 mod picture_laws;
 pub(crate) mod pictures;
@@ -41,6 +42,7 @@ mod tour;
 mod travel;
 mod truth;
 mod verdicts;
+mod zones;
 
 /// Returns the sampling interval: every `nth` case, or every case if `RUNS` is set.
 pub(crate) fn every(nth: usize) -> usize {

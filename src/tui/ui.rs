@@ -28,6 +28,7 @@ mod fog_mode;
 mod last_frame;
 mod list_contents;
 mod list_entry;
+mod member_plan;
 mod message_list;
 mod options;
 mod overlay;

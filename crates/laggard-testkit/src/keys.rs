@@ -165,6 +165,7 @@ macro_rules! test_each_scene {
             $play:
             keys_that_write_and_read,
             keys_that_break_and_mend,
+            keys_that_change_the_members,
             keys_of_time,
             keys_that_pick_a_replica,
             the_key_of_a_failover,

@@ -60,6 +60,18 @@ impl Ui {
         )
     }
 
+    /// Adds a replica, removes or replaces the selected one, or cleans up after such a change.
+    pub(super) fn change_members(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
+        let selected = self.selection.replica;
+        let plan = match action {
+            Action::RemoveReplica => CommandPlan::remove_replica(selected, snapshot),
+            Action::ReplaceReplica => CommandPlan::replace_replica(selected, snapshot),
+            Action::Cleanup => CommandPlan::cleanup(),
+            _ => CommandPlan::add_replica(action, &self.selection, snapshot),
+        };
+        self.execute(action, plan, snapshot)
+    }
+
     /// Promotes the selected replica. If monitors watch the primary, lists three methods to choose
     /// from.
     pub(super) fn promote(&mut self, snapshot: &Snapshot) -> ActionResult {

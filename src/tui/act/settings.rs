@@ -3,11 +3,12 @@
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 
 use crate::tui::{
+    members::staying_replicas,
     registry::Action,
-    settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
+    settings::{CONFLICT_RULES, Restart, SettingId, TurnDirection, conflict_rule},
     ui::{
-        ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui, refusal,
-        request_from_key,
+        ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
+        refusal, request_from_key,
     },
 };
 
@@ -72,10 +73,7 @@ impl Ui {
     fn turn_setting(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
         let (current, choices): (Restart, Vec<Restart>) = match self.settings.chosen {
             SettingRow::Live(setting) => return turn_live(setting, direction, snapshot),
-            SettingRow::Replicas => (
-                Restart::Replicas(snapshot.view.replicas.len()),
-                (1..=MAX_REPLICAS).map(Restart::Replicas).collect(),
-            ),
+            SettingRow::Replicas => return self.turn_replicas(direction, snapshot),
             SettingRow::Conflicts => (
                 Restart::Conflicts(conflict_rule(snapshot).unwrap_or_default()),
                 CONFLICT_RULES.map(Restart::Conflicts).into(),
@@ -96,6 +94,18 @@ impl Ui {
         let next = next.ok_or_else(|| refusal("this is its limit"))?;
         self.settings.pending = if next == current { None } else { Some(next) };
         Ok(Vec::new())
+    }
+
+    /// Lets a replica join the running cluster, or lets the newest one leave it.
+    fn turn_replicas(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
+        let plan = match (direction, &staying_replicas(snapshot)[..]) {
+            (TurnDirection::Down, [_, .., newest]) => {
+                CommandPlan::remove_replica(*newest, snapshot)
+            }
+            (TurnDirection::Down, _) => return Err(refusal("this is its limit")),
+            _ => CommandPlan::add_replica(Action::AddReplica, &self.selection, snapshot),
+        };
+        Ok(self.execute(Action::Settings, plan, snapshot))
     }
 
     /// Begins a new run. The settings panel stays open.

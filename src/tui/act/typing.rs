@@ -8,6 +8,7 @@ use laggard_sim::{KeyId, NodeId, action::Command};
 use crate::{
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
+        members::is_gone,
         registry::Action,
         settings::{Restart, parse_replica_count},
         ui::{
@@ -88,7 +89,12 @@ impl Ui {
             Action::NextKey => 1,
             Action::PreviousKey => keys - 1,
             Action::Pick(number) if (1..=count).contains(&usize::from(number)) => {
-                return Ok(self.select_replica(usize::from(number) - 1));
+                let index = usize::from(number) - 1;
+                let replica = &snapshot.view.replicas[index];
+                if is_gone(replica) {
+                    return Err(refusal(format!("{} has left the cluster", replica.name)));
+                }
+                return Ok(self.select_replica(index));
             }
             Action::Pick(number) => {
                 return Err(Refusal::NoSuchReplica {

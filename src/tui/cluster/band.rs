@@ -17,6 +17,7 @@ use super::{
     lanes::Lanes,
     quorum::{Bracket, Quorums, draw_read},
     scene::{Placement, Scene},
+    transfer::Transfer,
     wires::Wires,
 };
 use crate::{terminal::theme::ColourRole, tui::spacing::row_if};
@@ -65,6 +66,12 @@ impl Widget for Band<'_> {
             sums.render(top, buffer);
             area = rest;
         }
+        if let Some(transfer) = Transfer::of(self.scene)
+            && !self.has_obstacle()
+            && transfer.draw_wire(self.cards, area, buffer)
+        {
+            return;
+        }
         match Wires::new(self.scene, self.cards, self.walls, area.height) {
             Some(wires) if !self.needs_lanes() => wires.render(area, buffer),
             _ => self.lanes().render(area, buffer),
@@ -91,18 +98,20 @@ impl Band<'_> {
                 .filter(|card| side.contains(&card.node))
                 .count()
         };
-        let has_obstacle = |card: &Placement| {
-            snapshot.replica(card.node).status == NodeStatus::Frozen
-                || !self.scene.cut_senders(card.node).is_empty()
-        };
         let has_large_side = snapshot
             .view
             .sides
             .iter()
             .any(|side| shown_of(side) > MAX_WIRED_REPLICAS);
-        snapshot.run.simulation().workload_running()
-            || has_large_side
-            || self.cards.iter().any(has_obstacle)
+        snapshot.run.simulation().workload_running() || has_large_side || self.has_obstacle()
+    }
+
+    /// Returns true if a replica is frozen, or if a link to it is cut without a wall.
+    fn has_obstacle(&self) -> bool {
+        self.cards.iter().any(|card| {
+            self.scene.snapshot.replica(card.node).status == NodeStatus::Frozen
+                || !self.scene.cut_senders(card.node).is_empty()
+        })
     }
 
     /// Draws a bracket below the whole row of cards once a write has reached every replica.
@@ -112,6 +121,7 @@ impl Band<'_> {
         let ledger = snapshot.run.ledger();
         let is_calm = scene.chips.is_empty()
             && snapshot.view.partitions.is_empty()
+            && snapshot.view.transfer.is_none()
             && snapshot.dropped_messages.is_empty()
             && snapshot.cache_staleness(scene.focus().key()).is_none()
             && self.cards.iter().all(|card| snapshot.is_up(card.node));

@@ -42,6 +42,45 @@ pub(super) struct Card {
     /// Rows above the footer, such as a waiting hint. Each has its forms, the longest first.
     pub(super) badges: Vec<Vec<Line<'static>>>,
     pub(super) is_crashed: bool,
+    /// Why the replica answers no reads of this key although it may hold it.
+    pub(super) standing: Option<Standing>,
+}
+
+/// The relation to a key of a replica that answers no reads of it. Its card is a grey outline.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Standing {
+    /// It gets new writes, and will own the key once it has the old data.
+    FutureOwner,
+    /// It counts as an owner, but is new and does not have its copy yet.
+    Copying,
+    /// It still has the data from the time when it owned the key.
+    FormerOwner,
+}
+
+impl Standing {
+    /// Returns the forms of the lines below the value, the longest first.
+    fn forms(self) -> [&'static [&'static str]; 4] {
+        match self {
+            Self::FutureOwner => [
+                &["takes writes,", "no reads yet"],
+                &["writes,", "no reads"],
+                &["no reads yet"],
+                &["no reads"],
+            ],
+            Self::Copying => [
+                &["copies first,", "no reads yet"],
+                &["copies,", "no reads"],
+                &["no reads yet"],
+                &["no reads"],
+            ],
+            Self::FormerOwner => [
+                &["old copy,", "no longer read"],
+                &["old copy,", "not read"],
+                &["old copy, not read"],
+                &["old copy"],
+            ],
+        }
+    }
 }
 
 /// The part of a card above its footer.
@@ -220,6 +259,8 @@ impl Widget for CardWidget<'_> {
         ]));
         if self.card.is_crashed {
             self.render_crashed(area, buffer);
+        } else if let Some(standing) = self.card.standing {
+            return self.render_standing(standing, area, buffer);
         } else if let Face::Siblings(siblings) = &self.card.face {
             self.render_siblings(siblings, area, buffer);
         } else if area.height == 1 {
@@ -393,31 +434,55 @@ impl CardWidget<'_> {
 
     /// Draws a crashed replica: a dashed outline around the value on its disk.
     fn render_crashed(&self, area: Rect, buffer: &mut Buffer) {
+        let inner = self.render_outline(ColourRole::Trouble, area, buffer);
+        let mut lines = vec![self.value_chip(inner.width)];
+        if inner.height > 1 && !matches!(self.card.face, Face::NoCopy) {
+            lines.insert(0, Line::from(self.styles.span("on disk", ColourRole::Dim)));
+        }
+        let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));
+        Paragraph::new(lines).centered().render(place, buffer);
+    }
+
+    /// Draws a replica that answers no reads: a grey outline around what it holds.
+    fn render_standing(&self, standing: Standing, area: Rect, buffer: &mut Buffer) {
+        let inner = self.render_outline(ColourRole::Dim, area, buffer);
+        let fits = |form: &&[&str]| {
+            form.len() < usize::from(inner.height)
+                && form.iter().all(|text| cells(text.width()) <= inner.width)
+        };
+        let mut lines = vec![self.value_chip(inner.width)];
+        for text in standing.forms().into_iter().find(fits).unwrap_or_default() {
+            lines.push(Line::from(self.styles.span(*text, ColourRole::Dim)));
+        }
+        let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));
+        Paragraph::new(lines).centered().render(place, buffer);
+    }
+
+    /// Draws a dashed outline if the card is high enough. Returns the area inside it.
+    fn render_outline(&self, role: ColourRole, area: Rect, buffer: &mut Buffer) -> Rect {
         let outline = Block::bordered()
             .border_type(BorderType::LightDoubleDashed)
-            .border_style(self.styles.style(ColourRole::Trouble));
+            .border_style(self.styles.style(role));
         let mut inner = area;
         if area.height > 2 {
             inner = outline.inner(area);
             outline.render(area, buffer);
         }
+        inner
+    }
 
+    /// Returns the value with its version, as a chip of at most `width` columns.
+    fn value_chip(&self, width: u16) -> Line<'static> {
         let has_version = !matches!(self.card.face, Face::Absent(_) | Face::Siblings(_));
         let version = if has_version {
             self.card.short_version()
         } else {
             ""
         };
-        let room = usize::from(inner.width).saturating_sub(version.width() + 3);
+        let padding = if version.is_empty() { 2 } else { 3 };
+        let room = usize::from(width).saturating_sub(version.width() + padding);
         let label = format!("{} {version}", clip(&self.card.summary(), room, "…"));
-        let mut lines = vec![Line::from(
-            self.styles.chip(&self.card.colour, label.trim()),
-        )];
-        if inner.height > 1 && !matches!(self.card.face, Face::NoCopy) {
-            lines.insert(0, Line::from(self.styles.span("on disk", ColourRole::Dim)));
-        }
-        let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));
-        Paragraph::new(lines).centered().render(place, buffer);
+        Line::from(self.styles.chip(&self.card.colour, label.trim()))
     }
 }
 

@@ -49,7 +49,7 @@ impl Fog<'_> {
             } else if own == node {
                 notes = vec!["does not run".to_owned()];
             }
-            if !self.view.is_owner(node) {
+            if !self.view.takes_writes(node) {
                 card.face = Face::NoCopy;
                 card.version.clear();
             }

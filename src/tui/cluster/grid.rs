@@ -45,15 +45,15 @@ struct Divider {
 }
 
 /// Replicas whose cards stay together.
-struct Group {
-    nodes: Vec<NodeId>,
-    is_behind_wall: bool,
-    zone: Option<String>,
+pub(super) struct Group {
+    pub(super) nodes: Vec<NodeId>,
+    pub(super) is_behind_wall: bool,
+    pub(super) zone: Option<String>,
 }
 
 /// Whether the cards on one side of a partition are divided further.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Grouping {
+pub(super) enum Grouping {
     BySide,
     BySideAndZone,
 }
@@ -269,7 +269,7 @@ impl<'a> CardGrid<'a> {
 }
 
 /// Divides `nodes` into the groups that dividers separate.
-fn groups(scene: &Scene<'_>, nodes: &[NodeId], grouping: Grouping) -> Vec<Group> {
+pub(super) fn groups(scene: &Scene<'_>, nodes: &[NodeId], grouping: Grouping) -> Vec<Group> {
     let by_zone = grouping == Grouping::BySideAndZone;
     let mut groups = Vec::new();
     let is_together =

@@ -9,10 +9,13 @@ use laggard_sim::{
 use ratatui::text::Line;
 
 use super::{
-    card::{Card, Face, SetChange, SetElement, Sibling, version_forms},
+    card::{Card, Face, SetChange, SetElement, Sibling, Standing, version_forms},
     labels::ValueLabels,
 };
-use crate::terminal::theme::{ColourRole, Styles};
+use crate::{
+    terminal::theme::{ColourRole, Styles},
+    tui::members::waits_for_copy,
+};
 
 /// A value in a note or a badge is clipped to this width.
 const NOTE_VALUE_WIDTH: usize = 8;
@@ -70,6 +73,16 @@ impl KeyView {
         self.snapshot.replica(node).owns[self.key().index()]
     }
 
+    /// Returns true if a replica owns the key or is about to own it.
+    pub(super) fn takes_writes(&self, node: NodeId) -> bool {
+        self.is_owner(node) || self.snapshot.replica(node).will_own[self.key().index()]
+    }
+
+    /// Returns true if a replica owns the key only until the present change of members ends.
+    pub(super) fn hands_over(&self, node: NodeId) -> bool {
+        self.is_owner(node) && !self.snapshot.replica(node).will_own[self.key().index()]
+    }
+
     /// Returns the card of a replica with its true state, without fog.
     pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
         if self.snapshot.hidden_replica() == Some(node) {
@@ -78,6 +91,17 @@ impl KeyView {
         let mut card = if self.is_owner(node) {
             Card {
                 note: self.note(node),
+                standing: waits_for_copy(&self.snapshot, node).then_some(Standing::Copying),
+                ..self.card_of_state(self.held(node))
+            }
+        } else if self.takes_writes(node) {
+            Card {
+                standing: Some(Standing::FutureOwner),
+                ..self.card_of_state(self.held(node))
+            }
+        } else if !self.held(node).is_empty() {
+            Card {
+                standing: Some(Standing::FormerOwner),
                 ..self.card_of_state(self.held(node))
             }
         } else {
@@ -327,7 +351,7 @@ impl KeyView {
         let suspected = replica
             .believes_down
             .iter()
-            .find(|other| snapshot.is_up(**other));
+            .find(|other| snapshot.is_up(**other) && !waits_for_copy(snapshot, **other));
         if let Some(other) = suspected
             && snapshot.is_up(node)
         {

@@ -1,6 +1,7 @@
 //! Arranges all cards in one row.
 //!
 //! ```text
+//! ring  oslo ───► lima ───► tokyo ───►       the ring, with a row for each key
 //! eu ──────────────────────   us ─────────   zones
 //!      ╭─── load balancer ────────╮          balancer
 //! Ann wrote green OK     Ben read blue       clients
@@ -30,6 +31,7 @@ use super::{
     fork::Fork,
     logs::ReplicaLogs,
     quorum::{Bracket, Quorums, write_remark},
+    ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{Placement, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
 };
@@ -56,11 +58,15 @@ const READ_BEFORE_FORK: SimDuration = SimDuration::millis(500);
 /// The rows of each part, from the top.
 #[derive(Debug, Default, Clone, Copy)]
 struct Heights {
+    /// The rows of the ring if it is above the clients. Otherwise it takes the place of the strip.
+    ring: u16,
     zones: u16,
     balancer: u16,
     clients: u16,
     stems: u16,
     strip: u16,
+    /// The blank row below the ring, wherever that is.
+    ring_gap: u16,
     names: u16,
     /// The rows of the cards of all keys.
     cards: u16,
@@ -73,6 +79,7 @@ pub(super) struct CardRow<'a> {
     columns: Vec<Placement>,
     /// The column of each wall.
     walls: Vec<u16>,
+    ring: Option<KeyRing<'a>>,
 }
 
 impl<'a> CardRow<'a> {
@@ -111,16 +118,28 @@ impl<'a> CardRow<'a> {
                 x += width + gap;
             }
         }
+        // A strip must have a cell for each replica, because any of them may have a client.
+        let needs_strip = nodes.len() < scene.replicas.len();
+        let ring = KeyRing::new(scene, area).filter(|ring| !needs_strip || ring.has_all_replicas());
         Some(Self {
             scene,
             area,
             columns,
             walls,
+            ring,
         })
     }
 
     fn has_strip(&self) -> bool {
-        self.columns.len() < self.scene.snapshot.view.replicas.len()
+        self.columns.len() < self.scene.replicas.len()
+    }
+
+    /// Takes the rows for the ring and for as many of its keys as possible.
+    fn take_ring(&self, budget: &mut RowBudget) -> u16 {
+        match &self.ring {
+            Some(ring) if budget.left >= MIN_RING_HEIGHT => budget.take_up_to(ring.height()),
+            _ => 0,
+        }
     }
 
     /// Divides the rows among the parts, the most important first. The band gets all that remain.
@@ -140,6 +159,12 @@ impl<'a> CardRow<'a> {
         let client_rows = row_if(!scene.has_cache());
         heights.clients = budget.take(client_rows);
 
+        // A partition or a fork needs the rows more than the ring does.
+        let prefers_ring = self.walls.is_empty() && scene.fork.is_none();
+        if prefers_ring && !self.has_strip() {
+            heights.ring = self.take_ring(&mut budget);
+        }
+
         // In a low area, a fork or the logs matter more than tall cards.
         let has_decision = scene.fork.is_some() || scene.has_logs();
         let prefers_band =
@@ -155,7 +180,10 @@ impl<'a> CardRow<'a> {
             heights.balancer = budget.take(client_rows);
         }
         if self.has_strip() {
-            heights.strip = budget.take(STRIP_HEIGHT);
+            heights.strip = match self.ring {
+                Some(_) => self.take_ring(&mut budget),
+                None => budget.take(STRIP_HEIGHT),
+            };
         }
 
         // Two rows for messages take priority over block letters, which need a card of six rows.
@@ -166,6 +194,15 @@ impl<'a> CardRow<'a> {
         if prefers_band {
             heights.cards += budget.take_up_to(2);
         }
+        if self.ring.is_some() {
+            // The ring has taken the rows of the block letters.
+            heights.stems = budget.take(client_rows);
+            heights.zones = budget.take(row_if(scene.has_zones()));
+            if !prefers_ring && !self.has_strip() {
+                heights.ring = self.take_ring(&mut budget);
+            }
+            heights.ring_gap = budget.take(row_if(heights.ring + heights.strip > 0));
+        }
         if keys == 1 {
             heights.cards += budget.take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
         } else {
@@ -174,9 +211,9 @@ impl<'a> CardRow<'a> {
         if band == 2 {
             band += budget.take(1);
         }
-        heights.stems = budget.take(client_rows);
-        if scene.has_zones() {
-            heights.zones = budget.take(1);
+        if self.ring.is_none() {
+            heights.stems = budget.take(client_rows);
+            heights.zones = budget.take(row_if(scene.has_zones()));
         }
 
         // Reserve the rest of the band. A blank row separates a fork or the logs from the cards.
@@ -242,28 +279,42 @@ impl<'a> CardRow<'a> {
     pub(super) fn draw(&self, buffer: &mut Buffer) -> Vec<Placement> {
         let scene = self.scene;
         let heights = self.heights();
-        let [zones, balancer, clients, strip, names, cards, band] =
-            self.area.layout(&Layout::vertical([
-                Constraint::Length(heights.zones),
-                Constraint::Length(heights.balancer),
-                Constraint::Length(heights.clients + heights.stems),
-                Constraint::Length(heights.strip),
-                Constraint::Length(heights.names),
-                Constraint::Length(heights.cards),
-                Constraint::Fill(1),
-            ]));
+        let (gap_above, gap_below) = if heights.ring > 0 {
+            (heights.ring_gap, 0)
+        } else {
+            (0, heights.ring_gap)
+        };
+        let [
+            ring,
+            _,
+            zones,
+            balancer,
+            clients,
+            strip,
+            _,
+            names,
+            cards,
+            band,
+        ] = self.area.layout(&Layout::vertical([
+            Constraint::Length(heights.ring),
+            Constraint::Length(gap_above),
+            Constraint::Length(heights.zones),
+            Constraint::Length(heights.balancer),
+            Constraint::Length(heights.clients + heights.stems),
+            Constraint::Length(heights.strip),
+            Constraint::Length(gap_below),
+            Constraint::Length(heights.names),
+            Constraint::Length(heights.cards),
+            Constraint::Fill(1),
+        ]));
         let quorums = self.shown_quorums(heights, band);
 
-        let mut places = Vec::new();
-        if heights.strip > 0 {
-            places = strip_cells(scene.snapshot.view.replicas.len(), strip);
-            let owners: Vec<NodeId> = self.columns.iter().map(|column| column.node).collect();
-            Strip {
-                scene,
-                owners: &owners,
-            }
-            .render(strip, buffer);
+        if let Some(key_ring) = &self.ring
+            && !ring.is_empty()
+        {
+            key_ring.draw(ring, buffer);
         }
+        let mut places = self.draw_strip(strip, buffer);
 
         let anchors = if places.is_empty() {
             &self.columns
@@ -283,11 +334,7 @@ impl<'a> CardRow<'a> {
         };
         band_widget.render(band, buffer);
 
-        let top = if heights.strip > 0 {
-            names.y
-        } else {
-            self.area.y
-        };
+        let top = if heights.strip > 0 { names.y } else { zones.y };
         let bottom = band.bottom().min(band.y + 2 * BAND_HEIGHT);
         self.draw_walls(
             Rect::new(self.area.x, top, self.area.width, bottom - top),
@@ -295,6 +342,24 @@ impl<'a> CardRow<'a> {
         );
         places.extend(self.in_rows(names.union(cards)));
         places
+    }
+
+    /// Draws the strip of all replicas, or the ring in its place. Returns the area of each replica.
+    fn draw_strip(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+        let scene = self.scene;
+        if area.is_empty() {
+            return Vec::new();
+        }
+        if let Some(ring) = &self.ring {
+            return ring.draw(area, buffer);
+        }
+        let owners: Vec<NodeId> = self.columns.iter().map(|column| column.node).collect();
+        Strip {
+            scene,
+            owners: &owners,
+        }
+        .render(area, buffer);
+        strip_cells(scene, area)
     }
 
     fn draw_zones(&self, row: Rect, buffer: &mut Buffer) {

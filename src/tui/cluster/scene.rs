@@ -19,7 +19,11 @@ use crate::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
-    tui::{outage_label::OutageLabel, role_label::RoleLabel},
+    tui::{
+        members::{membership_words, present_replicas, waits_for_copy},
+        outage_label::OutageLabel,
+        role_label::RoleLabel,
+    },
 };
 
 /// The options that the caller of the picture has set.
@@ -38,6 +42,10 @@ pub(super) struct Scene<'a> {
     pub(super) styles: Styles<'a>,
     pub(super) selected: Option<NodeId>,
     pub(super) observer: Option<Observer>,
+    /// The replicas that are drawn, sorted by id.
+    pub(super) replicas: Vec<NodeId>,
+    /// For each replica, its place in the order of the rings.
+    ring_places: Vec<usize>,
     /// The shown keys. There is at least one.
     pub(super) views: Vec<KeyView>,
     pub(super) clients: Vec<ClientLine>,
@@ -66,6 +74,8 @@ impl<'a> Scene<'a> {
             styles,
             selected: options.selected,
             observer: options.observer,
+            replicas: present_replicas(snapshot),
+            ring_places: ring_places(snapshot),
             views: keys
                 .into_iter()
                 .map(|key| KeyView::new(snapshot, key))
@@ -128,8 +138,15 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Groups `nodes` by their side of the partition, and sorts each side by zone. Empty sides are
-    /// left out.
+    /// Returns the replicas in ring order, or in the order of their ids if there is no ring.
+    pub(super) fn replicas_in_ring_order(&self) -> Vec<NodeId> {
+        let mut nodes = self.replicas.clone();
+        nodes.shared_sort_by_key(|node| self.ring_places[node.index()]);
+        nodes
+    }
+
+    /// Groups `nodes` by their side of the partition, and sorts each side by zone and then in ring
+    /// order. Empty sides are left out.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
         let mut sides = self.snapshot.view.sides.clone();
         if self.is_foggy() {
@@ -139,7 +156,8 @@ impl<'a> Scene<'a> {
         for side in &mut sides {
             side.retain(|node| nodes.binary_search(node).is_ok());
             side.shared_sort_by_key(|node| {
-                zones.iter().position(|zone| *zone == zones[node.index()])
+                let zone = zones.iter().position(|zone| *zone == zones[node.index()]);
+                (zone, self.ring_places[node.index()])
             });
         }
         sides.retain(|side| !side.is_empty());
@@ -205,7 +223,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its
-    /// fault, one of `remarks`, its role.
+    /// fault, its membership, one of `remarks`, its role.
     pub(super) fn draw_name(
         &self,
         placement: Placement,
@@ -214,6 +232,7 @@ impl<'a> Scene<'a> {
     ) {
         let Placement { node, area } = placement;
         let mut forms = self.fault(node);
+        forms.extend(self.membership(node));
         forms.extend(remarks);
         forms.extend(self.role(node));
         let mut name = self.name(node, area.width);
@@ -249,14 +268,30 @@ impl<'a> Scene<'a> {
         let is_cut_both_ways = senders
             .iter()
             .any(|other| self.snapshot.blocks(node, *other));
+        // The database of a new SQL server starts only when it has its copy. That is no fault.
+        let is_starting = self.snapshot.is_up(node) && waits_for_copy(self.snapshot, node);
         let words = match OutageLabel::of_replica(replica) {
-            Some(outage) => vec![outage.large],
-            None if senders.is_empty() => Vec::new(),
-            None if is_cut_both_ways => vec!["LINK CUT", "CUT"],
-            None => vec!["ONE-WAY", "CUT"],
+            Some(outage) if !is_starting => vec![outage.large],
+            _ if senders.is_empty() => Vec::new(),
+            _ if is_cut_both_ways => vec!["LINK CUT", "CUT"],
+            _ => vec!["ONE-WAY", "CUT"],
         };
         let line = |word| Line::from(self.styles.span(word, ColourRole::Trouble));
         words.into_iter().map(line).collect()
+    }
+
+    /// Returns the forms of the words for a replica that joins, leaves or gives up the shown key.
+    fn membership(&self, node: NodeId) -> Vec<Line<'static>> {
+        let line = |word: &str, role| Line::from(self.styles.span(word, role));
+        let words = membership_words(self.snapshot, node);
+        if words.is_empty() && self.focus().hands_over(node) {
+            let words = ["hands over", "gives"];
+            return words.map(|word| line(word, ColourRole::Dim)).into();
+        }
+        words
+            .iter()
+            .map(|word| line(word, ColourRole::Title))
+            .collect()
     }
 
     /// Returns the forms of a replica's role, or else the number of its siblings or hidden
@@ -293,4 +328,14 @@ impl<'a> Scene<'a> {
             (siblings, _) => vec![dim(&format!("{siblings} siblings"))],
         }
     }
+}
+
+/// Returns the place of each replica in the order of the rings. Replicas on no ring come last.
+fn ring_places(snapshot: &Snapshot) -> Vec<usize> {
+    let mut places = vec![usize::MAX; snapshot.view.replicas.len()];
+    let tokens = snapshot.view.rings.iter().flat_map(|ring| &ring.tokens);
+    for (place, (_, node)) in tokens.enumerate() {
+        places[node.index()] = place;
+    }
+    places
 }

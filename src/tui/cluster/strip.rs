@@ -21,12 +21,14 @@ pub(super) struct Strip<'a> {
 
 /// Returns the cell of each replica in the first row of `area`. If there are too many replicas,
 /// several share a cell.
-pub(super) fn strip_cells(count: usize, area: Rect) -> Vec<Placement> {
+pub(super) fn strip_cells(scene: &Scene<'_>, area: Rect) -> Vec<Placement> {
+    let nodes = scene.replicas_in_ring_order();
+    let count = nodes.len();
     let width = usize::from(area.width);
     let pitch = width / count.max(1);
     let cell_width = cells(if pitch > 2 { pitch - 1 } else { 1 });
     let place = |index: usize| Placement {
-        node: NodeId::at(index),
+        node: nodes[index],
         area: Rect::new(area.x + cells(index * width / count), area.y, cell_width, 1),
     };
     (0..count).map(place).collect()
@@ -35,7 +37,7 @@ pub(super) fn strip_cells(count: usize, area: Rect) -> Vec<Placement> {
 impl Widget for Strip<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
-        let mut places = strip_cells(scene.snapshot.view.replicas.len(), area);
+        let mut places = strip_cells(scene, area);
         // Where replicas share a cell, the last one drawn is visible, so owners and the selected
         // replica go last.
         places.shared_sort_by_key(|place| {
@@ -45,7 +47,7 @@ impl Widget for Strip<'_> {
             )
         });
         for place in &places {
-            let (text, style) = self.cell(*place);
+            let (text, style) = replica_cell(scene, place.node, place.area.width);
             let cell = place.area.intersection(area);
             Line::styled(text, style).centered().render(cell, buffer);
         }
@@ -77,32 +79,29 @@ impl Widget for Strip<'_> {
     }
 }
 
-impl Strip<'_> {
-    fn cell(&self, place: Placement) -> (String, Style) {
-        let scene = self.scene;
-        let styles = scene.styles;
-        let node = place.node;
-        let width = usize::from(place.area.width);
-        let name = scene.snapshot.replica_name(node);
-        let label = |lead: &str| match width {
-            0..=2 if lead.is_empty() => "·".to_owned(),
-            0..=2 => lead.to_owned(),
-            _ => clip(&format!("{lead}{name}"), width, "…"),
-        };
-        if !scene.snapshot.is_up(node) && !scene.is_foggy() {
-            return (label("×"), styles.style(ColourRole::Trouble));
-        }
-        let text = label(if scene.selected == Some(node) {
-            "►"
-        } else {
-            ""
-        });
-        if self.owners.contains(&node) {
-            (text, styles.fill(&scene.card(scene.focus(), node).colour))
-        } else if scene.selected == Some(node) {
-            (text, styles.style(ColourRole::Accent))
-        } else {
-            (text, styles.style(ColourRole::Dim))
-        }
+/// Returns the text and the style of a replica in a cell of `width` columns.
+pub(super) fn replica_cell(scene: &Scene<'_>, node: NodeId, width: u16) -> (String, Style) {
+    let styles = scene.styles;
+    let width = usize::from(width);
+    let name = scene.snapshot.replica_name(node);
+    let label = |lead: &str| match width {
+        0..=2 if lead.is_empty() => "·".to_owned(),
+        0..=2 => lead.to_owned(),
+        _ => clip(&format!("{lead}{name}"), width, "…"),
+    };
+    if !scene.snapshot.is_up(node) && !scene.is_foggy() {
+        return (label("×"), styles.style(ColourRole::Trouble));
+    }
+    let text = label(if scene.selected == Some(node) {
+        "►"
+    } else {
+        ""
+    });
+    if scene.views.iter().any(|view| view.is_owner(node)) {
+        (text, styles.fill(&scene.card(scene.focus(), node).colour))
+    } else if scene.selected == Some(node) {
+        (text, styles.style(ColourRole::Accent))
+    } else {
+        (text, styles.style(ColourRole::Dim))
     }
 }

@@ -82,12 +82,11 @@ impl Areas {
 impl<'a> Tiles<'a> {
     pub(super) fn new(scene: &'a Scene<'a>) -> Self {
         let snapshot = &scene.focus().snapshot;
-        let replicas = snapshot.view.replicas.len();
         Self {
             scene,
             snapshot,
             styles: scene.styles,
-            selected: scene.selected.filter(|node| node.index() < replicas),
+            selected: scene.selected.filter(|node| scene.replicas.contains(node)),
             census: Census::of(scene),
         }
     }
@@ -95,7 +94,7 @@ impl<'a> Tiles<'a> {
     /// Draws the tiles, the legend and the curve. Returns the area of each replica.
     pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
         let areas = Areas::of(area);
-        let all: [Vec<NodeId>; 1] = [self.snapshot.node_ids().collect()];
+        let all: [Vec<NodeId>; 1] = [self.scene.replicas.clone()];
         let mut sides = self.scene.sides(&all[0]);
         for side in &mut sides {
             side.shared_sort_by_key(|node| (self.snapshot.zone_of(*node), *node));
@@ -237,10 +236,10 @@ impl<'a> Tiles<'a> {
             (NodeStatus::Frozen, 'z', "frozen"),
         ] {
             let count = self
-                .census
-                .statuses
+                .scene
+                .replicas
                 .iter()
-                .filter(|other| **other == status)
+                .filter(|node| self.status(**node) == status)
                 .count();
             if count > 0 {
                 notes.push(trouble(format!("{sign} {count} {word}")));

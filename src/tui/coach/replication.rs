@@ -10,8 +10,8 @@ use laggard_lab::{
 use laggard_sim::{
     NodeId, NodeStatus,
     action::{
-        Command, FailoverMode, NodeFault, NonPrimaryWrites, PrimaryPolicy, ReadConsistency,
-        RegionPolicy, SingleWriteRegion,
+        Command, FailoverMode, MemberChange, NodeFault, NonPrimaryWrites, PrimaryPolicy,
+        ReadConsistency, RegionPolicy, SingleWriteRegion,
     },
     data::KeyState,
     protocol::primary::MemberRole,
@@ -237,7 +237,7 @@ pub(super) fn clip_name(text: &str) -> String {
 }
 
 /// Returns the tip to bring a replica up again, which also says what the replica will do then.
-pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Tip {
+fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Tip {
     let hints = |holder: NodeId| {
         let hints = snapshot
             .replica(holder)
@@ -273,6 +273,9 @@ pub(super) fn about_repair(repair: &Command, snapshot: &Snapshot) -> Advice {
         Command::Fault(fault, node) => advise_at(*node, recover(*fault, *node, snapshot), snapshot),
         Command::Repair(Some(node)) | Command::Admin(node, _) => {
             advise_at(*node, Tip::Repair(name(snapshot, *node)), snapshot)
+        }
+        Command::Members(MemberChange::Replace(node)) => {
+            advise_at(*node, Tip::ReplaceMachine(name(snapshot, *node)), snapshot)
         }
         Command::Promote(node, _) => advise_at(*node, Tip::Promote, snapshot),
         Command::Message { .. } => advise(Tip::DeliverHeldMessage),

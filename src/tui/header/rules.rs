@@ -7,7 +7,7 @@ use laggard_lab::{
 };
 use laggard_run::check::pluralize;
 use laggard_sim::{
-    ZoneId,
+    NodeId, ZoneId,
     action::{
         ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind,
         WritePropagation,
@@ -23,7 +23,7 @@ use laggard_sim::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::ui::Selection;
+use crate::tui::{members::is_future_owner, ui::Selection};
 
 const SEPARATOR: &str = " · ";
 
@@ -73,7 +73,7 @@ impl Rules {
         } else if let Some(primary) = settings.primary() {
             rules.add_primary(primary, &write, &read, snapshot, selection);
         } else if settings.leaderless().is_some() {
-            rules.add_leaderless(settings, &write, &read, snapshot.zone_of(selection.replica));
+            rules.add_leaderless(snapshot, &write, &read, snapshot.zone_of(selection.replica));
         } else {
             rules.add("a chain", "a chain");
             rules.add("writes enter at the head", "");
@@ -166,11 +166,13 @@ impl Rules {
 
     fn add_leaderless(
         &mut self,
-        settings: &ClusterSettings,
+        snapshot: &Snapshot,
         write: &Level,
         read: &Level,
         zone: Option<ZoneId>,
     ) {
+        let settings = &snapshot.view.settings;
+        let extra = extra_acknowledgements(snapshot, write.level, zone);
         let copies = match (settings.per_zone.len(), settings.copies) {
             (2..=4, _) => format!("{} copies", join(&settings.per_zone, " + ")),
             (_, 1) => "1 copy".to_owned(),
@@ -186,6 +188,12 @@ impl Rules {
             if read.level == ConsistencyLevel::One {
                 return;
             }
+        } else if extra > 0 {
+            let count = settings.block_for(write.level, zone).count;
+            self.add(
+                format!("{} waits for {count} + {extra}", write.subject),
+                format!("W {count} + {extra}"),
+            );
         } else if write.level == read.level
             && write.level.needs_zones()
             && write.subject == "write"
@@ -342,6 +350,28 @@ fn count_text(settings: &ClusterSettings, level: ConsistencyLevel, zone: Option<
         CountedReplicas::AllAndHints => ("1 or a hint".into(), level.to_string()),
     };
     Rule { long, short }
+}
+
+/// Returns the number of future owners of the shown key that a write at this level also waits for.
+fn extra_acknowledgements(
+    snapshot: &Snapshot,
+    level: ConsistencyLevel,
+    zone: Option<ZoneId>,
+) -> usize {
+    let settings = &snapshot.view.settings;
+    if settings.propagation == WritePropagation::Gossip || settings.has_separate_databases() {
+        return 0;
+    }
+    let counted = settings.block_for(level, zone).counted;
+    let is_counted = |node: &NodeId| match counted {
+        CountedReplicas::All => true,
+        CountedReplicas::Zone(local) => snapshot.zone_of(*node) == Some(local),
+        CountedReplicas::EachZone | CountedReplicas::AllAndHints => false,
+    };
+    let future_owners = snapshot
+        .node_ids()
+        .filter(|node| is_future_owner(snapshot, *node));
+    future_owners.filter(is_counted).count()
 }
 
 fn system_name(system: DatabaseSystem) -> &'static str {

@@ -18,7 +18,13 @@ use laggard_sim::{
 use super::cache::print_cache;
 use crate::{
     terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
-    tui::{outage_label::OutageLabel, settings::SettingId, sql_status::SqlStatus, ui::Ui},
+    tui::{
+        members::{is_future_owner, is_gone, membership_words},
+        outage_label::OutageLabel,
+        settings::SettingId,
+        sql_status::SqlStatus,
+        ui::Ui,
+    },
 };
 
 /// A session in which typed lines are answered with sentences.
@@ -197,10 +203,14 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
 /// Returns a line such as `2 lon: holds blue (v2), STALE by 1 version for 2s, DOWN`.
 fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
+    if is_gone(replica) {
+        return format!("{} {}: has left the cluster", index + 1, replica.name);
+    }
     let owns = replica.owns[snapshot.focus.index()];
+    let is_future_owner = is_future_owner(snapshot, NodeId::at(index));
     let contents = if snapshot.hidden_replica() == Some(NodeId::at(index)) {
         "covered until the answer".into()
-    } else if owns {
+    } else if owns || is_future_owner {
         describe_contents(&replica.held[snapshot.focus.index()], &snapshot.view.names)
     } else {
         "keeps no copy".into()
@@ -216,6 +226,15 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
         ReplicaFreshness::InConflict => line += ", IN CONFLICT",
         ReplicaFreshness::Fresh if owns => line += ", fresh",
         ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => {}
+    }
+    if is_future_owner {
+        line += ", takes writes but no reads yet";
+    } else if owns && !replica.will_own[snapshot.focus.index()] {
+        line += ", hands the key over";
+    }
+    if let Some(word) = membership_words(snapshot, NodeId::at(index)).first() {
+        line += ", ";
+        line += word;
     }
     if let Some(outage) = OutageLabel::of_replica(replica) {
         line += ", ";

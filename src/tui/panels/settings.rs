@@ -1,7 +1,7 @@
 //! The settings panel. It shows six settings at a time, and explains the chosen one.
 //!
 //! ```text
-//!   Replicas            1   2  [3]  4   5   6   …       restarts the run
+//!   Replicas            1   2  [3]  4   5   6   …       join and leave
 //! ► Write level (W)     ONE  [QUORUM]  ALL              waits for 2 of 3
 //!   Latency             1 ms ━━━━━━━━━━━━━━━━●───── 10 s     2–3 s
 //! ```
@@ -28,6 +28,7 @@ use crate::{
         theme::{ColourRole, Styles},
     },
     tui::{
+        members::staying_replicas,
         settings::{
             CONFLICT_RULES, LatencyRange, MAX_REPLICAS, Restart, SettingId, SettingState,
             TurnDirection, conflict_rule, conflict_rule_name,
@@ -97,13 +98,13 @@ impl<'a> SettingsPanel<'a> {
     fn row(&self, row: SettingRow, focus: Focus, width: u16) -> Row<'static> {
         let (name, value, note) = match row {
             SettingRow::Replicas => {
-                let count = self.snapshot.view.replicas.len();
+                let count = staying_replicas(self.snapshot).len();
                 let choices = Choices {
                     labels: (1..=MAX_REPLICAS).map(|count| count.to_string()).collect(),
                     current: count.to_string(),
                     marked: self.marked(focus, count.to_string()),
                 };
-                let note = self.restart_note(Restart::Replicas(count));
+                let note = "join and leave".to_owned();
                 ("Replicas".to_owned(), self.choices(&choices, width), note)
             }
             SettingRow::Conflicts => {
@@ -144,9 +145,8 @@ impl<'a> SettingsPanel<'a> {
             return None;
         }
         Some(match self.state.pending {
-            Some(Restart::Replicas(count)) => count.to_string(),
             Some(Restart::Conflicts(rule)) => conflict_rule_name(rule).to_owned(),
-            None => current,
+            Some(Restart::Replicas(_)) | None => current,
         })
     }
 

@@ -182,7 +182,7 @@ actions! {
     Restart "restart" Faults Hidden "restart", Main: key('C') =>
         "Restart the selected replica.",
     Destroy "destroy" Faults Hidden "destroy" also "failure outage" =>
-        "Destroy the selected replica: its disk is gone too; a restart brings it back empty.",
+        "Destroy the selected replica: its disk is gone too; a restart brings it back empty. A Cassandra node must be replaced instead.",
     Freeze "freeze" Faults Hidden "freeze" also "pause unresponsive", Main: key('z') =>
         "Freeze the selected replica: it keeps everything but answers nothing.",
     Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
@@ -191,6 +191,16 @@ actions! {
         "Repair now: the selected replica exchanges its keys with their other replicas, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
     Promote "promote" Faults Hidden "promote" also "leader" =>
         "Promote the selected replica to primary: a failover by hand.",
+    AddReplica "add-replica" Faults Hidden "add replica" also "bootstrap grow scale member" =>
+        "Add a replica, in the zone of the selected one. It copies the existing data.",
+    AddEmptyReplica "add-empty-replica" Faults Hidden "empty replica" also "auto_bootstrap member" =>
+        "Add a replica that owns its keys at once, without copying them.",
+    RemoveReplica "remove-replica" Faults Hidden "remove replica" also "decommission removenode shrink member" =>
+        "Remove the selected replica from the cluster, whether it is up or down.",
+    ReplaceReplica "replace-replica" Faults Hidden "replace replica" also "replace_address member" =>
+        "Replace the selected replica, which must be down, by a new machine that copies from the others.",
+    Cleanup "cleanup" Faults Hidden "cleanup" also "member" =>
+        "Let all replicas drop the keys that they no longer own.",
     SkewClock "skew-clock" Faults Hidden "clock skew" =>
         "Set the clock of the selected replica wrong by a typed amount.",
     LessLatency "less-latency" Network Shown "less latency" also "delay", Main: key('-') =>

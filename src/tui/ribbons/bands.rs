@@ -65,6 +65,12 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
             1 => stretch.holding.status,
             _ => NodeStatus::Up,
         };
+        if status == NodeStatus::Crashed && stretch.holding.has_left {
+            let labels =
+                [" has left", " left"].map(|text| scene.styles.span(text, ColourRole::Dim));
+            draw_label(labels.map(Line::from), area, buffer);
+            continue;
+        }
         if status == NodeStatus::Crashed {
             draw_crash(scene.styles, area, buffer);
             continue;
@@ -105,6 +111,7 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
 /// among them.
 fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
+    let added = scene.snapshot.scenario.replicas.len()..scene.snapshot.view.replicas.len();
     for node in &lane.nodes {
         let all = scene.chart.holdings_of(*node);
         let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];
@@ -120,7 +127,10 @@ fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> 
             let Some(holding) = holdings.get(index) else {
                 break;
             };
-            if oldest.is_none_or(|other| newest_number(holding) < newest_number(other)) {
+            let has_joined = !added.contains(&node.index()) || holding.from.at < end;
+            if has_joined
+                && oldest.is_none_or(|other| newest_number(holding) < newest_number(other))
+            {
                 *oldest = Some(holding);
             }
         }
@@ -128,10 +138,14 @@ fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> 
 
     // The ribbon of a group does not show the status of its replicas.
     let looks_same = |one: &Holding, other: &Holding| {
-        one.held == other.held && (one.status == other.status || lane.nodes.len() > 1)
+        let has_same_status = one.status == other.status && one.has_left == other.has_left;
+        one.held == other.held && (has_same_status || lane.nodes.len() > 1)
     };
     let mut stretches: Vec<Stretch<'_>> = Vec::new();
-    for (column, holding) in (0..).zip(shown.into_iter().flatten()) {
+    for (column, holding) in (0..).zip(shown) {
+        let Some(holding) = holding else {
+            continue;
+        };
         match stretches.last_mut() {
             Some(last) if looks_same(last.holding, holding) => {
                 last.columns.end = column + 1;

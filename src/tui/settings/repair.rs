@@ -15,6 +15,7 @@ use super::{
     MissingSetting, SettingParser, SettingResult, SettingState,
     dial::{leaderless, parse_duration, parse_duration_or_off, rule_state},
 };
+use crate::tui::members::staying_replicas;
 
 pub(super) const HINTS: SettingParser = SettingParser {
     usage: "off, or for how long an absence they are stored: 1min, 3h",
@@ -160,7 +161,8 @@ pub(super) fn style(snapshot: &Snapshot) -> SettingResult {
 pub(super) fn fan_out(snapshot: &Snapshot) -> SettingResult {
     let rules = anti_entropy_rules(snapshot)?;
     let setting = Setting::FanOut(rules.fan_out);
-    let others = u16::try_from(snapshot.view.replicas.len().saturating_sub(1)).unwrap_or(u16::MAX);
+    let others =
+        u16::try_from(staying_replicas(snapshot).len().saturating_sub(1)).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=others.min(8)).collect();
     let set = |fan_out| set_anti_entropy(Some(AntiEntropy { fan_out, ..rules }));
     Ok(SettingState::steps(setting, &steps, rules.fan_out, set))

@@ -17,7 +17,7 @@ use super::{
     SettingParser, SettingResult, SettingState, ValueError,
     dial::{leaderless, parse_duration},
 };
-use crate::tui::scale::format_per_mille;
+use crate::tui::{members::staying_replicas, scale::format_per_mille};
 
 const LEVEL_USAGE: &str =
     "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";
@@ -171,7 +171,7 @@ pub(super) fn copies(snapshot: &Snapshot) -> SettingResult {
         return Ok(copies_of_zones(snapshot));
     }
     leaderless(snapshot)?;
-    let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
+    let count = u16::try_from(staying_replicas(snapshot).len()).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=count).collect();
     let set = |copies| set_copies(ReplicationFactor::InAll(copies));
     let setting = Setting::Copies(settings.copies, count);
@@ -216,7 +216,9 @@ fn set_copies(factor: ReplicationFactor) -> Command {
 
 /// Returns the number of replicas in a zone.
 fn zone_size(snapshot: &Snapshot, zone: usize) -> u16 {
-    u16::try_from(snapshot.scenario.topology().members(ZoneId::at(zone)).len()).unwrap_or(u16::MAX)
+    let mut replicas = staying_replicas(snapshot);
+    replicas.retain(|node| snapshot.zone_of(*node) == Some(ZoneId::at(zone)));
+    u16::try_from(replicas.len()).unwrap_or(u16::MAX)
 }
 
 /// Parses a typed N: `3`, or `eu 2, us 3` for a cluster with zones.
@@ -225,7 +227,7 @@ fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, ValueError> 
         let copies = parse_copies_of_zones(text, snapshot)?;
         return Ok(set_copies(ReplicationFactor::PerZone(copies)));
     }
-    let replicas = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
+    let replicas = u16::try_from(staying_replicas(snapshot).len()).unwrap_or(u16::MAX);
     match parse_copy_count(text.trim(), replicas)? {
         0 => Err(ValueError::NoCopies),
         copies => Ok(set_copies(ReplicationFactor::InAll(copies))),

@@ -1,5 +1,5 @@
-//! The settings that a running simulation cannot change: the number of replicas and the conflict
-//! rule. Changing one rewrites the preset and begins a new run.
+//! The changes that a running simulation cannot make: a typed number of replicas, and the conflict
+//! rule. Each rewrites the preset and begins a new run.
 //!
 //! The new preset has no script and no expectations, because their sentences and claims describe
 //! the old cluster.
@@ -18,6 +18,7 @@ use serde_yaml::Value;
 use thiserror::Error;
 
 use super::ValueError;
+use crate::tui::members::staying_replicas;
 
 /// The largest number of replicas that the settings panel offers.
 pub(crate) const MAX_REPLICAS: usize = 1_000;
@@ -246,7 +247,7 @@ fn mentions_any(value: &Value, names: &[String]) -> bool {
 
 /// Returns an unused name in the style of the existing ones, such as `db4` after `db3`. If they do
 /// not end in numbers, returns the name of a city.
-fn new_name(names: &[String]) -> String {
+pub(crate) fn new_name(names: &[String]) -> String {
     let is_free = |name: &str| names.iter().all(|taken| taken != name);
     let last = names.last().map_or("", String::as_str);
     let mut stem = last.trim_end_matches(|letter: char| letter.is_ascii_digit());
@@ -284,7 +285,7 @@ fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> 
     }
 
     // If N was set to all replicas, it must grow or shrink with the cluster, as in the new preset.
-    let old_count = snapshot.view.replicas.len();
+    let old_count = staying_replicas(snapshot).len();
     if old_count != scenario.replicas.len() {
         changes.retain(|change| match change {
             Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies))) => {

@@ -12,6 +12,7 @@ use super::{
     MissingSetting, SettingParser, SettingResult, SettingState, ValueError,
     dial::{parse_duration, rule_state},
 };
+use crate::tui::members::staying_replicas;
 
 pub(super) const APPLY: SettingParser = SettingParser {
     usage: "from receipt to readable, for all servers or for one: 400ms, db3 3s",
@@ -90,7 +91,7 @@ pub(super) fn standby_names(snapshot: &Snapshot) -> SettingResult {
         lists.push(preset.postgres.standby_names.clone());
     }
     let standbys =
-        u16::try_from(snapshot.view.replicas.len().saturating_sub(1)).unwrap_or(u16::MAX);
+        u16::try_from(staying_replicas(snapshot).len().saturating_sub(1)).unwrap_or(u16::MAX);
     if standbys > 0 {
         let of_all = |selection, count| StandbyNames {
             selection,

@@ -256,6 +256,25 @@ fn colours_versions_and_chips_are_right_in_every_picture() {
 }
 
 #[test]
+fn colours_versions_and_chips_are_right_while_a_replica_joins() {
+    let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
+    let mut joining_moments = 0;
+    for_each_moment("lesson-ring", |snapshot| {
+        ui.colours.update(snapshot, &[snapshot.focus]);
+        if snapshot.view.transfer.is_some() {
+            joining_moments += 1;
+        }
+        for size in SIZES {
+            let picture = Picture::draw(snapshot, &ui, size);
+            picture.check_colours();
+            picture.check_versions();
+            picture.check_chips();
+        }
+    });
+    assert!(joining_moments > 1);
+}
+
+#[test]
 fn no_size_panics_and_nothing_is_drawn_outside_the_area() {
     let plain = [
         (1, "w·"),
@@ -263,6 +282,8 @@ fn no_size_panics_and_nothing_is_drawn_outside_the_area() {
         (6, "w·2c3p"),
         (9, "w2p·"),
         (40, "w|2p·"),
+        (3, "W1 key=cart⏎:add-replica⏎w·"),
+        (9, "2c:remove-replica⏎w·"),
     ];
     let plain = plain.map(|(replicas, keys)| Stage::after(replicas, keys));
     let cached = [cache::slow_fill(""), cache::lagging_standby()];

@@ -14,8 +14,10 @@ use laggard_sim::{
 
 use super::{
     State, class,
+    members::on_ring,
     stage::{Stage, favourite_colour},
     state,
+    zones::three_zones,
 };
 
 /// Returns a cluster that is hard to draw: three zones, two clients, siblings, a skewed clock, and
@@ -199,6 +201,11 @@ pub(super) fn states() -> Vec<State> {
         state("big-many", || Stage::after(64, "bw||5")),
     ];
     all.extend(class::states());
+    all.extend([
+        state("three-zones", three_zones),
+        state("joining", || on_ring("aa3:add-replica⏎w|")),
+        state("left", || on_ring("2:remove-replica⏎||||||||3pw|")),
+    ]);
     all
 }
 
@@ -207,7 +214,7 @@ pub(super) const TIERS: [(u16, u16); 4] = [(60, 18), (80, 24), (120, 36), (200, 
 
 /// The states that are stored as snapshots, with their sizes. Property tests cover the other
 /// states.
-const KEPT: [(&str, u16, u16); 12] = [
+const KEPT: [(&str, u16, u16); 13] = [
     ("stale-read", 40, 28),
     ("stale-read", 60, 18),
     ("stale-read", 80, 24),
@@ -220,6 +227,7 @@ const KEPT: [(&str, u16, u16); 12] = [
     ("question", 80, 24),
     ("compare", 80, 24),
     ("big-split", 80, 24),
+    ("joining", 80, 24),
 ];
 
 #[test]

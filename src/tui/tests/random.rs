@@ -5,16 +5,22 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventK
 use proptest::prelude::*;
 
 use super::{
+    members::on_ring,
     pictures::{crowded, hinting, lesson, monitored, opinionated},
     regions::stage as of_preset,
     stage::{Stage, favourite_colour, key_event},
 };
 use crate::tui::registry::{Action, KeymapLayer, TABLE};
 
+/// The actions that change the number of replicas. They are drawn more often than the others.
+const MEMBER_ACTIONS: [&str; 4] = ["add-replica", "add-empty-replica", "remove-replica", "undo"];
+
 #[derive(Debug, Clone)]
 enum Input {
     /// Runs the action with this index in the table, by its first key or else by its name.
     Bound(usize),
+    /// Runs the action with this name.
+    Named(&'static str),
     Key(char),
     Code(KeyCode),
     Paste(String),
@@ -46,6 +52,7 @@ fn input() -> impl Strategy<Value = Input> {
     prop_oneof![
         6 => (0..TABLE.len()).prop_map(Input::Bound),
         4 => prop::char::range(' ', '~').prop_map(Input::Key),
+        1 => prop::sample::select(&MEMBER_ACTIONS[..]).prop_map(Input::Named),
         2 => codes.prop_map(Input::Code),
         1 => "\\PC{0,20}|[\\x00-\\x20a-z=]{0,30}".prop_map(Input::Paste),
         1 => (mouse, 0..90_u16, 0..30_u16).prop_map(|(kind, x, y)| Input::Mouse(kind, x, y)),
@@ -64,6 +71,7 @@ fn perform(stage: &mut Stage, input: &Input) {
                 None => stage.run(entry.name),
             }
         }
+        Input::Named(name) => stage.run(name),
         Input::Key(character) => stage.code(KeyCode::Char(*character)),
         Input::Code(code) => stage.press(KeyEvent::new(*code, KeyModifiers::NONE)),
         Input::Paste(text) => {
@@ -87,7 +95,8 @@ fn open(which: usize) -> Stage {
         6 => Stage::new(hinting()),
         7 => Stage::new(monitored()),
         8 => Stage::new(opinionated()),
-        _ => Stage::new(favourite_colour(12)),
+        9 => Stage::new(favourite_colour(12)),
+        _ => on_ring(":add-replica⏎"),
     }
 }
 
@@ -101,7 +110,7 @@ proptest! {
 
     #[test]
     fn no_sequence_of_events_panics_and_escape_leads_back(
-        which in 0..10_usize,
+        which in 0..11_usize,
         inputs in prop::collection::vec(input(), 200..400),
     ) {
         let mut stage = open(which);

@@ -64,6 +64,14 @@ fn assert_true_colours(name: &str, timeline: &Timeline) -> usize {
             let [node] = lane.nodes[..] else { continue };
             let cell = &buffer[(layout.area.x + column, lane.rows.start)];
             let simulation = replay.simulation();
+            if node.index() >= simulation.replicas().len() {
+                assert_eq!(
+                    cell.bg,
+                    Color::Reset,
+                    "{name}: {node:?} has not joined at {last}"
+                );
+                continue;
+            }
             let expected = match simulation.held(node, key).versions() {
                 _ if simulation.status(node) == NodeStatus::Crashed => None,
                 [version] => ui.styles().fill(&version.value.to_string()).bg,

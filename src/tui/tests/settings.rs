@@ -90,12 +90,20 @@ fn the_latency_is_typed_in_milliseconds() {
 
 #[test]
 fn an_arrow_announces_a_restart_and_only_enter_performs_it() {
-    let mut stage = opened("favorite-color", "wK▼▼►▲▲►►");
-    let text = stage.text(80, 24);
-    assert!(text.contains("Enter restarts the run with 5"), "{text}");
+    let mut stage = opened("favorite-color", "wK▼▼▼▼▼►");
+    stage.assert_shows(&["Enter restarts the run with the rule"]);
+    assert_eq!(stage.snapshot().tally.writes, 1);
+    stage.keys("⏎");
+    assert_eq!(stage.snapshot().tally.writes, 0);
+}
+
+#[test]
+fn a_typed_number_of_replicas_begins_a_new_run_with_the_same_settings() {
+    let mut stage = opened("favorite-color", "wK▼▼►▲▲");
+    stage.assert_shows(&["Enter begins a new run"]);
     assert_eq!(replica_names(&stage).len(), 3);
 
-    stage.keys("⏎");
+    stage.keys("⏎5⏎");
     let snapshot = stage.snapshot();
     assert_eq!(
         replica_names(&stage),
@@ -136,13 +144,11 @@ fn another_conflict_rule_keeps_both_writes() {
 }
 
 #[test]
-fn a_lesson_and_a_cluster_with_zones_refuse_other_replicas() {
+fn a_lesson_and_a_cluster_with_zones_refuse_a_new_run_with_other_replicas() {
     for (preset, why) in [("lesson-quorum", "script"), ("cassandra-multi-dc", "zone")] {
-        for keys in ["K►", "K⏎"] {
-            let stage = opened(preset, keys);
-            assert!(stage.refusal().is_some(), "{preset} {keys}");
-            assert!(stage.status().contains(why), "{}", stage.status());
-        }
+        let stage = opened(preset, "K⏎");
+        assert!(stage.refusal().is_some(), "{preset}");
+        assert!(stage.status().contains(why), "{}", stage.status());
     }
 }
 

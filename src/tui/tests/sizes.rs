@@ -16,6 +16,7 @@ use crate::tui::{
 
 use super::{
     State, cache, every,
+    members::on_ring,
     pictures::{crowded, states},
     sample,
     stage::{Stage, favourite_colour},
@@ -167,6 +168,21 @@ fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
         for &view in View::VARIANTS {
             stage.ui.view = view;
             check_sizes(name, &mut stage, sizes(11));
+        }
+    }
+}
+
+#[test]
+fn a_cluster_whose_members_change_is_drawn_at_every_size_in_every_view() {
+    let mut stages = [
+        on_ring("aa3:add-replica⏎w|"),
+        on_ring(":add-empty-replica⏎:add-empty-replica⏎2:remove-replica⏎||||||||3pw|"),
+        Stage::after(40, "2c:remove-replica⏎w|"),
+    ];
+    for stage in &mut stages {
+        for &view in View::VARIANTS {
+            stage.ui.view = view;
+            check_sizes("members", stage, sizes(5));
         }
     }
 }

@@ -12,6 +12,7 @@ use laggard_sim::{
     data::{CrdtUpdate, Value, ValueKind},
     net::PartitionShape,
     protocol::{primary::MemberRole, sql::SqlRole},
+    scenario::DatabaseSystem,
 };
 
 use super::{Selection, refusal};
@@ -91,9 +92,16 @@ impl CommandPlan {
                 },
             });
         }
+        let needs_replacement =
+            fault.destroys_disk() && snapshot.scenario.system == Some(DatabaseSystem::Cassandra);
+        let outcome = if needs_replacement {
+            "is gone, and its disk with it; :replace-replica brings a new one, u undoes"
+        } else {
+            fault_confirmation(fault)
+        };
         Ok(Self::new(
             Command::Fault(fault, selection.replica),
-            format!("{name} {}", fault_confirmation(fault)),
+            format!("{name} {outcome}"),
         ))
     }
 

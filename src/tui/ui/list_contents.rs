@@ -12,6 +12,7 @@ use crate::{
     presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
+        members::present_replicas,
         registry,
         registry::{Action, ActionEntry, ActionGroup},
         views::View,
@@ -67,8 +68,8 @@ pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) ->
             snapshot.replica_name(to),
         )
     };
-    snapshot
-        .node_ids()
+    present_replicas(snapshot)
+        .into_iter()
         .filter(|to| *to != from)
         .map(entry)
         .collect()

@@ -12,7 +12,7 @@ use laggard_sim::{
 };
 
 use super::{CommandPlan, ListChoice, ListEntry};
-use crate::tui::registry::Action;
+use crate::tui::{members::present_replicas, registry::Action};
 
 /// A one-way partition takes one command for each link, so it is offered only up to this many
 /// links.
@@ -43,7 +43,7 @@ impl PartitionEditor {
     pub(crate) fn entries(&self, snapshot: &Snapshot) -> Vec<ListEntry> {
         let mut entries = self.partition_entries(snapshot);
         entries.extend(heal_entries(snapshot));
-        for node in snapshot.node_ids() {
+        for node in present_replicas(snapshot) {
             let side = if self.first_side.contains(&node) {
                 "first side"
             } else {
@@ -58,8 +58,8 @@ impl PartitionEditor {
 
     /// Returns the entries that partition the two sides, in both directions or in one.
     fn partition_entries(&self, snapshot: &Snapshot) -> Vec<ListEntry> {
-        let (first, second): (Vec<_>, Vec<_>) = snapshot
-            .node_ids()
+        let (first, second): (Vec<_>, Vec<_>) = present_replicas(snapshot)
+            .into_iter()
             .partition(|node| self.first_side.contains(node));
         let first_name = partition_side(&snapshot.view.names, &first);
         let second_name = partition_side(&snapshot.view.names, &second);
@@ -87,7 +87,7 @@ impl PartitionEditor {
 
     /// Returns the choice that starts these partitions, or a refusal if one side is empty.
     fn partition_choice(&self, shapes: Vec<PartitionShape>, snapshot: &Snapshot) -> ListChoice {
-        if self.first_side.is_empty() || self.first_side.len() == snapshot.view.replicas.len() {
+        if self.first_side.is_empty() || self.first_side.len() == present_replicas(snapshot).len() {
             return ListChoice::Refused(Refusal::EmptySide);
         }
         let commands = shapes

@@ -6,6 +6,8 @@ use laggard_sim::{
     action::{ClientOperation, KeyOperation},
 };
 
+use crate::tui::members::{is_gone, present_replicas};
+
 #[derive(Debug, Default)]
 pub(crate) struct Selection {
     pub(crate) replica: NodeId,
@@ -81,6 +83,11 @@ impl Selection {
         let view = &snapshot.view;
         let last_replica = NodeId::at(view.replicas.len().saturating_sub(1));
         self.replica = self.replica.min(last_replica);
+        if is_gone(snapshot.replica(self.replica)) {
+            let present = present_replicas(snapshot);
+            let before = present.iter().rfind(|node| **node < self.replica);
+            self.replica = *before.or(present.first()).unwrap_or(&self.replica);
+        }
         if view.active_clients().all(|(id, _)| id != self.client) {
             self.client = view
                 .active_clients()

@@ -32,6 +32,7 @@ pub(super) fn record_entry(simulation: &Simulation, key: KeyId, chart: &mut KeyC
         from,
         held,
         status: NodeStatus::Up,
+        has_left: false,
     };
     let now = simulation.position();
     let beginning = chart.holdings[0].first().map_or(now, |first| first.from);

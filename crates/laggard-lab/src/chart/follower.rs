@@ -8,7 +8,7 @@ use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, OperationOutcome,
     RunPosition, Seed, SimTime, Simulation, WriteId,
-    action::{NodeStatus, OperationKind},
+    action::{Membership, NodeStatus, OperationKind},
     cache::{CacheEvent, CacheEventKind},
     data::{KeyState, Version},
     protocol::MessageKind,
@@ -190,6 +190,7 @@ impl Follower {
                     from,
                     held: None,
                     status: NodeStatus::Up,
+                    has_left: false,
                 };
                 chart.add_holding(node, unknown);
             }
@@ -298,10 +299,13 @@ impl Follower {
         };
         let held = self.simulation.held(node, self.key);
         let status = self.simulation.status(node);
+        let has_left = self.simulation.membership(node) == Membership::Left;
         let is_same = |last: &Holding| {
             let is_same_state =
                 |old: &KeyState| old == held && old.is_expired() == held.is_expired();
-            last.held.as_ref().is_some_and(is_same_state) && last.status == status
+            last.held.as_ref().is_some_and(is_same_state)
+                && last.status == status
+                && last.has_left == has_left
         };
         if holdings.last().is_some_and(is_same) {
             return false;
@@ -310,6 +314,7 @@ impl Follower {
             from: self.simulation.position(),
             held: Some(held.clone()),
             status,
+            has_left,
         };
         chart.add_holding(node, holding);
         true

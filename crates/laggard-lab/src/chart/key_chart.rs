@@ -18,7 +18,8 @@ const MAX_HOLDINGS: usize = 1_024;
 /// The history of one key, from the beginning of a branch to its end.
 #[derive(Debug, Clone, Default)]
 pub struct KeyChart {
-    /// The states of each replica, oldest first. No list is empty.
+    /// The states of each replica, oldest first. No list is empty. The list of a replica that was
+    /// added later begins at that moment.
     pub holdings: Vec<Vec<Holding>>,
     /// The states of the cache, oldest first. A state holds `None` while the cache was off. The
     /// list is empty if the run never had a cache.
@@ -52,6 +53,8 @@ pub struct Holding {
     pub held: Option<KeyState>,
     /// Whether the replica was up, crashed or otherwise impaired.
     pub status: NodeStatus,
+    /// Whether the replica had left the cluster.
+    pub has_left: bool,
 }
 
 /// A message with data.

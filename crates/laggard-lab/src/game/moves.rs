@@ -1,8 +1,12 @@
 //! The moves of a level, and the commands that make them.
 
+use std::sync::Arc;
+
 use laggard_sim::{
     MessageId, MessageView, NodeId, SimDuration, Simulation,
-    action::{Command, HealTarget, MessageFault, NodeFault, PromotionMethod},
+    action::{
+        Command, HealTarget, MemberChange, MessageFault, NewReplica, NodeFault, PromotionMethod,
+    },
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::{GameLevel, MoveKind, MoveRule},
 };
@@ -102,6 +106,16 @@ impl GameMove {
                 }
             }
             MoveKind::Promote => Command::Promote(self.replica?, PromotionMethod::Hand),
+            MoveKind::AddEmpty => {
+                let before = self.replica?;
+                Command::Members(MemberChange::Add(Arc::new(NewReplica {
+                    zone: simulation.replicas()[before.index()].zone.clone(),
+                    bootstrap: false,
+                    before: Some(before),
+                    ..simulation.proposed_replica()
+                })))
+            }
+            MoveKind::Replace => return replacement(self.replica?, simulation),
         }];
         simulation.check_call(&commands).is_ok().then_some(commands)
     }
@@ -146,6 +160,20 @@ fn overtaking_delay(id: MessageId, simulation: &Simulation) -> Option<SimDuratio
         .map(|other| other.arrives)
         .min()?;
     Some(SimDuration(next.since(first.arrives).0 + OVERTAKING_GAP.0))
+}
+
+/// Returns the commands that destroy a replica and replace it, or `None` if one would be refused.
+fn replacement(node: NodeId, simulation: &Simulation) -> Option<Vec<Command>> {
+    let commands = vec![
+        Command::Fault(NodeFault::Destroy, node),
+        Command::Members(MemberChange::Replace(node)),
+    ];
+    // Only a replica that is down can be replaced, so the commands are tried on a copy.
+    let mut trial = simulation.clone();
+    for command in &commands {
+        trial.apply(command, &mut Vec::new()).ok()?;
+    }
+    Some(commands)
 }
 
 fn slow_links(node: NodeId, latency: SimDuration, simulation: &Simulation) -> Option<Vec<Command>> {

@@ -6,10 +6,10 @@ use Tip::{
     ContinueScript, DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal,
     HealAndCompare, HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch,
     IsolateForTwoClients, Promote, PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp,
-    ReadInRegion, ReadRouted, Recover, Repair, ReplaceData, RestartOne, Run, RunUntilAgreed,
-    StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAs,
-    WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition, WriteForwarded,
-    WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
+    ReadInRegion, ReadRouted, Recover, Repair, ReplaceData, ReplaceMachine, RestartOne, Run,
+    RunUntilAgreed, StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone,
+    WriteAs, WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition,
+    WriteForwarded, WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
 };
 use laggard_run::check::pluralize;
 use laggard_sim::{
@@ -50,6 +50,8 @@ pub enum Tip {
         /// What happens once it is up.
         then: AfterRecovery,
     },
+    /// Replace this replica, which cannot restart because it has lost its disk.
+    ReplaceMachine(String),
     /// Read as this client, at the replica that its route chooses.
     ReadRouted(String),
     /// Look at a replica that wrongly believes that another one is down.
@@ -246,6 +248,10 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             };
             (name, format!("{name} {replica}{then}"))
         }
+        ReplaceMachine(replica) => (
+            "replace-replica",
+            format!("put a new machine in the place of {replica}"),
+        ),
         ReadRouted(client) => (
             "read",
             format!("read at the next replica on the route of {client}"),

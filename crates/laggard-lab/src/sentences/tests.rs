@@ -355,6 +355,7 @@ fn tips() -> Vec<Tip> {
         Tip::WriteAtPrimary,
         Tip::ReachWriteRegion(eu.clone()),
         Tip::HealForStrong(eu.clone()),
+        Tip::ReplaceMachine(eu.clone()),
         Tip::WriteToBound(eu.clone()),
         Tip::WriteBeforeHeal(eu.clone()),
         Tip::WriteForwarded(eu),

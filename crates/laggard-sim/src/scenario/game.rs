@@ -89,6 +89,10 @@ pub enum MoveKind {
     Clock,
     /// Makes a replica the primary.
     Promote,
+    /// Adds a replica just before another one on the ring. It answers at once and copies nothing.
+    AddEmpty,
+    /// Destroys a replica, and replaces it by a new machine that copies from the others.
+    Replace,
 }
 
 impl MoveKind {

@@ -85,6 +85,32 @@ pub(super) const SCENES: &[Scene] = &[
         ],
     },
     Scene {
+        name: "keys_that_change_the_members",
+        opens: Opens::Preset(
+            "{title: Members, cluster: {replicas: [oslo, lima, tokyo]}, data: {color: blue}}",
+        ),
+        rows: &[
+            PAUSE,
+            shows(Main, "add-replica", ":add-replica", &["4 rome", "JOINING"]),
+            lead("4", &["► 4 rome"]),
+            hides(Main, "remove-replica", ":remove-replica", &["4 rome"]),
+            shows(
+                Main,
+                "add-empty-replica",
+                ":add-empty-replica",
+                &["old copy"],
+            ),
+            hides(Main, "cleanup", ":cleanup", &["old copy"]),
+            lead("2c", &["lima", "DOWN"]),
+            shows(
+                Main,
+                "replace-replica",
+                ":replace-replica",
+                &["no reads yet"],
+            ),
+        ],
+    },
+    Scene {
         name: "keys_of_time",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[

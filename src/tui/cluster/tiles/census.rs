@@ -56,18 +56,19 @@ impl Census {
         if scene.is_foggy() {
             Self::in_fog(scene)
         } else {
-            Self::of_key(scene.focus())
+            Self::of_key(scene.focus(), &scene.replicas)
         }
     }
 
     /// Sorts the replicas by what the observer knows of them.
     fn in_fog(scene: &Scene<'_>) -> Self {
+        let count = scene.snapshot.view.replicas.len();
         let mut census = Self {
             classes: Vec::new(),
-            class_of: Vec::new(),
-            statuses: Vec::new(),
+            class_of: vec![0; count],
+            statuses: vec![NodeStatus::Up; count],
         };
-        for node in scene.snapshot.node_ids() {
+        for &node in &scene.replicas {
             let class = Class::of_card(scene.card(scene.focus(), node));
             let is_same = |known: &Class| known.value == class.value && known.label == class.label;
             let index = census
@@ -79,18 +80,17 @@ impl Census {
                 census.classes.push(class);
             }
             census.classes[index].count += 1;
-            census.class_of.push(index);
-            census.statuses.push(NodeStatus::Up);
+            census.class_of[node.index()] = index;
         }
         census
     }
 
-    fn of_key(view: &KeyView) -> Self {
+    fn of_key(view: &KeyView, replicas: &[NodeId]) -> Self {
         let snapshot = &view.snapshot;
         let simulation = snapshot.run.simulation();
         let hidden = snapshot.hidden_replica();
         let mut members: BTreeMap<Content, Vec<NodeId>> = BTreeMap::new();
-        for node in simulation.node_ids() {
+        for &node in replicas {
             let held = simulation.held(node, snapshot.focus);
             let content = if hidden == Some(node) {
                 Content::Hidden

@@ -23,15 +23,15 @@ pub(super) fn sentences(
 ) -> Vec<String> {
     let current = match row {
         SettingRow::Live(setting) => return live_sentences(setting, coordinator, snapshot),
-        SettingRow::Replicas => Restart::Replicas(snapshot.view.replicas.len()),
-        SettingRow::Conflicts => Restart::Conflicts(conflict_rule(snapshot).unwrap_or_default()),
+        SettingRow::Replicas => return replica_sentences(snapshot),
+        SettingRow::Conflicts => conflict_rule(snapshot).unwrap_or_default(),
     };
-    let Some(pending) = pending else {
-        let how = match current.obstacle(&snapshot.scenario) {
+    let Some(pending @ Restart::Conflicts(rule)) = pending else {
+        let how = match Restart::Conflicts(current).obstacle(&snapshot.scenario) {
             Some(why) => sentence(&format!("it is fixed: {why}")),
             None => "← and → choose another value, and Enter restarts the run with it.".to_owned(),
         };
-        return vec![restart_meaning(current).to_owned(), how];
+        return vec![conflict_meaning(current).to_owned(), how];
     };
 
     let story = if snapshot.scenario.script.is_empty() {
@@ -40,25 +40,29 @@ pub(super) fn sentences(
         " and without the script"
     };
     let action = format!("Enter restarts the run with {}{story}.", pending.describe());
-    let consequence = match pending {
-        Restart::Replicas(_) => "The present run is discarded, and undo cannot bring it back.",
-        Restart::Conflicts(_) => restart_meaning(pending),
-    };
-    vec![action, consequence.to_owned()]
+    vec![action, conflict_meaning(rule).to_owned()]
 }
 
-fn restart_meaning(restart: Restart) -> &'static str {
-    match restart {
-        Restart::Replicas(_) => "A replica is a machine that can hold a copy of the data.",
-        Restart::Conflicts(ConflictResolution::LastWriteWins) => {
+fn replica_sentences(snapshot: &Snapshot) -> Vec<String> {
+    let mut how = "→ adds one, and ← removes the newest.".to_owned();
+    if Restart::Replicas(1).obstacle(&snapshot.scenario).is_none() {
+        how += " Enter begins a new run with any number.";
+    }
+    vec![
+        "A replica is a machine that can hold a copy of the data.".to_owned(),
+        how,
+    ]
+}
+
+fn conflict_meaning(rule: ConflictResolution) -> &'static str {
+    match rule {
+        ConflictResolution::LastWriteWins => {
             "Of two concurrent writes the later timestamp wins, and the other is lost."
         }
-        Restart::Conflicts(ConflictResolution::Winner) => {
+        ConflictResolution::Winner => {
             "Replicas keep concurrent writes, and all show the same one (as CouchDB)."
         }
-        Restart::Conflicts(_) => {
-            "Replicas keep concurrent writes until a later write replaces them."
-        }
+        _ => "Replicas keep concurrent writes until a later write replaces them.",
     }
 }
 

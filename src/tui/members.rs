@@ -1,0 +1,59 @@
+//! The replicas that belong to the cluster, and words for those that join or leave.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    NodeId, NodeStatus, ReplicaView, TransferKind, action::Membership, scenario::DatabaseSystem,
+};
+
+/// Returns true if a replica has left the cluster and does not run. The screen leaves it out.
+pub(super) fn is_gone(replica: &ReplicaView) -> bool {
+    replica.membership == Membership::Left && replica.status != NodeStatus::Up
+}
+
+/// Returns the replicas that are not [gone](is_gone), sorted by id.
+pub(super) fn present_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
+    let is_present = |node: &NodeId| !is_gone(snapshot.replica(*node));
+    snapshot.node_ids().filter(is_present).collect()
+}
+
+/// Returns the replicas that will be members once the present change has ended, sorted by id.
+pub(super) fn staying_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
+    let stays = |node: &NodeId| {
+        matches!(
+            snapshot.replica(*node).membership,
+            Membership::Member | Membership::Joining
+        )
+    };
+    snapshot.node_ids().filter(stays).collect()
+}
+
+/// Returns true if a replica gets the writes of the shown key, but does not own that key yet.
+pub(super) fn is_future_owner(snapshot: &Snapshot, node: NodeId) -> bool {
+    let replica = snapshot.replica(node);
+    let key = snapshot.focus.index();
+    replica.will_own[key] && !replica.owns[key]
+}
+
+/// Returns true if a new replica answers no reads because it is still copying the data. A Redis
+/// replica answers from the start.
+pub(super) fn waits_for_copy(snapshot: &Snapshot, node: NodeId) -> bool {
+    snapshot.replica(node).membership == Membership::Joining
+        && snapshot.scenario.system != Some(DatabaseSystem::Redis)
+}
+
+/// Returns the forms of the word for a replica's membership, the longest first. An ordinary member
+/// has none.
+pub(super) fn membership_words(snapshot: &Snapshot, node: NodeId) -> &'static [&'static str] {
+    let is_replaced = snapshot
+        .view
+        .transfer
+        .as_ref()
+        .is_some_and(|transfer| transfer.kind == TransferKind::Replacement);
+    match snapshot.replica(node).membership {
+        Membership::Member => &[],
+        Membership::Joining if is_replaced => &["REPLACEMENT", "JOINING", "NEW"],
+        Membership::Joining => &["JOINING", "JOINS", "NEW"],
+        Membership::Leaving => &["LEAVING", "GOES"],
+        Membership::Left => &["HAS LEFT", "LEFT"],
+    }
+}

@@ -1,0 +1,312 @@
+//! The ring, and replicas that join and leave.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{NodeId, action::Membership};
+use strum::VariantArray;
+
+use super::stage::Stage;
+use crate::tui::ui::{FogMode, View};
+
+/// Three replicas with two copies of three keys. A new replica takes `price` from ams.
+const RING: &str = "
+title: Three keys
+cluster:
+  replicas: [ams, ber, par]
+  replication: {leaderless: {n: 2, write: all, timeout: 2s}}
+network: {latency: 100ms}
+clients: [{name: ann, at: par}]
+data: {cart: tea, name: ann, price: 10}
+";
+
+/// One preset for each protocol whose members can change.
+const PROTOCOLS: [&str; 8] = [
+    "favorite-color",
+    "cassandra-multi-dc",
+    "couchdb-notes",
+    "redis-wait",
+    "mongodb-rollback",
+    "postgres-price",
+    "mariadb-zero-lag",
+    "chain",
+];
+
+fn opened(preset: &str, keys: &str) -> Stage {
+    let scenario = laggard_preset::parse("ring", preset.as_bytes()).expect("a valid preset");
+    Stage::played(scenario, keys)
+}
+
+/// Opens a small ring, and presses `keys`.
+pub(super) fn on_ring(keys: &str) -> Stage {
+    opened(RING, keys)
+}
+
+fn memberships(snapshot: &Snapshot) -> Vec<Membership> {
+    let replicas = snapshot.view.replicas.iter();
+    replicas.map(|replica| replica.membership).collect()
+}
+
+/// Returns the row of the ring that begins with `title`, as characters.
+fn ring_row(text: &str, title: &str) -> Vec<char> {
+    let row = text.lines().find(|row| row.trim_start().starts_with(title));
+    let row = row.unwrap_or_else(|| panic!("no row {title:?} in\n{text}"));
+    row.chars().collect()
+}
+
+/// Returns the replicas under whose names a key's row has `sign`, from left to right.
+fn marked_replicas(text: &str, key: &str, sign: char) -> Vec<String> {
+    let ring = ring_row(text, "ring ");
+    let name_at = |column: usize| {
+        let before = ring[..column].iter().rposition(|cell| *cell == ' ');
+        let name = ring[before.unwrap_or(0) + 1..].iter();
+        name.take_while(|cell| **cell != ' ').collect()
+    };
+    let cells = ring_row(text, key).into_iter().enumerate();
+    let marked = cells.filter(|(_, cell)| *cell == sign);
+    marked.map(|(column, _)| name_at(column)).collect()
+}
+
+/// Returns the first replica to the right of a key's position.
+fn replica_after_mark(text: &str, key: &str) -> String {
+    let mark = ring_row(text, key).iter().position(|cell| *cell == '▲');
+    let ring = ring_row(text, "ring ");
+    let mark = mark.expect("a mark");
+    assert!(['─', '►'].contains(&ring[mark]), "{text}");
+    let rest = ring[mark..].iter().skip_while(|cell| !cell.is_alphabetic());
+    rest.take_while(|cell| cell.is_alphanumeric()).collect()
+}
+
+#[test]
+fn the_ring_marks_exactly_the_owners_of_each_key_and_the_first_comes_after_its_position() {
+    let many = RING.replace("[ams, ber, par]", "[a, b, c, d, e, f, g]");
+    let many = many.replace("at: par", "at: a");
+    for (preset, keys) in [
+        (RING, ""),
+        (RING, ":add-replica⏎||||"),
+        (RING, ":add-replica⏎||||2:remove-replica⏎||||||||"),
+        (&many, ""),
+        (&many, ":add-empty-replica⏎"),
+    ] {
+        let mut stage = opened(preset, keys);
+        let snapshot = stage.snapshot();
+        let simulation = snapshot.run.simulation();
+        for (width, height) in [(80, 24), (120, 36)] {
+            let text = stage.text(width, height);
+            for key in simulation.key_ids() {
+                let name = snapshot.key_name(key);
+                let owners = simulation.owners(key);
+                let mut owners: Vec<_> = owners.map(|node| snapshot.replica_name(node)).collect();
+                assert_eq!(replica_after_mark(&text, name), owners[0], "{text}");
+                let mut marked = marked_replicas(&text, name, '●');
+                marked.sort();
+                owners.sort_unstable();
+                assert_eq!(marked, owners, "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_cluster_in_which_all_replicas_hold_all_keys_has_no_ring() {
+    let text = opened(&RING.replace("n: 2", "n: 3"), "").text(80, 24);
+    assert!(!text.contains("ring ") && !text.contains('●'), "{text}");
+}
+
+#[test]
+fn the_ring_shows_which_keys_move_and_leaves_the_others_in_their_places() {
+    let mut stage = on_ring("");
+    let before = stage.text(80, 24);
+    stage.run("add-replica");
+    let text = stage.text(80, 24);
+    assert_eq!(marked_replicas(&text, "price", '○'), ["rome"], "{text}");
+    assert!(String::from_iter(ring_row(&text, "price")).ends_with("ams → rome"));
+    for key in ["cart", "name"] {
+        assert!(String::from_iter(ring_row(&text, key)).ends_with("stays"));
+        assert_eq!(ring_row(&text, key)[..45], ring_row(&before, key)[..45]);
+    }
+}
+
+#[test]
+fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
+    let mut stage = on_ring("aa3:add-replica⏎w|·");
+    stage.assert_shows(&[
+        "write waits for 2 + 1",
+        "3 confirmed",
+        "JOINING",
+        "hands over",
+        "no reads yet",
+        "old keys",
+        "ams → rome   the copy begins in 1 s",
+    ]);
+    stage.wait(1_050);
+    stage.frame();
+    stage.assert_shows(&["old keys ►", "0 of 1 key"]);
+    stage.wait(200);
+    stage.assert_shows(&["━━━━ 1 of 1 key"]);
+
+    stage.keys("|");
+    let text = stage.text(80, 24);
+    for over in ["+ 1", "JOINING", "hands over", "no reads", "old keys"] {
+        assert!(!text.contains(over), "{over}\n{text}");
+    }
+    stage.assert_shows(&["old copy"]);
+    stage.run("cleanup");
+    assert!(!stage.text(80, 24).contains("old copy"));
+}
+
+#[test]
+fn the_header_adds_an_acknowledgement_exactly_if_the_write_waits_for_it() {
+    let zoned = crate::presets::find("lesson-ring").expect("built in").text;
+    let mut extras = Vec::new();
+    for (preset, keys) in [
+        (RING, ":add-replica⏎3"),
+        (RING, ":add-replica⏎aa3"),
+        (RING, "1:remove-replica⏎aa3"),
+        (&zoned, ":add-replica⏎aa3"),
+        (&zoned, ":add-replica⏎aa4"),
+    ] {
+        let mut stage = opened(preset, keys);
+        let has_extra = stage.text(80, 24).contains("waits for 2 + 1");
+        stage.keys("w");
+        let snapshot = stage.snapshot();
+        let write = snapshot.operations.operations.last().expect("a write");
+        assert_eq!(has_extra, write.required == 3, "{keys}");
+        extras.push(has_extra);
+    }
+    assert_eq!(extras, [false, true, true, true, false]);
+}
+
+#[test]
+fn a_replica_that_has_left_has_no_card_and_cannot_be_selected() {
+    let mut stage = on_ring("2:remove-replica⏎");
+    stage.assert_shows(&["LEAVING"]);
+    stage.keys("||||||||");
+    assert!(!stage.text(80, 24).contains("2 ber"));
+    assert_eq!(stage.ui.selection.replica, NodeId(0));
+    stage.keys("2");
+    assert_eq!(stage.status(), "ber has left the cluster");
+    stage.keys("►");
+    assert_eq!(stage.ui.selection.replica, NodeId(2));
+    stage.keys("|||⇥");
+    stage.assert_shows(&["left"]);
+}
+
+#[test]
+fn a_replacement_answers_no_reads_while_it_copies() {
+    let mut stage = on_ring("2:destroy⏎:replace-replica⏎");
+    stage.assert_shows(&["REPLACEMENT", "no reads yet", "par → ber"]);
+    assert!(!stage.text(80, 24).contains("ber is down"));
+    stage.keys("|||||");
+    assert!(!stage.text(80, 24).contains("REPLACEMENT"));
+    assert!(stage.snapshot().convergence.converged());
+}
+
+#[test]
+fn a_cassandra_node_without_its_disk_is_to_be_replaced_and_not_restarted() {
+    let mut stage = opened(&format!("system: cassandra{RING}"), "2c");
+    stage.assert_shows(&["restart ber"]);
+    stage.run("destroy");
+    stage.wait(5_000);
+    stage.assert_shows(&[":replace-replica"]);
+    assert!(!stage.text(80, 24).contains("restart ber"));
+}
+
+#[test]
+fn the_ribbon_of_a_new_replica_begins_when_it_joins() {
+    let mut stage = on_ring("aa3w|w|:add-empty-replica⏎w|w|⇥");
+    let buffer = stage.buffer(80, 24);
+    let layout = stage.ui.frame.ribbons.as_ref().expect("ribbons");
+    let is_filled = |lane: usize, x: u16| {
+        let y = layout.rows.lanes[lane].rows.start;
+        buffer[(x, y)].bg != ratatui::style::Color::Reset
+    };
+    let now = layout.x(stage.snapshot().view.position.at);
+    assert!(is_filled(2, layout.area.x) && is_filled(2, now));
+    assert!(!is_filled(3, layout.area.x) && is_filled(3, now));
+}
+
+#[test]
+fn the_arrows_of_the_settings_add_and_remove_a_replica_in_the_same_run() {
+    use Membership::{Joining, Leaving, Member};
+    let mut stage = on_ring("3w|K►");
+    assert_eq!(
+        memberships(&stage.snapshot()),
+        [Member, Member, Member, Joining]
+    );
+    assert_eq!(stage.snapshot().tally.writes, 1);
+    stage.assert_shows(&["[4]"]);
+    stage.keys("►");
+    assert!(stage.status().contains("rome is still joining"));
+    stage.keys("||||◄");
+    assert_eq!(memberships(&stage.snapshot())[3], Leaving);
+    stage.assert_shows(&["[3]"]);
+    stage.keys("uu");
+    assert_eq!(memberships(&stage.snapshot()), [Member; 3]);
+}
+
+/// Draws every tab, the panels about a replica, and the fog.
+fn draw_everything(stage: &mut Stage) {
+    for &view in View::VARIANTS {
+        stage.ui.view = view;
+        stage.text(80, 24);
+    }
+    stage.ui.view = View::Replicas;
+    for keys in ["⏎", "K", "x"] {
+        stage.keys(keys);
+        stage.text(120, 36);
+        stage.keys("⎋");
+    }
+    stage.run("fog");
+    stage.text(40, 28);
+    stage.ui.fog = FogMode::Off;
+}
+
+#[test]
+fn under_every_protocol_a_replica_is_drawn_while_it_joins_and_is_gone_after_an_undo() {
+    for name in PROTOCOLS {
+        let mut stage = Stage::built_in(name);
+        let count = stage.snapshot().view.replicas.len();
+        stage.keys("w|| :add-replica⏎");
+        stage.keys(&(count + 1).to_string());
+        let text = stage.text(160, 36);
+        assert!(text.contains("JOINING"), "{name}\n{text}");
+        draw_everything(&mut stage);
+
+        stage.keys("u");
+        assert_eq!(stage.snapshot().view.replicas.len(), count, "{name}");
+        draw_everything(&mut stage);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_view_survives_a_join_a_departure_and_the_way_back_through_both() {
+    for name in PROTOCOLS {
+        for beginning in ["", "Vlatency⏎"] {
+            let mut stage = Stage::built_in(name);
+            let count = stage.snapshot().view.replicas.len();
+            stage.keys(beginning);
+            stage.keys("w|:add-replica⏎");
+            stage.keys(&(count + 1).to_string());
+            stage.wait(70_000);
+            let snapshot = stage.snapshot();
+            assert_eq!(memberships(&snapshot)[count], Membership::Member, "{name}");
+            stage.keys("pw|");
+            draw_everything(&mut stage);
+            stage.keys("P||||:remove-replica⏎");
+            draw_everything(&mut stage);
+            stage.wait(70_000);
+            let snapshot = stage.snapshot();
+            assert_eq!(memberships(&snapshot)[count], Membership::Left, "{name}");
+            draw_everything(&mut stage);
+
+            stage.run("to-start");
+            assert_eq!(stage.snapshot().view.replicas.len(), count, "{name}");
+            draw_everything(&mut stage);
+            stage.keys("⇥");
+            for _ in 0..30 {
+                stage.keys("►");
+                stage.text(80, 24);
+            }
+        }
+    }
+}

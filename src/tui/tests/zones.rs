@@ -1,0 +1,46 @@
+//! A cluster whose zones do not fit side by side.
+
+use super::stage::Stage;
+
+const THREE_ZONES: &str = "
+title: Three regions
+system: cassandra
+cluster:
+  replicas:
+    [{name: ams, zone: eu}, {name: ber, zone: eu}, {name: par, zone: eu},
+     {name: nyc, zone: us}, {name: sfo, zone: us}, {name: yul, zone: us},
+     {name: hkg, zone: asia}, {name: sin, zone: asia}, {name: tyo, zone: asia}]
+  replication:
+    leaderless: {n: {eu: 3, us: 3, asia: 3}, write: local_quorum, read: local_quorum}
+network: {latency: 20ms}
+clients: [{name: ann, at: ams}, {name: ben, at: hkg}]
+data: {price: 12}
+script:
+  - partition: [[ams, ber, par, nyc, sfo, yul], [hkg, sin, tyo]]
+  - write: {by: ann, key: price, value: 15}
+  - pause: 100ms
+  - read: {by: ben, key: price}
+  - pause: 100ms
+  - say: Ben reads the old price.
+";
+
+/// Returns three zones, of which the last is cut off and has answered a stale read.
+pub(super) fn three_zones() -> Stage {
+    let scenario = laggard_preset::parse("zones", THREE_ZONES.as_bytes()).expect("a valid preset");
+    Stage::played(scenario, "n||")
+}
+
+#[test]
+fn each_zone_has_a_row_with_its_name_its_clients_and_their_quorum() {
+    let text = three_zones().text(80, 24);
+    let row_of = |word: &str| {
+        let row = text.lines().position(|line| line.contains(word));
+        row.unwrap_or_else(|| panic!("no {word:?} in\n{text}"))
+    };
+    assert_eq!(row_of(" eu "), row_of("Ann wrote  15  OK"), "{text}");
+    assert_eq!(row_of(" eu ") + 1, row_of("via ams+ber"), "{text}");
+    assert_eq!(row_of(" asia "), row_of("Ben read  12  STALE"), "{text}");
+    assert_eq!(row_of(" asia ") + 1, row_of("via hkg+sin"), "{text}");
+    let order = ["3 par", "6 yul", "PARTITION", "9 tyo"].map(row_of);
+    assert!(order.is_sorted_by(|one, other| one < other), "{text}");
+}
