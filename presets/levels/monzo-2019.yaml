@@ -1,9 +1,9 @@
 title: "Monzo, 2019: two of the three are new"
 about: >-
-  The bank keeps Ann's balance on three Cassandra servers. A read asks two (a quorum): a, and its neighbor b.
+  The bank keeps Ann's balance on three Cassandra servers: the first three after its place ▲ on the ring. A read asks two (a quorum).
   If they differ, the newer value wins, and the other server gets it too (read repair). Ann pays in, and looks three times.
 play:
-  goal: Ann's 250 pounds are confirmed, and stay on one server. Make her last read find nothing, without any error.
+  goal: Ann's 250 pounds are confirmed, and no server loses them. Make her last read find nothing, without any error.
   reached:
     all:
       - {write: last, by: ann, outcome: ok}
@@ -12,16 +12,15 @@ play:
       - any: [{replica: a, key: balance, holds: 250}, {replica: b, key: balance, holds: 250}, {replica: c, key: balance, holds: 250}]
   moves: 2
   least: 2
-  allow: [{do: destroy, for: 0s, say: "Put a new, empty server in the place of {}"}]
+  allow: [{do: add_empty, say: "Add an empty server just before {} on the ring"}]
   turns: [story]
   hints:
     - One empty server is not enough. A read that asks it repairs it.
-    - Both servers that a read asks must be empty at the same time. Which two does it ask?
-    - Replace a and b after the write, with no read in between.
+    - Both servers that a read asks must be empty at the same time. If a has no copy, it asks the first two after ▲.
+    - Add two servers before b after the write, with no read in between.
   debrief: |
-    Two empty servers agreed that there is no balance. Two of three are a quorum, so nobody asked c, which had the money.
+    Two empty servers agreed that there is no balance. Two of three are a quorum, so nobody asked b, which had the money.
     Monzo added six servers to its 21. With auto_bootstrap: false they answered at once, without their data. Customers saw wrong balances and failed payments.
-    No server can join here. Servers that lose their disks stand for the new ones.
   never_promised: that a quorum knows the newest write after its members have changed.
   source: Monzo, "We had issues with Monzo on 29th July", 2019-09-08, monzo.com/blog/2019/09/08/why-monzo-wasnt-working-on-july-29th
   cures:
@@ -35,7 +34,7 @@ system: cassandra
 cluster:
   replicas: [a, b, c]
   replication: {leaderless: {write: quorum, read: quorum, speculative: off}}
-network: {latency: 100ms, links: [{between: [a, b], latency: 20ms}]}
+network: {latency: 100ms}
 clients: [{name: ann, at: a}]
 keys: [balance]
 script:

@@ -15,7 +15,7 @@ levels! {
     "old-color" "own-write" "vanishing-ticket"
     "answer-first" "razorpay-2019" "score-goes-back" "github-2018" "quorum-holds"
     "wrong-clock" "twilio-2013" "postgres-failover" "google-2020" "dynamodb-2025" "majority-holds"
-    "pagerduty-2013" "gocardless-2017" "monzo-2019" "cassandra-zombie" "github-2012" "gitlab-2017" "bitcoin-2013"
+    "pagerduty-2013" "gocardless-2017" "monzo-2019" "replaced-server" "cassandra-zombie" "github-2012" "gitlab-2017" "bitcoin-2013"
     "old-price"
 }
 
