@@ -38,6 +38,7 @@ presets! {
     "lesson-retries"
     "lesson-gossip"
     "lesson-caches"
+    "lesson-ring"
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"

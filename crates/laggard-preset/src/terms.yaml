@@ -125,6 +125,12 @@
 - name: stand-in
   aliases: [stand-ins, sloppy quorum]
   meaning: A healthy replica that takes a write in place of one that has failed.
+- name: ring
+  aliases: [consistent hashing]
+  meaning: Keys and replicas have places on a circle. The next N replicas after a key own it, so a new replica moves only a few keys.
+- name: data centre
+  aliases: [data centres, local quorum, local quorums]
+  meaning: A group of replicas in one place, also called a zone. A local quorum is a majority of a key's replicas in that group.
 - name: read repair
   meaning: A read that finds an old value makes the replica replace it.
 - name: anti-entropy

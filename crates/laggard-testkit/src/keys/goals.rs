@@ -25,4 +25,5 @@ pub const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-retries", "pw |||"),
     ("lesson-gossip", "w2w ||||||||"),
     ("lesson-caches", "w2r |||| ||||"),
+    ("lesson-ring", "aa:add-replica⏎6z3w |||"),
 ];

@@ -1,0 +1,89 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lesson ring`: where keys live, what a new replica takes over, and what a second data centre adds.
+# (Karger et al. 1997; DeCandia et al. 2007, §4.2; Cassandra manual, "Adding, replacing, moving and removing nodes".)
+
+title: The ring
+about: A hash ring gives each key its owners. A replica joins, and a partition separates two data centres.
+lesson:
+  minutes: 6
+  predict: which keys move when a replica joins, and what a local quorum reads in another data centre
+  terms: [ring, data centre]
+  rule: On a ring, a new replica takes over some keys, and all others stay where they are. Local quorums overlap only within one data centre.
+  goal:
+    say: Show the price (a). Let Ann's write of it time out, although both of its owners in Europe store it.
+    actions: 3
+    reached: {all: [{write: last, by: ann, outcome: error}, {replica: par, key: price, lacks: 10}, {replica: ams, key: price, lacks: 10}]}
+    hints:
+      - While a replica joins, a write waits for one more answer.
+      - Add a replica (:add-replica), freeze it (6, z), write the price in par (3, w), and run (Space).
+    solution: [add_replica: {name: rom, zone: eu}, freeze: rom, write: {by: ann, key: price, value: 11}, pause: 3s]
+
+system: cassandra
+cluster:
+  replicas:
+    - {name: ams, zone: eu}
+    - {name: ber, zone: eu}
+    - {name: par, zone: eu}
+    - {name: nyc, zone: us}
+    - {name: sfo, zone: us}
+  replication:
+    leaderless: {n: {eu: 2, us: 2}, write: local_quorum, read: local_quorum}
+network:
+  latency: 20ms
+  links: [{between: [eu, us], latency: 90ms}]
+clients: [{name: ann, at: par}, {name: ben, at: nyc}]
+data: {cart: tea, name: ann, price: 10}
+
+script:
+  - write: {by: ann, key: price, value: 12}
+  - pause: 1s
+  - say: Europe (eu) keeps two copies of each key. A hash puts the key on a ring (▲), and the next two replicas own it (●).
+    claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
+  - say: The price falls just before par, and the ring closes at ams. So par and ams have Ann's 12, and ber has no copy.
+    claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}]}
+  - predict: A new replica, rom, joins the ring after par. Which keys will it own?
+    choices: {a: all three, b: none, c: only the price}
+    note: Many expect that everything is dealt out again, as with a hash modulo the number of replicas.
+  - add_replica: {name: rom, zone: eu}
+  - read: {by: ann, key: price}
+  # A joining replica gets the writes of its future keys, so these three writes show which they are.
+  - write: {by: ann, key: cart, value: jam}
+  - pause: 200ms
+  - write: {by: ann, key: name, value: anna}
+  - pause: 200ms
+  - write: {by: ann, key: price, value: 15}
+  - pause: 200ms
+  - judge:
+      a: {any: [{replica: rom, key: cart, holds: jam}, {replica: rom, key: name, holds: anna}]}
+      b: {replica: rom, key: price, lacks: 15}
+      c: {replica: rom, key: price, holds: 15}
+    answer: c
+  - say: Only the price moves, from ams to rom (○). The other keys stay where they are. This is called consistent hashing.
+    claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: cart, lacks: jam}]}
+  - say: rom already has Ann's 15, but answers no reads before it has copied the old keys. Until then a write waits for 2 + 1.
+    claim: {all: [{replica: rom, key: price, holds: 15}, {write: last, outcome: ok}]}
+  - until: settled
+  - write: {by: ann, key: price, value: 18}
+  - pause: 1s
+  - say: rom has joined, and now owns the price with par. Ann's 18 does not go to ams, which is left with an old copy.
+    claim: {all: [{replica: rom, key: price, holds: 18}, {replica: ams, key: price, holds: 15}]}
+  - say: America (us) is a second data centre, with two copies of its own. Ann waited only for the two in Europe, which are a local quorum.
+    claim: {all: [{replica: nyc, key: price, holds: 18}, {replica: sfo, key: price, holds: 18}]}
+  - partition: [[ams, ber, par, rom], [nyc, sfo]]
+  - predict: A partition separates the data centres. Ann writes 20, and then Ben reads in nyc. What does he get?
+    choices: {a: 20, b: an error, c: 18}
+    note: Both use a quorum. Ask of which replicas each of them is a majority.
+  - write: {by: ann, key: price, value: 20}
+  - pause: 200ms
+  - read: {by: ben, key: price}
+    answer: c
+  - say: The old 18, although Ann got an OK. Both sides go on working, but their local quorums have no replica in common.
+    claim: {all: [{read: last, stale: true}, {write: last, outcome: ok}]}
+  - heal: all
+  - until: converged
+  - pause: 1s
+  - say: The partition has healed, and all four owners have 20. Only ams still has its old copy, which nobody reads.
+    claim: {all: [{replica: nyc, key: price, holds: 20}, {replica: sfo, key: price, holds: 20}, {replica: ams, key: price, holds: 15}]}
+
+expect: [converged, {lost_writes: 0}, {stale_reads: 1}]
