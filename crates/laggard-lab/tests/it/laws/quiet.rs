@@ -345,7 +345,7 @@ fn chores_with_different_intervals_keep_their_order() {
          tombstones: {{gc_grace: 19min, compact_every: 10min}}}}}}"
     );
     let script = "  - delete: {key: x}\n  - pause: 1h\n";
-    let scenario = preset(&(String::new(), cluster), "20ms", script);
+    let scenario = preset(&ClusterText::new("", &cluster), "20ms", script);
     assert!(assert_same_run(&scenario, Seed(1), "chores"));
 }
 
@@ -356,7 +356,7 @@ fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
     );
     let script = "  - write: {key: x, value: 1}\n  - pause: 2s\n  - destroy: a\n  \
         - crash: b\n  - crash: c\n  - pause: 1h\n";
-    let scenario = preset(&(String::new(), cluster), "40s", script);
+    let scenario = preset(&ClusterText::new("", &cluster), "40s", script);
     let found_at = |detail| {
         let (report, _) = play(&scenario, Seed(1), detail);
         let losses = report
@@ -373,7 +373,7 @@ fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
 #[test]
 fn a_period_in_which_heartbeats_came_unevenly_is_not_taken_for_the_rule() {
     // Counters that went on growing at that period's pace would make a healthy peer look dead.
-    let cassandra = ("system: cassandra".to_owned(), THREE.to_owned());
+    let cassandra = ClusterText::new("system: cassandra", &THREE.to_owned());
     let script = "  - pause: 200s\n  - stop: a\n  - pause: 100s\n";
     let scenario = preset(&cassandra, "{uniform: {min: 5ms, max: 3s}}", script);
     for seed in 1..=20 {
