@@ -373,7 +373,7 @@ fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
 #[test]
 fn a_period_in_which_heartbeats_came_unevenly_is_not_taken_for_the_rule() {
     // Counters that went on growing at that period's pace would make a healthy peer look dead.
-    let cassandra = ClusterText::new("system: cassandra", &THREE.to_owned());
+    let cassandra = ClusterText::new("system: cassandra", THREE);
     let script = "  - pause: 200s\n  - stop: a\n  - pause: 100s\n";
     let scenario = preset(&cassandra, "{uniform: {min: 5ms, max: 3s}}", script);
     for seed in 1..=20 {
