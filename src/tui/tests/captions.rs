@@ -543,3 +543,20 @@ fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
         }
     }
 }
+
+#[test]
+fn a_confirmation_that_waited_for_the_disk_is_shown_for_its_full_time() {
+    let mut stage = Stage::after(3, "w");
+    if !stage.snapshot().is_running() {
+        stage.keys(" ");
+    }
+    let mut status = std::mem::take(&mut stage.ui.status);
+    status.show("saved");
+    stage.wait(6_000);
+    status.on_snapshot(&stage.snapshot());
+    assert!(!status.is_outdated(&stage.snapshot()));
+    // The clock of a quiet cluster waits, so keep it going.
+    stage.keys("w");
+    stage.wait(6_000);
+    assert!(status.is_outdated(&stage.snapshot()));
+}

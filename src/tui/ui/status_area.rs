@@ -26,8 +26,9 @@ pub(crate) struct StatusArea {
     position: RunPosition,
     /// The position of the run when the last key was pressed.
     asked_at: RunPosition,
-    /// The position of the run when `line` appeared.
-    shown_at: RunPosition,
+    /// The position of the run when `line` appeared, or `None` until the next snapshot. The key
+    /// may have waited for a slow disk while the run went on.
+    shown_at: Option<RunPosition>,
 }
 
 /// While the clock runs, the response to a key press stays on the screen for this much wall time.
@@ -51,8 +52,10 @@ impl StatusArea {
 
     /// Returns true if the answer has been on the screen for long enough.
     pub(crate) fn is_outdated(&self, snapshot: &Snapshot) -> bool {
-        snapshot.run.position().at.since(self.shown_at.at)
-            > snapshot.speed.virtual_span(ANSWER_TIME)
+        let Some(shown_at) = self.shown_at else {
+            return false;
+        };
+        snapshot.run.position().at.since(shown_at.at) > snapshot.speed.virtual_span(ANSWER_TIME)
     }
 
     /// Returns true if something notable has happened since the last key. A busy run does not
@@ -64,7 +67,7 @@ impl StatusArea {
 
     pub(crate) fn show(&mut self, text: impl Into<String>) {
         self.line = Some(StatusLine::Done(text.into()));
-        self.shown_at = self.position;
+        self.shown_at = None;
     }
 
     pub(crate) fn refuse(&mut self, why: impl Into<Refusal>) {
@@ -98,7 +101,7 @@ impl StatusArea {
         let Notification { number, message } = &snapshot.notification;
         if *number != self.seen_notification {
             self.seen_notification = *number;
-            self.shown_at = self.position;
+            self.shown_at = None;
             self.line = message.as_ref().map(|message| {
                 let text = message.to_string();
                 if message.is_error() {
@@ -118,6 +121,7 @@ impl StatusArea {
         {
             self.show(done.text);
         }
+        self.shown_at.get_or_insert(self.position);
     }
 }
 
