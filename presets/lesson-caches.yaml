@@ -55,7 +55,7 @@ script:
   - set: {cache: {fill: lease}}
   - cache: {do: hold, message: fill}
   - read: {by: ben, key: price}
-  - say: "The same race with a remedy: a miss now gets a lease (3), a permit for one fill. Every delete ends the lease. Ben's fill is slow again."
+  - say: Now a remedy. Ben's next miss gets a lease (3), which is a permit for one fill. A delete would end it. His fill is slow again.
     claim: {all: [{read: last, returns: 15}, {cache: price, holds: null}]}
   - write: {by: ann, key: price, value: 20}
   - until: converged
@@ -63,10 +63,12 @@ script:
   - pause: 100ms
   - say: Ann's delete (4) has ended Ben's lease, so the cache refuses his old 15 (5). It stays empty, and the next read will load 20.
     claim: {all: [{cache: price, holds: null}, {replica: db1, key: price, holds: 20}]}
+  - read: {by: ben, key: price}
+  - pause: 200ms
   - set: {cache: {load_from: db2}}
   - write: {by: ann, key: price, value: 25}
   - pause: 200ms
-  - predict: Ann has committed 25 and deleted. Now Ben will miss, get a lease, and load from the standby db2, which lags. What will the cache hold?
+  - predict: Ann has committed 25 and deleted. Ben's next read will miss, get a new lease, and load from db2, which lags. What will the cache hold?
     choices: {a: nothing, b: 20, c: 25}
     note: Most say a, because the lease has just helped. Ask which delete would end this lease.
   - read: {by: ben, key: price}
@@ -84,7 +86,7 @@ script:
   - pause: 200ms
   - read: {by: ben, key: price}
   - pause: 2s
-  - say: With a time to live (TTL) of 10 s the race is still there, and the cache holds the old 25. But now that entry expires by itself.
+  - say: Ben has loaded an old price from db2 again, so the cache holds 25. But with a time to live (TTL) of 10 s, that entry expires by itself.
     claim: {all: [{cache: price, holds: 25}, {replica: db2, key: price, holds: 30}]}
   - pause: 10s
   - say: The entry has expired, so the next read will load 30. A TTL prevents no race, but it limits how long the old price stays.

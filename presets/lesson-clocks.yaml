@@ -43,7 +43,7 @@ script:
   - pause: 900ms
   - say: A Lamport clock numbers events. Oslo writes green (1). Lima receives it and counts on from there (2), and then writes lilac (3).
     claim: {replica: lima, key: color, holds: lilac}
-  - predict: An event is "before" another if ribbons and messages lead from it to the other. Red has (1) and lilac has (3). Is red before lilac?
+  - predict: An event is "before" another if bars and arrows lead from it to the other. Red has (1) and lilac has (3). Is red before lilac?
     choices: {a: "yes", b: "no"}
     note: Many say a, since 1 is less than 3 and red is further left. Ask how Lima could have known of red.
   - judge: {a: {not: {replica: lima, key: color, lacks: red}}, b: {replica: lima, key: color, lacks: red}}
@@ -72,7 +72,7 @@ script:
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
   - write: {by: ann, key: color, value: plum}
   - write: {by: cleo, key: color, value: ice}
-  - predict: Ann has read both and writes plum. Cleo has only seen her red, and writes ice. Compare the vectors. Which is before the other?
+  - predict: Two clients write at the same time, plum in Oslo and ice in Tokyo. Compare their vectors. Which is before the other?
     choices: {a: ice, b: plum, c: neither}
     note: Many say a, because the sum of its counts is smaller. Ask about the last column.
   - until: converged

@@ -38,15 +38,15 @@ script:
     claim: {all: [{replica: n1, key: news, holds: rain}, {replica: n64, key: news, holds: fog}]}
   - pause: 1200ms
     show: rounds
-  - say: After three rounds, 15 replicas have it. Each of them passes it on, so at first their number about doubles in every round.
+  - say: After three rounds, 15 replicas have it. Each passes it on at its next turn, often within the same round, so the bars grow fast.
     claim: diverged
-  - predict: On the right, 4 replicas need 2.6 rounds, and 16 need 6.4. How many rounds do these 64 need in all?
+  - predict: The table shows that 4 replicas need 2.6 rounds on average, and 16 need 6.4. How many rounds do these 64 need in all?
     choices: {a: about 5, b: about 10, c: about 26}
     note: Some say c, because there are four times as many replicas. Ask how many doublings that takes.
   - until: converged
   - judge: {a: {elapsed: {at_most: 2s}}, b: {elapsed: {at_most: 7s}}, c: {elapsed: 7s}}
     answer: b
-  - say: 10 rounds. The last ones gain little, because most messages then go to replicas that have the write already.
+  - say: 10 rounds. The last ones gain little, because only a few replicas are left that lack the write.
     claim: converged
   - say: "Four times as many replicas cost only about three more rounds: 2.6, 6.4, 9.6 and 12.1. The rounds grow like a logarithm."
     claim: converged

@@ -49,7 +49,7 @@ script:
   - say: "Five. Lima merges by taking the larger of each count: 3 for Oslo and 2 for Lima. The value is their sum."
     claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
   - repair: oslo
-  - predict: Oslo has no answer yet, and sends its 3 likes again. What does Ben read after they arrive?
+  - predict: Oslo has no answer yet, and will send its 3 likes again. What does Ben read after they arrive?
     choices: {a: 5, b: 8}
     note: Some say b, because they think of a message that says "add 3". This one says "my count is 3".
   - pause: 350ms

@@ -47,7 +47,7 @@ script:
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - predict: Ann's next like timed out too. Now her app gives all its attempts one idempotency key. What will the counter show after the retry?
+  - predict: Her next like timed out too. Now all its attempts carry the same ID, an idempotency key. What will the counter show after the retry?
     choices: {a: 13, b: 14}
   - heal: all
   - pause: 1200ms
@@ -66,7 +66,7 @@ script:
   - pause: 1200ms
   - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
     answer: b
-  - say: Yes. The key is stored with attempt 1, which only Amsterdam has. Each side of the partition has now counted the like.
+  - say: Yes. The key is stored with attempt 1, which only Amsterdam has. So both sides have gone from 13 to 14, each by its own count.
     claim: {all: [{counted_twice: 1}, {replica: ams, key: likes, holds: 14}, {replica: lon, key: likes, holds: 14}]}
   - heal: all
   - until: converged

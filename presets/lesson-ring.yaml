@@ -40,7 +40,7 @@ script:
   - pause: 1s
   - say: Europe (eu) keeps two copies of each key. A hash puts the key on a ring (▲), and the next two replicas own it (●).
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
-  - say: The price falls just before par, and the ring closes at ams. So par and ams have Ann's 12, and ber has no copy.
+  - say: On the ring, the key "price" lies just before par, and after par comes ams. So these two have Ann's 12, and ber has no copy.
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}]}
   - predict: A new replica, rom, joins the ring after par. Which keys will it own?
     choices: {a: all three, b: none, c: only the price}
@@ -59,9 +59,9 @@ script:
       b: {replica: rom, key: price, lacks: 15}
       c: {replica: rom, key: price, holds: 15}
     answer: c
-  - say: Only the price moves, from ams to rom (○). The other keys stay where they are. This is called consistent hashing.
+  - say: Only the price moves, from ams to rom (○), which gets Ann's new 15 at once. The other keys stay. This is called consistent hashing.
     claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: cart, lacks: jam}]}
-  - say: rom already has Ann's 15, but answers no reads before it has copied the old keys. Until then a write waits for 2 + 1.
+  - say: rom answers no reads until it has copied from ams. Until then a write waits for 2 + 1, which are the two owners and rom.
     claim: {all: [{replica: rom, key: price, holds: 15}, {write: last, outcome: ok}]}
   - until: settled
   - write: {by: ann, key: price, value: 18}
@@ -71,7 +71,7 @@ script:
   - say: America (us) is a second data centre, with two copies of its own. Ann waited only for the two in Europe, which are a local quorum.
     claim: {all: [{replica: nyc, key: price, holds: 18}, {replica: sfo, key: price, holds: 18}]}
   - partition: [[ams, ber, par, rom], [nyc, sfo]]
-  - predict: A partition separates the data centres. Ann writes 20, and then Ben reads in nyc. What does he get?
+  - predict: A partition separates Europe from America. Ann will write 20 in par, and then Ben will read in nyc. What does he get?
     choices: {a: 20, b: an error, c: 18}
     note: Both use a quorum. Ask of which replicas each of them is a majority.
   - write: {by: ann, key: price, value: 20}

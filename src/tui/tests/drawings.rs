@@ -55,7 +55,7 @@ fn the_lesson_on_clocks_draws_every_number_that_it_names() {
                     "2 siblings",
                 ],
             ),
-            ("Compare the vectors", &["plum v5 2 1 1 ice v6 0 0 2"]),
+            ("Compare their vectors", &["plum v5 2 1 1 ice v6 0 0 2"]),
             ("Neither", &["2 higher 1 higher 1 lower concurrent"]),
         ],
     );
@@ -85,7 +85,10 @@ fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
         &[
             ("Only 1 of 64", &["rain v2 1 fog v1 63"]),
             ("three rounds, 15 replicas", &[" 15 ", "round 0 1 2 3"]),
-            ("2.6 rounds, and 16 need 6.4", &[" 2.6", " 6.4", "64 ?"]),
+            (
+                "2.6 rounds on average, and 16 need 6.4",
+                &[" 2.6", " 6.4", "64 ?"],
+            ),
             ("10 rounds", &["8 9 10 The answer"]),
             ("2.6, 6.4, 9.6 and 12.1", &[" 9.6", " 12.1"]),
             ("other 63", &["snow v3 63", "1 down"]),
