@@ -218,7 +218,8 @@ fn reach(pty: &mut Pty, keys: &str) {
             _ => pty.send(key.to_string()),
         }
         // Every command uses up one of the goal's actions, so the counter shows that it was executed.
-        if key.is_alphabetic() || key == ':' {
+        // The key `a` only shows the next key of the store.
+        if (key.is_alphabetic() && key != 'a') || key == ':' {
             pty.wait("one action fewer", |terminal| {
                 actions_left(&terminal.text()) != actions_left(&before)
             });

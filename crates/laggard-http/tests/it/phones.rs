@@ -247,7 +247,10 @@ fn step_state(snapshot: &Snapshot) -> StepState {
 /// prompt, and the first phone does so after every other step.
 fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState> {
     let class = Class::open(scenario, seed, names);
-    if scenario.lesson.is_some() {
+    // The clock is paused, so a write that needs a message would never be answered.
+    let answers_at_once =
+        scenario.settings.cache.is_none() && scenario.settings.per_zone.is_empty();
+    if scenario.lesson.is_some() && answers_at_once {
         // Before the script starts, phones are ordinary clients of the run.
         let level = if scenario.settings.sql().is_some() {
             ""

@@ -172,6 +172,8 @@ async fn a_lesson_resumes_correctly_after_a_kill_at_or_between_any_sentences() {
                 .run_until
                 .is_some()
                 && expected.script.next > 3
+                // A lesson that begins with a pause has no journal yet.
+                && !files(&folder).is_empty()
             {
                 killed = kill_and_resume(killed, &folder, &class).await;
                 next_sentence(&mut killed).await;

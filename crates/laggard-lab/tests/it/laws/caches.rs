@@ -135,6 +135,15 @@ fn any_cache_move(dice: &mut Dice<'_>) -> Move {
     })
 }
 
+/// Like `any_move`, whose settings are those of a leaderless cluster. Other clusters get none.
+fn any_store_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
+    let is_leaderless = scenario.settings.leaderless().is_some();
+    match any_move(dice, scenario) {
+        Move::Apply(Command::Set(_)) if !is_leaderless => Move::Steps(1),
+        other => other,
+    }
+}
+
 /// Checks `property` on random runs of every system and every policy, with every kind of command.
 /// The property also gets the state after each move.
 fn for_cached_runs(
@@ -154,7 +163,7 @@ fn for_cached_runs(
             let mut dice = Dice::new(draws);
             let step = match dice.below(16) {
                 0 => Move::Apply(Command::Set(any_cache_change(&mut dice, &scenario))),
-                1..=4 => any_move(&mut dice, &scenario),
+                1..=4 => any_store_move(&mut dice, &scenario),
                 5 if dice.below(3) == 0 => Move::Apply(any_member_change(&mut dice, &timeline)),
                 _ => any_cache_move(&mut dice),
             };

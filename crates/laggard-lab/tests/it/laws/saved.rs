@@ -8,8 +8,9 @@ use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, Fact, KeyId, NodeId, RunPosition, Seed, SimDuration, WriteId,
     action::{
-        CausalContext, ClientOperation, Command, KeyOperation, MessageFault, OperationKind,
-        PromotionMethod, ReadPreference, SettingChange, WritePrecondition, WritePropagation,
+        CausalContext, ClientChange, ClientOperation, Command, KeyOperation, MessageFault,
+        OperationKind, PromotionMethod, ReadPreference, SettingChange, WritePrecondition,
+        WritePropagation,
     },
     data::Value,
     net::PartitionShape,
@@ -133,13 +134,13 @@ pub(super) fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bo
         | Command::SetLink { .. }
         | Command::Join(_)
         | Command::Leave(_)
-        | Command::SetClient { .. }
         | Command::Promote(..)
         | Command::Workload(_)
         | Command::Members(_)
         | Command::Repair(_)
         | Command::Cache(_)
         | Command::Message { .. } => true,
+        Command::SetClient { change, .. } => *change != ClientChange::default(),
     }
 }
 
