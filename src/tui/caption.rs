@@ -288,7 +288,9 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     if let Some(server) = &ui.options.server {
         return Some(format!("Serving {}", server.join_url(0)));
     }
-    if let Some(condition) = &snapshot.run_until {
+    if let Some(condition) = &snapshot.run_until
+        && snapshot.is_running()
+    {
         return Some(format!("Running until {condition}."));
     }
     // After an anomaly the caption needs its rows for the cause, and the key line offers the
