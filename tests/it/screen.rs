@@ -116,12 +116,23 @@ const UNASKED: [&str; 8] = [
 /// for their responses.
 fn answered(pty: &mut Pty) {
     for key in ["é", "ß"] {
-        pty.send(key);
         let answer = format!("{key} does nothing here");
-        pty.wait(&answer, |terminal| {
+        let is_answered = |terminal: &Terminal| {
             let text = terminal.text();
             text.contains(&answer) || UNASKED.iter().any(|unasked| text.contains(unasked))
-        });
+        };
+        // An anomaly that pauses the run replaces the response with its caption, so ask again
+        // whenever a paused screen changes without one.
+        loop {
+            let before = pty.look().text();
+            pty.send(key);
+            pty.wait(&answer, |terminal| {
+                is_answered(terminal) || (shows(terminal, &["paused"]) && terminal.text() != before)
+            });
+            if is_answered(&pty.look()) {
+                break;
+            }
+        }
     }
 }
 
