@@ -42,7 +42,7 @@ script:
   - read: {by: ben, key: price}
   - write: {by: ann, key: price, value: 15}
   - until: converged
-  - predict: Ben's fill of 12 is slow. Ann commits 15 and deletes. Then the fill arrives. What does Ben read an hour later?
+  - predict: Ben's fill of 12 is slow. Ann commits 15 and deletes. The fill will arrive next. What does Ben read an hour later?
     choices: {a: 15, b: an error, c: 12}
     note: Most say a, because Ann has deleted the key. Ask what was in the cache when her delete arrived.
   - cache: {do: deliver, message: fill}
@@ -55,7 +55,7 @@ script:
   - set: {cache: {fill: lease}}
   - cache: {do: hold, message: fill}
   - read: {by: ben, key: price}
-  - say: Now a remedy. Ben's next miss gets a lease (3), which is a permit for one fill. A delete would end it. His fill is slow again.
+  - say: We empty the cache and try a remedy. Ben's miss gets a lease (3), a permit for one fill. A delete would end it. His fill is slow again.
     claim: {all: [{read: last, returns: 15}, {cache: price, holds: null}]}
   - write: {by: ann, key: price, value: 20}
   - until: converged

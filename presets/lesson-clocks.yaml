@@ -72,7 +72,7 @@ script:
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
   - write: {by: ann, key: color, value: plum}
   - write: {by: cleo, key: color, value: ice}
-  - predict: Two clients write at the same time, plum in Oslo and ice in Tokyo. Compare their vectors. Which is before the other?
+  - predict: Plum has been written in Oslo, and ice in Tokyo. Compare their vectors. Which is before the other?
     choices: {a: ice, b: plum, c: neither}
     note: Many say a, because the sum of its counts is smaller. Ask about the last column.
   - until: converged
@@ -81,7 +81,7 @@ script:
       b: {replica: oslo, key: color, holds: ice}
       c: {replica: oslo, key: color, siblings: [plum, ice]}
     answer: c
-  - say: Neither. Plum is higher at Oslo and Lima, but lower at Tokyo. One such place is enough, so they are concurrent and both stay.
+  - say: Neither. Plum is higher at Oslo and Lima, but lower at Tokyo. Each is higher somewhere, so they are concurrent and both stay.
     claim: {replica: tokyo, key: color, siblings: [plum, ice]}
 
 expect: [converged, {lost_writes: 0}]

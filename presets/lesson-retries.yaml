@@ -47,7 +47,7 @@ script:
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - predict: Her next like timed out too. Now all its attempts carry the same ID, an idempotency key. What will the counter show after the retry?
+  - predict: Her next like timed out too. Her retry will carry the same ID as attempt 1, an idempotency key. What will the counter show then?
     choices: {a: 13, b: 14}
   - heal: all
   - pause: 1200ms
