@@ -516,3 +516,28 @@ fn mongodb_16_impossible_arbiters_are_refused() {
         assert!(errors.contains(message), "{errors}");
     }
 }
+
+#[test]
+fn mongodb_15_a_member_that_is_too_stale_for_a_new_primary_copies_from_an_older_secondary() {
+    play_with_many_seeds(
+        "title: The new member leads
+system: mongodb
+data: {x: 1}
+script:
+  - crash: c
+  - write: {key: x, value: 2}
+  - pause: 1s
+  - add_replica: d
+  - pause: 10s
+  - promote: d
+  - pause: 10s
+  - restart: c
+  - partition: {between: [a, c]}
+  - partition: {between: [b, c]}
+  - {pause: 5s, claim: {replica: c, key: x, holds: 1}}
+  - heal: all
+  - pause: 10s
+  - read: {at: c, key: x}
+expect: [converged, {replica: c, key: x, holds: 2}]",
+    );
+}

@@ -164,7 +164,7 @@ impl ReplicaSetMember {
 
     /// Handles a sign of life that comes straight from this member's primary.
     pub(super) fn on_primary_ping(&mut self, primary: NodeId, ctx: &mut MemberContext) {
-        if self.mongo.chained_to.is_some() {
+        if self.mongo.chained_to.is_some() && !self.is_seeking_longer_log(ctx) {
             self.drop_source();
             self.connect(ctx);
         }

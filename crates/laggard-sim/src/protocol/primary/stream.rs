@@ -229,10 +229,16 @@ impl ReplicaSetMember {
         }
     }
 
+    /// Returns the oldest offset from which this member can send its log.
+    pub(super) fn backlog_start(&self, ctx: &MemberContext) -> u64 {
+        let oldest_kept = self.log.end().saturating_sub(ctx.policy.backlog);
+        self.log.start().max(oldest_kept)
+    }
+
     /// Returns the offset at which a replica that holds `theirs` can resume from the backlog.
     fn resume_offset(&self, theirs: &DataSetInfo, ctx: &MemberContext) -> Option<u64> {
         let end = self.log.end();
-        let backlog_start = self.log.start().max(end.saturating_sub(ctx.policy.backlog));
+        let backlog_start = self.backlog_start(ctx);
 
         if let FailoverMode::Members { .. } = ctx.policy.failover {
             // MongoDB resumes where the logs diverge, if the oplog reaches back that far.

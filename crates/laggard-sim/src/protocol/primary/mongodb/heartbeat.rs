@@ -17,6 +17,8 @@ use super::{CONTACT_PERIODS, MongoMessage};
 pub struct Heartbeat {
     pub(super) term: u64,
     pub(super) last: LastEntry,
+    /// The oldest offset from which the sender can pass its log on.
+    pub(super) backlog_start: u64,
     /// The end of the sender's log.
     offset: u64,
     commit_point: Option<u64>,
@@ -46,6 +48,7 @@ impl ReplicaSetMember {
         let heartbeat = Heartbeat {
             term: self.term,
             last: self.last_entry(),
+            backlog_start: self.backlog_start(ctx),
             offset: self.log.end(),
             commit_point: self.commit_point,
             session: follower.and_then(Follower::connection),

@@ -27,8 +27,11 @@ impl ReplicaSetMember {
 
     /// Switches to a member that is ahead, if no writes can be expected from the present source.
     pub(in crate::protocol::primary) fn review_source(&mut self, ctx: &mut MemberContext) {
-        if self.is_primary() || matches!(self.state, MemberState::Arbiter | MemberState::TooStale) {
+        if self.is_primary() || self.state == MemberState::Arbiter {
             return;
+        }
+        if self.state == MemberState::TooStale {
+            return self.seek_longer_log(ctx);
         }
         if let Some(source) = self.mongo.chained_to
             && self.mongo.is_catching_up
@@ -50,6 +53,34 @@ impl ReplicaSetMember {
             self.mongo.chained_to = Some(ahead);
             self.connect(ctx);
         }
+    }
+
+    /// Asks the member whose log reaches back furthest, if that may be far enough. The last source
+    /// may have been a new member, whose log begins only at its first copy.
+    fn seek_longer_log(&mut self, ctx: &mut MemberContext) {
+        if self.is_seeking_longer_log(ctx) {
+            return;
+        }
+        let candidates = self.mongo.heartbeats.iter().filter(|(node, heartbeat)| {
+            heartbeat.has_usable_data
+                && heartbeat.last > self.last_entry()
+                && heartbeat.backlog_start <= self.log.end()
+                && self.is_in_contact(**node, ctx)
+        });
+        if let Some((&node, _)) = candidates.min_by_key(|(_, heartbeat)| heartbeat.backlog_start) {
+            self.mongo.chained_to = Some(node);
+            self.connect(ctx);
+        }
+    }
+
+    /// Returns true while a member that is too stale waits for the answer of a secondary.
+    pub(super) fn is_seeking_longer_log(&self, ctx: &MemberContext) -> bool {
+        self.state == MemberState::TooStale
+            && self.upstream != ConnectionState::Down
+            && self
+                .mongo
+                .chained_to
+                .is_some_and(|source| self.is_in_contact(source, ctx))
     }
 
     fn expects_writes_from(&self, source: NodeId, ctx: &MemberContext) -> bool {
