@@ -10,7 +10,8 @@ use laggard_lab::{
 };
 use laggard_run::check::pluralize;
 use laggard_sim::{
-    KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration, UpstreamView, WriteId,
+    ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
+    UpstreamView, WriteId,
     action::SessionMechanism,
     data::{ClockKind, Timestamp, Version},
     describe_skew,
@@ -375,6 +376,10 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         fields.add("link", &format!("{link}; {report}"));
     }
 
+    if member.role == Primary && view.status != NodeStatus::Crashed {
+        fields.add("replicas", &connected_text(&member.connected, snapshot));
+    }
+
     if let Some(source) = member.source
         && member.role != (Replica { of: Some(source) })
     {
@@ -398,6 +403,22 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
             &format!("up to offset {saved}: a crash loses what came after"),
         );
     }
+}
+
+/// Returns a text such as `3 connected; waiting for a full copy: d`.
+fn connected_text(connected: &ConnectedReplicas, snapshot: &Snapshot) -> String {
+    let count = connected.count();
+    if connected.syncing.is_empty() {
+        return format!("{count} connected");
+    }
+    let names = connected
+        .syncing
+        .iter()
+        .map(|node| snapshot.replica_name(*node));
+    format!(
+        "{count} connected; waiting for a full copy: {}",
+        join(names, ", ")
+    )
 }
 
 /// Adds how the replica's region takes writes. For a leader, also adds how far it has applied the

@@ -76,10 +76,10 @@ pub use base::{
 #[cfg(feature = "testing")]
 pub use sim::injected_bug;
 pub use sim::{
-    BlockedBy, ClientView, ClusterView, CommandError, ConvergenceBlocker, DisplayNames, DropReason,
-    EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView, HintView, IdleMessage,
-    IdleTraffic, IsDispensable, KnowledgeError, LinksView, MemberError, MemberView, MessageView,
-    MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus, PeerKnowledge, RegionView,
-    ReplicaView, RingView, Simulation, SqlServerView, StreamView, TransferKind, TransferView,
-    UpstreamView,
+    BlockedBy, ClientView, ClusterView, CommandError, ConnectedReplicas, ConvergenceBlocker,
+    DisplayNames, DropReason, EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView,
+    HintView, IdleMessage, IdleTraffic, IsDispensable, KnowledgeError, LinksView, MemberError,
+    MemberView, MessageView, MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus,
+    PeerKnowledge, RegionView, ReplicaView, RingView, Simulation, SqlServerView, StreamView,
+    TransferKind, TransferView, UpstreamView,
 };

@@ -70,7 +70,7 @@ pub use crate::{
     action::NodeStatus,
     protocol::{
         DropReason, EventKind, OperationOutcome,
-        primary::quiescence::{MemberView, RegionView, UpstreamView},
+        primary::quiescence::{ConnectedReplicas, MemberView, RegionView, UpstreamView},
         sql::quiescence::{MonitoredLag, PatroniStatus, SqlServerView},
     },
 };

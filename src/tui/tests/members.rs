@@ -310,3 +310,15 @@ fn every_view_survives_a_join_a_departure_and_the_way_back_through_both() {
         }
     }
 }
+
+#[test]
+fn a_removed_redis_replica_can_be_added_again_and_counts_as_connected_at_once() {
+    let mut stage = opened("title: Back again\nsystem: redis\ndata: {x: 1}", "2");
+    stage.run("remove-replica");
+    stage.assert_shows(&["HAS LEFT"]);
+    stage.run("add-replica");
+    stage.wait(1_000);
+    assert_eq!(stage.snapshot().view.replicas.len(), 3);
+    stage.keys("1⏎");
+    stage.assert_shows(&["JOINING", "2 connected; waiting for a full copy: b"]);
+}

@@ -6,15 +6,23 @@ use std::sync::Arc;
 use laggard_lab::Snapshot;
 use laggard_sim::{
     NodeId,
-    action::{Command, MemberChange, NewReplica},
+    action::{Command, MemberChange, Membership, NewReplica},
 };
 
 use super::{CommandPlan, Selection};
 use crate::tui::{registry::Action, settings::new_name};
 
 impl CommandPlan {
-    /// Plans a new replica in the zone of the selected one.
+    /// Plans a new replica in the zone of the selected one. If the selected one has left the
+    /// cluster, it is added again instead.
     pub(crate) fn add_replica(action: Action, selection: &Selection, snapshot: &Snapshot) -> Self {
+        let selected = snapshot.replica(selection.replica);
+        if selected.membership == Membership::Left && action == Action::AddReplica {
+            let change = MemberChange::Rejoin(selection.replica);
+            let confirmation = format!("{} joins the cluster again", selected.name);
+            return Self::new(Command::Members(change), confirmation);
+        }
+
         let replicas = snapshot.view.replicas.iter();
         let taken: Vec<String> = replicas.map(|replica| replica.name.to_string()).collect();
         let name = new_name(&taken);
@@ -25,7 +33,7 @@ impl CommandPlan {
             format!("{name} joins the cluster without any data")
         };
         let replica = NewReplica {
-            zone: snapshot.replica(selection.replica).zone.clone(),
+            zone: selected.zone.clone(),
             bootstrap,
             ..NewReplica::named(&name)
         };

@@ -163,6 +163,9 @@ impl<'a> ScriptEncoder<'a> {
                 // A preset is read with this numbering, whichever one the run has.
                 self.actors.make_room(0);
             }
+            MemberChange::Rejoin(node) => {
+                step.add_replica = Some(file::AddReplicaStep::Named(self.node(node)));
+            }
             MemberChange::Remove { node, force } => {
                 let name = self.node(node);
                 step.remove_replica = Some(if force {

@@ -12,7 +12,9 @@ pub(super) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
         AbsenceCause::Gap(GapKind::BecameReplica, _) => {
             "became a replica when the replication factor changed"
         }
-        AbsenceCause::Gap(GapKind::Joined, _) => "is new, and no copy has brought it the write",
+        AbsenceCause::Gap(GapKind::Joined, _) => {
+            "was added later, and no copy has brought it the write"
+        }
         AbsenceCause::Gap(GapKind::JoinedEmpty, _) => {
             "joined without bootstrap, so it copied nothing"
         }

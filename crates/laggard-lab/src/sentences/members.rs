@@ -6,6 +6,7 @@ use laggard_sim::protocol::MemberNews;
 pub(super) fn member_news_text(node: &str, news: MemberNews) -> String {
     match news {
         MemberNews::BeganJoining => format!("{node} is joining, and must first copy the data"),
+        MemberNews::BeganRejoining => format!("{node} is joining again, with data of its own"),
         MemberNews::JoinedEmpty => {
             format!("{node} joined without bootstrap: it owns its keys at once, and is empty")
         }
@@ -35,6 +36,7 @@ pub(super) fn member_news_text(node: &str, news: MemberNews) -> String {
 pub(super) fn member_headline(node: &str, news: MemberNews) -> String {
     match news {
         MemberNews::BeganJoining => format!("{node} is joining the cluster."),
+        MemberNews::BeganRejoining => format!("{node} is joining the cluster again."),
         MemberNews::JoinedEmpty => format!("{node} has joined without copying any data."),
         MemberNews::BeganReplacing => format!("An empty machine takes the place of {node}."),
         MemberNews::BeganLeaving => format!("{node} is leaving the cluster."),
@@ -56,6 +58,7 @@ pub(super) fn member_consequence(news: MemberNews, has_ring: bool) -> &'static s
             "It gets the writes of its future keys at once, and no reads yet."
         }
         MemberNews::BeganJoining => "It starts empty, and must copy all data.",
+        MemberNews::BeganRejoining => "It keeps its own data until a full copy replaces it.",
         MemberNews::JoinedEmpty => "It owns its keys at once, and answers reads of them.",
         MemberNews::BeganReplacing => "It copies its keys from the survivors before it serves.",
         MemberNews::BeganLeaving => "It goes on serving until others have taken over its keys.",

@@ -101,9 +101,9 @@ pub struct StepConfig {
     /// One replica, or `all` of them one after the other, makes all replicas of its keys agree, now.
     pub repair: Option<String>,
     /// Adds a replica, which first copies the data. Later steps may name it. `until: settled` waits
-    /// until it has joined.
+    /// until it has joined. Under Redis, the name of a removed replica brings that one back.
     pub add_replica: Option<AddReplicaStep>,
-    /// Removes a replica for good. In a leaderless cluster, one that runs hands its keys over first
+    /// Removes a replica. In a leaderless cluster, one that runs hands its keys over first
     /// (`nodetool decommission`), and those of one that is down are copied from the survivors
     /// (`nodetool removenode`).
     pub remove_replica: Option<RemoveReplicaStep>,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_sim::{
     ClientId, MemberError, NodeId,
     action::{MemberChange, NewReplica},
-    scenario::limits::MAX_ADDED_REPLICAS,
+    scenario::{DatabaseSystem, limits::MAX_ADDED_REPLICAS},
 };
 
 use super::PresetResolver;
@@ -19,7 +19,12 @@ impl PresetResolver<'_> {
     /// Returns the change of members that `step` makes, if any.
     pub(super) fn member_change(&mut self, step: &StepConfig, at: PathRef) -> Option<MemberChange> {
         let change = if let Some(replica) = &step.add_replica {
-            MemberChange::Add(Arc::new(self.add_replica(replica, &at.key("add_replica"))))
+            match self.returning_replica(replica) {
+                Some(node) => MemberChange::Rejoin(node),
+                None => {
+                    MemberChange::Add(Arc::new(self.add_replica(replica, &at.key("add_replica"))))
+                }
+            }
         } else if let Some(replica) = &step.remove_replica {
             self.remove_replica(replica, &at.key("remove_replica"))
         } else if let Some(name) = &step.replace_replica {
@@ -41,6 +46,16 @@ impl PresetResolver<'_> {
             self.add_error(&at.key(change.step_name()), message, "remove the step");
         }
         Some(change)
+    }
+
+    /// Returns the Redis replica that `step` adds again. Only the run knows whether it has left.
+    fn returning_replica(&self, step: &AddReplicaStep) -> Option<NodeId> {
+        match step {
+            AddReplicaStep::Named(name) if self.system == Some(DatabaseSystem::Redis) => {
+                self.replicas.find(name).map(NodeId::at)
+            }
+            _ => None,
+        }
     }
 
     fn require_ring(&mut self, at: PathRef, help: &str) {

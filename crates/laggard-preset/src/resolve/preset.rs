@@ -9,7 +9,7 @@ use std::{
 use laggard_sim::{
     KeyId, Seed,
     action::ClusterSettings,
-    scenario::{DatabaseSystem, Expectation, Scenario, limits::MAX_EXPECTATIONS},
+    scenario::{Expectation, Scenario, limits::MAX_EXPECTATIONS},
 };
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
@@ -56,7 +56,7 @@ fn resolve(preset: &Preset, document: &DocumentTree) -> Result<Scenario, Documen
         report: ErrorCollector::new(document),
         replicas: NameTable::default(),
         founders: 0,
-        is_cassandra: preset.system == Some(DatabaseSystem::Cassandra),
+        system: preset.system,
         zones: BTreeMap::new(),
         clients: NameTable::default(),
         departed: BTreeSet::new(),

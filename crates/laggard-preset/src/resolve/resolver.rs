@@ -9,7 +9,10 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration,
     action::{ClusterSettings, ErrorText, WritePropagation},
     data::Value,
-    scenario::limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
+    scenario::{
+        DatabaseSystem,
+        limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
+    },
     units::{group_digits, write_duration},
 };
 
@@ -31,8 +34,7 @@ pub(crate) struct PresetResolver<'a> {
     pub(crate) replicas: NameTable,
     /// The number of replicas before the script adds any.
     pub(super) founders: usize,
-    /// True under `system: cassandra`.
-    pub(super) is_cassandra: bool,
+    pub(super) system: Option<DatabaseSystem>,
     pub(crate) zones: BTreeMap<Arc<str>, Vec<NodeId>>,
     /// All clients so far, including the clients that have left.
     pub(super) clients: NameTable,

@@ -11,7 +11,10 @@ use laggard_sim::{
         LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
     },
     net::LinkSelector,
-    scenario::limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
+    scenario::{
+        DatabaseSystem,
+        limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
+    },
 };
 
 use super::{PresetResolver, clients::sorted_guarantees, network::LinkSettings};
@@ -193,7 +196,7 @@ impl PresetResolver<'_> {
         n: &ReplicationFactorConfig,
         at: PathRef,
     ) -> ReplicationFactor {
-        if self.is_cassandra
+        if self.system == Some(DatabaseSystem::Cassandra)
             && let ReplicationFactorConfig::InAll(n) = *n
             && let Ok(n) = u16::try_from(n)
             && (1..=MAX_REPLICAS).contains(&usize::from(n))

@@ -11,7 +11,10 @@ use crate::{base::NodeId, scenario::ReplicaSpec};
 pub enum MemberChange {
     /// Adds a replica, with the next id.
     Add(Arc<NewReplica>),
-    /// Removes a replica for good. It keeps its id and its name.
+    /// Lets a removed Redis replica that still runs follow the primary again. It serves its own
+    /// data until a full copy replaces it.
+    Rejoin(NodeId),
+    /// Removes a replica. It keeps its id and its name.
     ///
     /// In a leaderless cluster, a replica that runs first hands its keys over, and the keys of one
     /// that is down are copied from the survivors. Removing a replica that is still joining aborts
@@ -33,7 +36,7 @@ impl MemberChange {
     /// Returns the name of the script step that makes this change.
     pub fn step_name(&self) -> &'static str {
         match self {
-            Self::Add(_) => "add_replica",
+            Self::Add(_) | Self::Rejoin(_) => "add_replica",
             Self::Remove { .. } => "remove_replica",
             Self::Replace(_) => "replace_replica",
             Self::Cleanup(_) => "cleanup",

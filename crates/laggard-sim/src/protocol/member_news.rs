@@ -8,6 +8,8 @@ use strum::IntoStaticStr;
 pub enum MemberNews {
     /// The replica was added, and will copy the data before it is a full member.
     BeganJoining,
+    /// The replica had left and was added again. A copy will replace the data that it has kept.
+    BeganRejoining,
     /// The replica was added without bootstrap. It owns its keys, and has none of their data.
     JoinedEmpty,
     /// An empty machine has taken the place of the replica, and will copy its keys.

@@ -147,6 +147,8 @@ pub enum AdminCommand {
     Cleanup,
     /// Stop following the primary, and accept writes as a server of its own.
     Detach,
+    /// Follow this primary after a [`Self::Detach`] (Redis: `REPLICAOF`).
+    Attach(Option<NodeId>),
 }
 
 /// The configuration of a cluster after a replica was added or removed.

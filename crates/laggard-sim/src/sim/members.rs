@@ -169,6 +169,7 @@ impl Simulation {
     pub(super) fn change_members(&mut self, change: &MemberChange) {
         match *change {
             MemberChange::Add(ref replica) => self.add_replica(replica),
+            MemberChange::Rejoin(node) => self.rejoin_replica(node),
             MemberChange::Remove { node, .. } => self.remove_replica(node),
             MemberChange::Replace(node) => self.replace_replica(node),
             MemberChange::Cleanup(only) => {
@@ -216,6 +217,20 @@ impl Simulation {
         }
         self.run_replica(node, 0, ReplicaEvent::Join { primary });
         self.start_gossip();
+    }
+
+    fn rejoin_replica(&mut self, node: NodeId) {
+        let primary = self.current_primary();
+        self.set_membership(node, Membership::Joining);
+        self.members_mut().future[0].append(node);
+        if let Protocol::Primary(policy) = &mut self.settings.protocol {
+            policy.restore_member(node);
+        }
+        self.reconfigure(None, primary);
+        self.switch_rings();
+        self.announce(node, MemberNews::BeganRejoining);
+        self.begin_transfer(node, TransferKind::Join);
+        self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Attach(primary)));
     }
 
     /// Extends everything that has an entry for each node.

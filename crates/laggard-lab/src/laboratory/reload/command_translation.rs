@@ -183,7 +183,9 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         Command::Join(client) => vec![&mut client.node],
         Command::Members(change) => match change {
             MemberChange::Add(replica) => Arc::make_mut(replica).before.iter_mut().collect(),
-            MemberChange::Remove { node, .. } | MemberChange::Replace(node) => vec![node],
+            MemberChange::Rejoin(node)
+            | MemberChange::Remove { node, .. }
+            | MemberChange::Replace(node) => vec![node],
             MemberChange::Cleanup(node) => node.iter_mut().collect(),
         },
         Command::SetClient { change, .. } => change.node.iter_mut().collect(),

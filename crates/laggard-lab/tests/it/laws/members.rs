@@ -1,7 +1,7 @@
 //! Replicas join and leave at random under every protocol, while clients work and faults come and
 //! go (`docs/rules.md#changes-of-members`).
 
-use std::sync::Arc;
+use std::{cell::Cell, sync::Arc};
 
 use laggard_lab::{
     encode_session,
@@ -15,7 +15,6 @@ use laggard_sim::{
         Command, HealTarget, MemberChange, Membership, NewReplica, NodeFault, WorkloadSwitch,
     },
     net::PartitionShape,
-    protocol::primary::MemberState,
 };
 use laggard_testkit::runs;
 
@@ -48,7 +47,11 @@ fn any_command(
 ) -> Option<Command> {
     let node = NodeId::at(random.index(simulation.replicas().len()));
     let is_ring = simulation.settings().protocol.has_no_leader();
+    let has_left = simulation.membership(node) == Membership::Left;
     let change = match random.index(10) {
+        0..=3 if has_left && simulation.status(node) == NodeStatus::Up => {
+            MemberChange::Rejoin(node)
+        }
         0 | 1 => MemberChange::Add(
             NewReplica {
                 bootstrap,
@@ -113,17 +116,6 @@ fn recover(timeline: &mut Timeline) {
     }
     wait(timeline, SimDuration::secs(300));
     attempt(timeline, Command::Repair(None));
-    // A new MongoDB member has no old oplog, so one that copies from it may need an initial sync.
-    let view = timeline.simulation().view();
-    for (node, replica) in timeline.simulation().node_ids().zip(view.replicas) {
-        if replica
-            .member
-            .is_some_and(|member| member.state == MemberState::TooStale)
-        {
-            attempt(timeline, Command::Fault(NodeFault::Destroy, node));
-            attempt(timeline, Command::Fault(NodeFault::Restart, node));
-        }
-    }
     wait(timeline, SimDuration::secs(30));
 }
 
@@ -199,6 +191,32 @@ fn joining_and_leaving_ends_in_convergence_under_every_protocol() {
     for settings in OTHERS {
         for_runs(settings, runs(4, 60), |_| true);
     }
+}
+
+#[test]
+fn a_redis_replica_that_leaves_and_returns_converges_also_in_a_saved_session() {
+    let returns = Cell::new(0);
+    for_runs("system: redis", runs(20, 200), |timeline| {
+        let mut commands = timeline.log().iter().map(|logged| &logged.command);
+        if !commands.any(|command| matches!(command, Command::Members(MemberChange::Rejoin(_)))) {
+            return true;
+        }
+        returns.set(returns.get() + 1);
+        let scenario = timeline.simulation().scenario();
+        let end = timeline.position();
+        let text =
+            encode_session(scenario, timeline.seed(), timeline.log(), end).expect("a session");
+        let saved = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a preset"));
+        let loaded = run(&saved, saved.seed, |_, _| {}).timeline;
+        let commands = |run: &Timeline| -> Vec<Command> {
+            run.log()
+                .iter()
+                .map(|logged| logged.command.clone())
+                .collect()
+        };
+        commands(&loaded) == commands(timeline) && loaded.simulation().converged()
+    });
+    assert!(returns.get() > 0);
 }
 
 fn state(timeline: &Timeline) -> String {

@@ -18,7 +18,7 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         match news {
-            MemberNews::BeganJoining => {
+            MemberNews::BeganJoining | MemberNews::BeganRejoining => {
                 self.add_replicas(simulation);
                 self.on_owners_changed(GapKind::Joined, at, simulation);
                 self.expect_pending_owners(simulation);

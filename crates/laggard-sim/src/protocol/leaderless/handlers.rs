@@ -118,6 +118,7 @@ impl ReplicaProtocol for LeaderlessReplica {
             AdminCommand::Repair => self.repair(ctx),
             AdminCommand::Cleanup => self.clean_up(ctx),
             AdminCommand::Detach
+            | AdminCommand::Attach(_)
             | AdminCommand::Promote(_)
             | AdminCommand::Sql(_)
             | AdminCommand::Reload => {}

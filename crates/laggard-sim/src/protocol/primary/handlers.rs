@@ -70,6 +70,9 @@ impl ReplicaProtocol for ReplicaSetMember {
         match order {
             AdminCommand::Promote(how) => self.act(ctx, |member, ctx| member.promote(how, ctx)),
             AdminCommand::Detach => self.act(ctx, Self::detach),
+            AdminCommand::Attach(primary) => {
+                self.act(ctx, |member, ctx| member.attach(primary, ctx));
+            }
             _ => {}
         }
     }

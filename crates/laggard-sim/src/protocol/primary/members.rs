@@ -23,6 +23,11 @@ impl PrimaryPolicy {
         });
     }
 
+    /// Adds a former member again. It keeps its priority, and gets no monitor.
+    pub(crate) fn restore_member(&mut self, node: NodeId) {
+        self.groups[0].members.push(node);
+    }
+
     /// Removes `node` from the only replica set, together with its monitor.
     pub(crate) fn remove_member(&mut self, node: NodeId) {
         self.groups[0].members.retain(|member| *member != node);
@@ -44,6 +49,12 @@ impl ReplicaSetMember {
         self.election.last_heard = ctx.now();
         self.start(ctx);
         self.connect(ctx);
+    }
+
+    /// Makes a removed member a replica again. Its data set has had an id of its own since it left,
+    /// so it needs a full copy even if nothing was written.
+    pub(super) fn attach(&mut self, primary: Option<NodeId>, ctx: &mut MemberContext) {
+        self.follow(primary, self.term, ctx);
     }
 
     /// Makes a removed member the primary of its own data.

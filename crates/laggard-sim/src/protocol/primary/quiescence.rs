@@ -1,7 +1,7 @@
 //! Queries about replica sets for the simulation: the state of each member, and whether a message
 //! brings new data.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
     ConnectionState, ENTRY_BYTES, MemberRole, MemberState, RegionMessage, ReplicaSetMember,
@@ -43,6 +43,8 @@ pub struct MemberView {
     /// The time since the primary last received this member's offset. `None` if the primary has no
     /// record of this member.
     pub lag: Option<SimDuration>,
+    /// The replicas that are connected to it.
+    pub connected: ConnectedReplicas,
     /// The number of writes that it has rolled back.
     pub rolled_back_count: u64,
     /// The newest of the writes that it has rolled back, oldest first.
@@ -51,6 +53,23 @@ pub struct MemberView {
     pub saved: Option<u64>,
     /// Its region, or `None` if there are no regions.
     pub region: Option<RegionView>,
+}
+
+/// The replicas that a member counts as connected, each list in the order of their ids
+/// (`docs/members.md#under-a-primary`).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ConnectedReplicas {
+    /// Those that receive its log. Only they can acknowledge a write.
+    pub online: Vec<NodeId>,
+    /// Those that wait for a copy of all data.
+    pub syncing: Vec<NodeId>,
+}
+
+impl ConnectedReplicas {
+    /// Returns the number of both kinds (Redis: `connected_slaves`).
+    pub fn count(&self) -> usize {
+        self.online.len() + self.syncing.len()
+    }
 }
 
 /// A member's region at one instant.
@@ -124,11 +143,32 @@ impl Simulation {
             link: member.upstream,
             behind: primary.and_then(|primary| self.behind(node, primary)),
             lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
+            connected: self.connected_replicas(member),
             rolled_back_count: member.rolled_back_count,
             rolled_back: member.rolled_back.clone(),
             saved: member.disk.as_ref().map(|disk| disk.data.offset),
             region: self.region_view(node),
         })
+    }
+
+    fn connected_replicas(&self, member: &ReplicaSetMember) -> ConnectedReplicas {
+        let running = member.running_resyncs.iter().map(|resync| &resync.link);
+        let syncing: BTreeSet<NodeId> = running
+            .chain(&member.awaiting_full_resync)
+            .map(|link| link.node)
+            .collect();
+        let followers = member.followers.iter().filter(|follower| {
+            let silence = self.position().at.since(follower.last_heard);
+            let timeout = self.settings().protocol.connection_timeout();
+            follower.connection().is_some() && timeout.is_none_or(|timeout| silence <= timeout)
+        });
+        let online = followers
+            .map(|follower| follower.node)
+            .filter(|node| !syncing.contains(node));
+        ConnectedReplicas {
+            online: online.collect(),
+            syncing: syncing.into_iter().collect(),
+        }
     }
 
     pub(crate) fn member(&self, node: NodeId) -> Option<&ReplicaSetMember> {

@@ -170,7 +170,8 @@ impl ReplicaProtocol for SqlServer {
                 | AdminCommand::Exchange(_)
                 | AdminCommand::Repair
                 | AdminCommand::Cleanup
-                | AdminCommand::Detach,
+                | AdminCommand::Detach
+                | AdminCommand::Attach(_),
                 _,
             ) => {}
         });

@@ -19,8 +19,11 @@ pub enum MemberError {
     #[error("{0} is still {state}: wait until that is done", state = .1.name())]
     Busy(Arc<str>, Membership),
     /// The replica with this name has been removed.
-    #[error("{0} has left the cluster for good: add a new replica instead")]
+    #[error("{0} has left the cluster: add a new replica instead")]
     HasLeft(Arc<str>),
+    /// The replica with this name is to be added again, but has not left.
+    #[error("{0} is in the cluster already: give a new replica a name of its own")]
+    IsMember(Arc<str>),
     /// The run has reached the limit of replicas.
     #[error("a run adds at most {MAX_ADDED_REPLICAS} replicas, up to {MAX_REPLICAS} in all")]
     TooMany,
@@ -68,6 +71,7 @@ impl Simulation {
         }
         match *change {
             MemberChange::Add(ref replica) => self.check_addition(replica),
+            MemberChange::Rejoin(node) => self.check_rejoining(node),
             MemberChange::Remove { node, force } => self.check_removal(node, force),
             MemberChange::Replace(node) => {
                 self.expect_ring()?;
@@ -115,6 +119,25 @@ impl Simulation {
             if self.ring_of(self.topology.zone_of(before)) != self.ring_of(zone) {
                 return Err(MemberError::OtherRing.into());
             }
+        }
+        self.expect_no_transfer()?;
+        self.reconfiguring_primary()?;
+        Ok(())
+    }
+
+    /// Checks that `node` has left and still runs, which only a Redis replica does.
+    fn check_rejoining(&self, node: NodeId) -> Result<(), CommandError> {
+        let Some(machine) = self.nodes.get(node.index()) else {
+            return Err(CommandError::NoSuchReplica(node));
+        };
+        if !self.topology.has_left(node) {
+            return Err(MemberError::IsMember(self.replica_name(node)).into());
+        }
+        if machine.has_blank_disk {
+            return Err(MemberError::HasLeft(self.replica_name(node)).into());
+        }
+        if !self.is_up(node) {
+            return Err(CommandError::ReplicaUnavailable(self.status(node)));
         }
         self.expect_no_transfer()?;
         self.reconfiguring_primary()?;

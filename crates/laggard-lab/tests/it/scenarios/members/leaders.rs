@@ -1,9 +1,10 @@
 //! Replicas join and leave under a protocol with a leader (`docs/members.md#under-a-primary`).
 
 use laggard_sim::{
-    KeyId, NodeId, OperationOutcome, SimDuration,
+    ConnectedReplicas, KeyId, NodeId, OperationOutcome, SimDuration,
     action::{
-        ClientOperation, Command, ConsistencyLevel::One, KeyOperation, Membership, ReplicaWait,
+        ClientOperation, Command, ConsistencyLevel::One, KeyOperation, MemberChange, Membership,
+        ReplicaWait,
     },
     data::Value,
     net::PartitionShape,
@@ -15,6 +16,15 @@ const KEY: KeyId = KeyId(0);
 
 fn read_at(cluster: &mut Cluster, node: NodeId) -> OperationOutcome {
     cluster.operate(operation(node, KEY, KeyOperation::Read, None))
+}
+
+fn connected(cluster: &Cluster) -> ConnectedReplicas {
+    let primary = cluster.simulation().view().replicas.remove(A.index());
+    primary.member.expect("a member").connected
+}
+
+fn rejoin(node: NodeId) -> Command {
+    Command::Members(MemberChange::Rejoin(node))
 }
 
 fn write_at(node: NodeId) -> ClientOperation {
@@ -107,7 +117,7 @@ fn a_new_redis_replica_answers_with_nothing_until_it_loads_its_copy() {
 }
 
 #[test]
-fn a_new_redis_replica_follows_at_once_but_counts_for_wait_only_with_its_copy() {
+fn a_new_redis_replica_is_connected_at_once_but_counts_for_wait_only_with_its_copy() {
     let counted = |cluster: &mut Cluster| {
         let wait = Some(ReplicaWait {
             replicas: 3,
@@ -125,8 +135,18 @@ fn a_new_redis_replica_follows_at_once_but_counts_for_wait_only_with_its_copy() 
     cluster.apply(add("d"));
     assert_eq!(cluster.simulation().follows(D), Some(A));
     assert_eq!(counted(&mut cluster), 2);
+    assert_eq!(connected(&cluster).count(), 3);
+    assert_eq!(connected(&cluster).syncing, [D]);
     cluster.finish_change();
     assert_eq!(counted(&mut cluster), 3);
+    assert_eq!(connected(&cluster).online, [B, C, D]);
+
+    cluster.apply(remove(B));
+    cluster.apply(Command::partition(PartitionShape::Isolate(C)));
+    cluster.wait(SimDuration::secs(50));
+    assert_eq!(connected(&cluster).online, [C, D]);
+    cluster.wait(SimDuration::secs(20));
+    assert_eq!(connected(&cluster).online, [D]);
 }
 
 #[test]
@@ -140,4 +160,40 @@ fn a_removed_redis_replica_keeps_its_data_and_accepts_writes() {
     assert_eq!(cluster.read(C, KEY, One), "new");
     assert_eq!(cluster.holders(KEY, "old"), 2);
     assert_eq!(cluster.simulation().primaries().collect::<Vec<_>>(), [A]);
+}
+
+#[test]
+fn a_redis_replica_that_returns_serves_its_own_data_until_the_copy_destroys_it() {
+    let mut cluster = Cluster::new("system: redis");
+    cluster.apply(remove(B));
+    assert!(cluster.operate(write_at(B)).is_ok());
+    cluster.apply(rejoin(B));
+    assert!(!cluster.operate(write_at(B)).is_ok());
+    cluster.wait(SimDuration::millis(4_900));
+    assert_eq!(cluster.read(B, KEY, One), "new");
+
+    cluster.finish_change();
+    assert_eq!(cluster.holders(KEY, "old"), 3);
+    assert_eq!(cluster.0.ledger().lost_writes(cluster.simulation()), 1);
+}
+
+#[test]
+fn a_redis_replica_that_returns_needs_a_full_copy_even_without_any_write() {
+    let mut cluster = Cluster::new("system: redis");
+    cluster.apply(remove(B));
+    cluster.apply(rejoin(B));
+    assert!(cluster.finish_change() >= SimDuration::secs(5));
+}
+
+#[test]
+fn only_a_replica_that_has_left_and_still_runs_can_return() {
+    let mut redis = Cluster::new("system: redis");
+    assert!(redis.refusal(rejoin(B)).contains("already"));
+    redis.apply(remove(B));
+    redis.apply(crash(B));
+    assert!(redis.try_to(rejoin(B)).is_err());
+
+    let mut postgres = Cluster::new("system: postgres");
+    postgres.apply(remove(B));
+    assert!(postgres.refusal(rejoin(B)).contains("add a new replica"));
 }
