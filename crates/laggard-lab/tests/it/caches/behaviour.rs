@@ -208,3 +208,19 @@ fn a_mistake_in_the_settings_or_a_step_says_what_to_write() {
         assert!(error.to_string().contains(help), "{error}");
     }
 }
+
+#[test]
+fn the_watcher_deletes_a_key_that_has_expired_in_the_store() {
+    for (watch, is_hit) in [("off", true), ("b", false)] {
+        let run = play(scenario(&format!(
+            "title: A session
+system: redis
+cache: {{watch: {watch}}}
+script:
+  - write: {{key: x, value: 2, ttl: 1s}}
+  - {{read: {{key: x}}, after: 300ms}}
+  - {{read: {{key: x}}, after: 5s}}"
+        )));
+        assert_eq!(hits(&run), [false, is_hit], "{watch}");
+    }
+}

@@ -6,7 +6,7 @@ use crate::{
     base::{KeyId, NodeId},
     cache::{CacheEventKind, CacheMessageKind, FillRule, WriteRule},
     data::KeyState,
-    protocol::{EventKind, OperationOutcome},
+    protocol::{EventKind, OperationOutcome, primary::ReplicationEvent},
     sim::{Simulation, clients::state::OpenOperation},
 };
 
@@ -103,6 +103,10 @@ impl Simulation {
             EventKind::Stored { key, write, .. } | EventKind::Discarded { key, write, .. } => {
                 Some((key, write))
             }
+            EventKind::Replication {
+                news: ReplicationEvent::Expired { key },
+                ..
+            } => self.held(node, key).newest().map(|write| (key, write)),
             _ => None,
         };
         self.record(event);
