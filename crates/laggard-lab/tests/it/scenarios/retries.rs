@@ -239,3 +239,29 @@ fn too_many_repetitions_are_refused() {
     let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err("too many");
     assert!(problems.to_string().contains("from 1 to 15"), "{problems}");
 }
+
+#[test]
+fn a_retried_write_counts_for_the_side_of_its_last_attempt() {
+    let steps = "  - isolate: a
+  - increment: {by: ann, key: likes}
+  - set: {client: ann, at: b}
+  - until: {write: last, outcome: ok}";
+    let report = play(&preset(QUORUM, true, steps));
+    let timeline = &report.timeline;
+    let sides = timeline
+        .ledger()
+        .availability_by_side(timeline.simulation());
+    assert_eq!(sides.as_deref(), Some("1 of 1 on the side of b and c"));
+}
+
+#[test]
+fn a_read_that_merges_two_attempts_is_a_double_count_although_no_replica_has_both() {
+    let steps = "  - isolate: a
+  - increment: {by: ann, key: likes}
+  - set: {client: ann, at: b}
+  - until: {write: last, outcome: ok}
+  - {heal: all, claim: {counted_twice: 0}}
+  - read: {by: ben, key: likes, level: all}
+expect: [{read: last, returns: 12}, {replica: a, key: likes, holds: 11}, {counted_twice: 1}]";
+    play(&preset("{leaderless: {write: quorum}}", true, steps));
+}

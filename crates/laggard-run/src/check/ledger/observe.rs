@@ -13,12 +13,14 @@ use laggard_sim::{
 
 use super::{
     operations::AskedOperation,
+    retries::CounterState,
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
 use crate::check::{
     GapKind, LossReason,
     absence::{Outage, OwnerChange},
+    sides::side_index,
 };
 
 /// The limit for remembered dropped copies of one write.
@@ -157,7 +159,7 @@ impl Ledger {
         self.on_state(state, at);
         self.judge_order(node, key, held, Some(write), at, simulation);
         if self.retried.is_some() {
-            self.judge_double_counts(node, key, at, simulation);
+            self.judge_double_counts(node, key, CounterState::Held, at, simulation);
         }
     }
 
@@ -213,6 +215,9 @@ impl Ledger {
             } => {
                 self.on_new_contact(op, to);
                 self.on_repetition(op, has_key);
+                if let Some(open) = self.open.get_mut(op) {
+                    open.request.side = side_index(to, &mut self.sides, simulation);
+                }
             }
             EventKind::CoordinatorActed {
                 op,

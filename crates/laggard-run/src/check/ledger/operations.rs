@@ -11,6 +11,7 @@ use laggard_sim::{
 
 use super::{
     client_history::{KnownVersions, PASTS, PastKind},
+    retries::CounterState,
     state::{FinishedOperation, Ledger, OpenRequest, OperationRequest, ReadRecord},
     write_record::{WriteReply, WriteRequest},
 };
@@ -199,6 +200,10 @@ impl Ledger {
             OperationOutcome::Found(found) => {
                 let staleness = self.on_read(request, open.known.as_ref(), found, at, simulation);
                 self.finish(request, None, staleness, at);
+                if self.retried.is_some() {
+                    let state = CounterState::Read(found);
+                    self.judge_double_counts(request.node, request.key, state, at, simulation);
+                }
             }
             _ => {
                 self.on_failure(&open, outcome, at);

@@ -6,7 +6,7 @@ use laggard_sim::{
     ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
     WriteId,
     action::KeyOperation,
-    data::{ConflictResolution, CrdtUpdate, Version},
+    data::{ConflictResolution, CrdtUpdate, KeyState, Version},
 };
 
 use super::{state::Ledger, write_record::WriteReply};
@@ -48,15 +48,32 @@ struct AppliedAttempt {
     version: Arc<Version>,
 }
 
+/// A state of a counter that may include two attempts of one update.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum CounterState<'a> {
+    /// What a replica holds.
+    Held,
+    /// The answer to a read, which merges the states of all replicas that it has asked.
+    Read(&'a KeyState),
+}
+
 impl RetriedWrite {
     fn made(&self, write: WriteId) -> Option<&Arc<Version>> {
         let mut versions = self.attempts.iter().map(|attempt| &attempt.version);
         versions.find(|version| version.id == write)
     }
 
-    /// Returns the evidence for a double count that `node` shows now, if it shows one.
-    fn double_count(&self, node: NodeId, simulation: &Simulation) -> Option<Vec<Evidence>> {
-        let held = simulation.held(node, self.key);
+    /// Returns the evidence for a double count in `state` at `node`, if there is one.
+    fn double_count(
+        &self,
+        node: NodeId,
+        state: CounterState<'_>,
+        simulation: &Simulation,
+    ) -> Option<Vec<Evidence>> {
+        let (held, verb) = match state {
+            CounterState::Held => (simulation.held(node, self.key), "has"),
+            CounterState::Read(found) => (found, "answered a read with"),
+        };
         let mut counted = self
             .attempts
             .iter()
@@ -68,7 +85,7 @@ impl RetriedWrite {
         evidence.push(Evidence {
             at: simulation.position(),
             text: format!(
-                "{} has {}={}, which counts one {} twice",
+                "{} {verb} {}={}, which counts one {} twice",
                 names.node(node),
                 names.key(self.key),
                 held.versions().first()?.value,
@@ -243,12 +260,14 @@ impl Ledger {
         }
     }
 
-    /// Logs each update of which the counter `key` at `node` now includes two attempts.
+    /// Logs each update of which `state`, a state of the counter `key` at `node`, includes two
+    /// attempts.
     #[cold]
     pub(super) fn judge_double_counts(
         &mut self,
         node: NodeId,
         key: KeyId,
+        state: CounterState<'_>,
         at: RunPosition,
         simulation: &Simulation,
     ) {
@@ -260,7 +279,7 @@ impl Ledger {
             let detail = AnomalyDetail::Described {
                 kind: AnomalyKind::CountedTwice,
                 write: None,
-                evidence: write.double_count(node, simulation)?,
+                evidence: write.double_count(node, state, simulation)?,
             };
             Some(AnomalyNote {
                 at,
