@@ -283,3 +283,20 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_text_of_a_win_names_the_read_that_its_picture_shows() {
+    let mut screen = begin("monzo-2019");
+    let choose = |screen: &mut GameScreen, wanted: &str| {
+        let choices = screen.session.page().choices;
+        let choice = choices.iter().find(|(text, _)| text.contains(wanted));
+        screen.choose(choice.expect(wanted).1);
+    };
+    for wanted in ["Let it happen", "before b", "before b"] {
+        choose(&mut screen, wanted);
+    }
+    assert!(win(&mut screen));
+    let page = screen.session.page();
+    let (_, text) = &page.outcome[0];
+    assert!(text.contains("Ann's read at 2 s"), "{text}");
+}

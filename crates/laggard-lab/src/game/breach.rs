@@ -29,8 +29,8 @@ use super::{
 use crate::sentences::{fault_text, short_duration};
 
 /// Returns why `run`, which must have been won, reached its goal. The text has no initial capital
-/// letter and no full stop.
-pub(super) fn breach_text(run: &GameRun) -> Option<String> {
+/// letter and no full stop. `shown` is the moment that the picture shows, if that is not the end.
+pub(super) fn breach_text(run: &GameRun, shown: Option<&Timeline>) -> Option<String> {
     let mut goal = Vec::new();
     collect_met_conditions(&run.level.reached, &run.timeline, &mut goal);
     let breach = Breach {
@@ -41,7 +41,7 @@ pub(super) fn breach_text(run: &GameRun) -> Option<String> {
         .failed_operation()
         .or_else(|| breach.missing_value())
         .or_else(|| breach.lost_write())
-        .or_else(|| breach.stale_read())
+        .or_else(|| breach.stale_read(shown.unwrap_or(&run.timeline).position()))
         .or_else(|| breach.uninformed_primary())
         .or_else(|| breach.late_write())
         .or_else(|| last_event(run))
@@ -232,12 +232,13 @@ impl Breach<'_> {
         None
     }
 
-    /// Explains the last stale read, if the goal is about reads.
-    fn stale_read(&self) -> Option<String> {
+    /// Explains the last stale read that had begun by `until`, if the goal is about reads.
+    fn stale_read(&self, until: RunPosition) -> Option<String> {
         if !self.goal.iter().any(|condition| is_about_reads(condition)) {
             return None;
         }
-        let read = self.operations().rfind(|read| read.staleness.is_some())?;
+        let is_wanted = |read: &&RunOperation| read.staleness.is_some() && read.invoked.at <= until;
+        let read = self.operations().rfind(is_wanted)?;
         let missed = *read.staleness.as_ref()?.missing.last()?;
         if read.cached.is_some() {
             return Some(format!(

@@ -165,7 +165,7 @@ fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<Str
     let mut ends = search.wins.iter().map(|moves| repeat_attack(cured, moves));
     let breach = ends
         .find(GamePosition::is_won)
-        .and_then(|end| breach_text(&end.run));
+        .and_then(|end| breach_text(&end.run, None));
     if let Some(why) = breach {
         lines.push(format!("an attack still works: {why}"));
     }

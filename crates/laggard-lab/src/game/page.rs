@@ -264,7 +264,7 @@ impl GameSession {
         page.held = self.winning_moment.as_ref();
         page.status = String::new();
         let mut text = win_text(run);
-        if let Some(why) = breach_text(run) {
+        if let Some(why) = breach_text(run, page.held) {
             text = format!("{text} {}", with_full_stop(&why));
         }
         page.outcome.push((TextTone::Success, text));
@@ -374,7 +374,10 @@ impl GameSession {
         };
         let Some(search) = &trial.search else {
             page.held = trial.winning_moment.as_ref();
-            let text = with_reason("The attack still works", breach_text(&trial.end.run));
+            let text = with_reason(
+                "The attack still works",
+                breach_text(&trial.end.run, page.held),
+            );
             page.outcome.push((TextTone::Failure, text));
             page.choices = vec![other_cure, self.onward()];
             return page;
