@@ -59,12 +59,14 @@ impl PresetResolver<'_> {
         }
 
         if change.needs_primary() && !self.settings.can_read_at_primary() {
-            let key = if change.load_from == Some(LoadSource::Primary) {
-                "load_from"
+            let (key, help) = if change.load_from == Some(LoadSource::Primary) {
+                ("load_from", "remove it, or name a replica in `load_from`")
             } else {
-                "primary_after_write"
+                (
+                    "primary_after_write",
+                    "remove it, or let reads and writes wait for a quorum",
+                )
             };
-            let help = "remove it, or name a replica in `load_from`";
             self.add_error(
                 &at.key(key),
                 "this cluster has no primary to load from",

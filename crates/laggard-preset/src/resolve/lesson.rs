@@ -80,7 +80,7 @@ impl PresetResolver<'_> {
                 let message = format!(
                     "this sentence has {letters} characters, which do not fit the two lines of a caption"
                 );
-                let help = format!("say it in {MAX_LETTERS}, or in two sentences");
+                let help = format!("say it in {MAX_LETTERS}, or in two steps");
                 self.add_error(&step_at.key("say"), message, help);
             }
             if step.claim.is_none() {
