@@ -50,7 +50,7 @@ enum WhyError {
 /// Why the argument of `--why` names nothing that can be explained.
 #[derive(Debug, Error)]
 enum QuestionError {
-    #[error("nothing has been read by then\nhelp: choose a later time with --at")]
+    #[error("no read has succeeded by then\nhelp: choose a later time with --at")]
     NothingRead,
     #[error("the run no longer remembers that version\nhelp: choose an earlier time with --at")]
     ForgottenVersion,

@@ -1,6 +1,7 @@
 //! Tests of `laggard run PRESET --why` and `--set`. Many cover mistakes that rule-based
 //! explanations once made.
 
+mod caches_and_members;
 mod instants;
 mod judgement;
 mod law;
@@ -174,7 +175,7 @@ fn a_wrong_subject_or_setting_is_refused_with_a_hint() {
         (&["--why", "v2"], "its only version is v1"),
         (&["--why", "cart:v0"], "cart has no version 0"),
         (&["--why", "card:v1"], "there is no key `card`"),
-        (&["--why", "last-read"], "nothing has been read"),
+        (&["--why", "last-read"], "no read has succeeded"),
         (&["--set", "cluster.clock=hlc"], "clocks"),
         (&["--set", "levels"], "PATH=VALUE"),
     ] {

@@ -12,7 +12,7 @@ use laggard_lab::{ClockMode, ClockState, Snapshot, export::value_json};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{
-    NodeId, ReplicaView, SimDuration,
+    NodeId, NodeStatus, ReplicaView, SimDuration,
     action::{Command, HealTarget, Membership},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
@@ -103,9 +103,11 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
 }
 
 fn summarize_replica<'a>(replica: &'a ReplicaView, keys: &'a [Arc<str>]) -> ReplicaSummary<'a> {
+    // A removed Redis replica owns no keys, but goes on serving all of them.
+    let is_on_its_own = replica.membership == Membership::Left && replica.status == NodeStatus::Up;
     let mut holds = BTreeMap::new();
     for ((key, held), owns) in keys.iter().zip(&replica.held).zip(&replica.owns) {
-        if *owns {
+        if *owns || is_on_its_own {
             let values = held
                 .versions()
                 .iter()

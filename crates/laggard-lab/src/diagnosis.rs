@@ -47,7 +47,10 @@ pub use write_history::WriteHistory;
 
 pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan, SuccessRate};
 use crate::{
-    explain::{cache_cause::cached_read, lagging_replica::lagging_replica},
+    explain::{
+        cache_cause::{cached_read, last_load_sources},
+        lagging_replica::lagging_replica,
+    },
     sentences::LongerWaits,
     snapshot::freshness::find_conflicts,
     statistics::CureRanking,
@@ -117,7 +120,8 @@ impl Diagnosis {
                 }
             }
             DiagnosisSubject::Anomaly(ref anomaly) if cached_read(timeline, anomaly).is_some() => {
-                RepairGoal::fresh_cache(&here, anomaly.key)
+                let sources = last_load_sources(timeline, anomaly);
+                RepairGoal::fresh_cache(&here, anomaly.key, &sources)
             }
             DiagnosisSubject::Anomaly(ref anomaly) => {
                 missing(lagging_replica(timeline, anomaly), anomaly.lagging_key())
@@ -241,10 +245,14 @@ impl Diagnosis {
             self.attempt = None;
             if let Some(time) = helped_after {
                 self.repairs.clear();
-                self.findings.repair = Some(if commands.is_empty() {
-                    RepairPlan::ByItself(time)
-                } else {
-                    RepairPlan::Commands(commands, time)
+                self.findings.repair = Some(match goal {
+                    RepairGoal::FreshSource(missing) => RepairPlan::BeforeEviction {
+                        commands,
+                        after: time,
+                        key: missing.key,
+                    },
+                    _ if commands.is_empty() => RepairPlan::ByItself(time),
+                    _ => RepairPlan::Commands(commands, time),
                 });
             }
         } else if let Some(commands) = self.repairs.pop_front() {

@@ -77,9 +77,9 @@ pub use conditions::{condition_text, step_text};
 pub use config::{config_text, ratio, setting_text};
 pub use events::{EventContext, OverwriteReason, event_text};
 pub use explanations::{
-    ChangeCost, ChangeResult, DeliveryEffect, FRESH_EMPTY_READ, FRESH_READ, RepairPlan,
+    ChangeCost, ChangeResult, DeliveryEffect, FRESH_EMPTY_READ, FRESH_READ, OutlivedBy, RepairPlan,
     ReplicaFinding, SuccessRate, commands_text, delivery_text, endless_wait_text, late_copy_text,
-    missing_write_text, prevention_lines, read_text, repair_text,
+    missing_write_text, outlived_text, prevention_lines, read_text, repair_text,
 };
 pub use news::{
     Contents, Headline, Laggard, MissedWrite, News, Totals, fog_headline, split_first_sentence,

@@ -2,7 +2,7 @@
 
 use laggard_lab::diagnosis::{ChangeResult, DiagnosisResult, RepairPlan, TestedChange};
 use laggard_run::Timeline;
-use laggard_sim::action::Command;
+use laggard_sim::{action::Command, cache::CacheCommand};
 use serde::Serialize;
 
 /// The name and the version of this format. The version rises whenever a field changes its meaning
@@ -69,6 +69,18 @@ impl RemedyJson {
                 commands: Some(commands.iter().map(Command::name).collect()),
                 after_ns: Some(after.0),
             },
+            RepairPlan::BeforeEviction {
+                commands,
+                after,
+                key,
+            } => {
+                let eviction = Command::Cache(CacheCommand::Evict(*key));
+                let all = commands.iter().chain([&eviction]);
+                Self {
+                    commands: Some(all.map(Command::name).collect()),
+                    after_ns: Some(after.0),
+                }
+            }
             RepairPlan::Nothing => Self {
                 commands: None,
                 after_ns: None,

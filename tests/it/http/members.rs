@@ -37,4 +37,6 @@ fn a_replica_that_was_added_can_be_asked_crashed_and_removed() {
     }
     post("wait", "1min");
     assert_eq!(membership(&server, 3), "left");
+    let (_, why) = server.ask("GET /kv/x?at=rome", "");
+    assert!(why.contains("rome has left the cluster"), "{why}");
 }

@@ -21,6 +21,7 @@ fn kinds(history: &WriteHistory) -> String {
     let kind = |finding: &WriteFinding| match finding {
         WriteFinding::Initial => "initial".into(),
         WriteFinding::Written { .. } => "written".into(),
+        WriteFinding::Repeated { versions, .. } => format!("attempts:{}", versions.len()),
         WriteFinding::Answer {
             answer: Some((outcome, _)),
             ..

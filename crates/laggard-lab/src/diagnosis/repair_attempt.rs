@@ -135,6 +135,9 @@ pub(super) enum RepairGoal {
     Convergence { outlier: NodeId },
     /// The cache has no entry of the key, or one that is not stale.
     FreshCache(KeyId),
+    /// The replica from which the cache loads has received these writes. Until then an eviction
+    /// would only lead to another stale fill.
+    FreshSource(MissingWrites),
 }
 
 impl RepairGoal {
@@ -153,16 +156,30 @@ impl RepairGoal {
         })
     }
 
-    /// Returns the goal that the cache gives up its stale entry, or `None` if it has none.
-    pub(super) fn fresh_cache(here: &SimulationFork, key: KeyId) -> Option<Self> {
+    /// Returns the first goal on the way to a fresh cache, or `None` if it has no stale entry.
+    /// `sources` are the replicas that answered its last load.
+    pub(super) fn fresh_cache(
+        here: &SimulationFork,
+        key: KeyId,
+        sources: &[NodeId],
+    ) -> Option<Self> {
         let goal = Self::FreshCache(key);
-        (!goal.is_reached(here)).then_some(goal)
+        if goal.is_reached(here) {
+            return None;
+        }
+        // One fresh answer is enough for a load that asks several replicas.
+        let missing = sources
+            .iter()
+            .map(|node| MissingWrites::at(here, *node, key));
+        let missing: Option<Vec<MissingWrites>> = missing.collect();
+        let first = missing.and_then(|all| all.into_iter().next());
+        Some(first.map_or(goal, Self::FreshSource))
     }
 
     /// The replica that needs repair most.
     pub(super) fn node(&self) -> NodeId {
         match self {
-            Self::Caught(missing) => missing.node,
+            Self::Caught(missing) | Self::FreshSource(missing) => missing.node,
             // No replica needs repair, and the candidates for this goal name none.
             Self::FreshCache(_) => NodeId(0),
             Self::ConflictEnded { node, .. } | Self::Convergence { outlier: node } => *node,
@@ -185,7 +202,7 @@ impl RepairGoal {
 
     fn is_reached(&self, copy: &SimulationFork) -> bool {
         match self {
-            Self::Caught(missing) => {
+            Self::Caught(missing) | Self::FreshSource(missing) => {
                 missing.have_arrived(copy) && !is_starting(&copy.simulation, missing.node)
             }
             Self::ConflictEnded { node, other, key } => {
@@ -207,7 +224,7 @@ impl RepairGoal {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct MissingWrites {
     node: NodeId,
-    key: KeyId,
+    pub(super) key: KeyId,
     writes: Vec<WriteId>,
 }
 

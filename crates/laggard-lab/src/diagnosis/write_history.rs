@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_run::Timeline;
+use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, RunPosition,
     SharedSort, SimTime, Simulation, WriteId,
@@ -22,8 +22,8 @@ pub struct WriteHistory {
     pub version: Arc<Version>,
     /// The findings, in the order in which they are printed.
     pub findings: Vec<WriteFinding>,
-    /// The subject for experiments. It is either a replica that still lacks the write, or a write
-    /// that replaced it without having read it.
+    /// The subject for experiments. It is a double count of the write, a replica that still lacks
+    /// it, or a write that replaced it without having read it.
     pub subject: Option<DiagnosisSubject>,
 }
 
@@ -147,6 +147,13 @@ fn replay<T>(
             return found;
         }
     }
+}
+
+/// Returns the anomaly in which a counter has included two attempts of `op`, if there is one.
+fn double_count(timeline: &Timeline, op: OperationId) -> Option<DiagnosisSubject> {
+    let mut anomalies = timeline.ledger().anomalies().iter();
+    let anomaly = anomalies.find(|it| it.kind == AnomalyKind::CountedTwice && it.op == Some(op))?;
+    Some(DiagnosisSubject::Anomaly(Arc::clone(anomaly)))
 }
 
 /// The version of a write that the last step accepted, or of an initial value.
@@ -378,6 +385,11 @@ impl WriteObserver {
                 node,
                 at: own.at.at,
             });
+            let attempts = self.writes.values().filter(|write| write.request.op == op);
+            let versions: Vec<u32> = attempts.map(|write| write.version.number).collect();
+            if versions.len() > 1 {
+                findings.push(WriteFinding::Repeated { client, versions });
+            }
             findings.push(WriteFinding::Answer {
                 client,
                 node,
@@ -393,6 +405,9 @@ impl WriteObserver {
         if let Some(replacement) = own.and_then(|own| self.blind_overwrite(own)) {
             findings.push(replacement.finding);
             subject = subject.or(replacement.subject);
+        }
+        if let Some(own) = own {
+            subject = double_count(timeline, own.request.op).or(subject);
         }
         findings.extend(self.present_state(timeline.simulation()));
         WriteHistory {

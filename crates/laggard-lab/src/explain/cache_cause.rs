@@ -5,7 +5,7 @@ use laggard_run::{
     check::{Anomaly, CacheRace, run_history::RunOperation},
 };
 use laggard_sim::{
-    EventKind, OperationId, OperationOutcome, SimTime,
+    EventKind, NodeId, OperationId, OperationOutcome, SimTime,
     cache::{CacheEvent, CacheEventKind, CacheMessageKind},
 };
 
@@ -40,8 +40,31 @@ fn latest_event<'a>(
     })
 }
 
-/// Returns true for the event that decides `race`. `write` is the operation that the read missed.
-fn decides(race: CacheRace, write: OperationId, event: &CacheEvent) -> bool {
+/// Returns the replicas that answered the load of `op`. Without a leader, they need not include the
+/// replica that the client asked.
+fn load_sources(timeline: &Timeline, op: OperationId) -> Vec<NodeId> {
+    let Some(load) = timeline.history().operation(op) else {
+        return Vec::new();
+    };
+    if timeline.simulation().settings().leaderless().is_some() {
+        return load.answered.to_vec();
+    }
+    Vec::from_iter(load.contacts.last().copied())
+}
+
+/// Returns the replicas that answered the last load of the key before the cache answered the read
+/// of `anomaly`.
+pub(crate) fn last_load_sources(timeline: &Timeline, anomaly: &Anomaly) -> Vec<NodeId> {
+    let is_load = |event: &CacheEvent| matches!(event.kind, CacheEventKind::Loaded { .. });
+    match latest_event(timeline, anomaly, is_load).and_then(|(_, load)| load.op) {
+        Some(op) => load_sources(timeline, op),
+        None => Vec::new(),
+    }
+}
+
+/// Returns true for the event that decides `race`. `write` is the operation that the read missed,
+/// or `None` if it missed the initial value.
+fn decides(race: CacheRace, write: Option<OperationId>, event: &CacheEvent) -> bool {
     match race {
         CacheRace::SlowFill
         | CacheRace::DeleteBeforeCommit
@@ -50,10 +73,10 @@ fn decides(race: CacheRace, write: OperationId, event: &CacheEvent) -> bool {
         CacheRace::JoinedOldLoad => matches!(event.kind, CacheEventKind::Loaded { .. }),
         CacheRace::Failover => matches!(event.kind, CacheEventKind::Restored(_)),
         CacheRace::WriterDied | CacheRace::LostInvalidation => {
-            event.op == Some(write) && event.kind.message() == Some(CacheMessageKind::Invalidation)
+            event.op == write && event.kind.message() == Some(CacheMessageKind::Invalidation)
         }
         CacheRace::LateInvalidation | CacheRace::NoInvalidation => {
-            event.op == Some(write) && matches!(event.kind, CacheEventKind::Committed { .. })
+            event.op == write && matches!(event.kind, CacheEventKind::Committed { .. })
         }
     }
 }
@@ -70,7 +93,8 @@ impl Snapshot {
         let missed = missed.copied().or(anomaly.write)?;
         let mut steps = vec![self.missed_version(anomaly.key, missed)?.origin];
         if let Some(race) = read.cached?.race {
-            steps.extend(self.race_step(race, self.writing_operation(missed)?, anomaly));
+            let write = self.writing_operation(missed).map(|write| write.op);
+            steps.extend(self.race_step(race, write, anomaly));
         }
 
         let client = self.short_client_name(read);
@@ -95,19 +119,18 @@ impl Snapshot {
     fn race_step(
         &self,
         race: CacheRace,
-        write: &RunOperation,
+        write: Option<OperationId>,
         anomaly: &Anomaly,
     ) -> Option<CauseStep> {
-        let (at, event) = latest_event(&self.run, anomaly, |it| decides(race, write.op, it))?;
+        let (at, event) = latest_event(&self.run, anomaly, |it| decides(race, write, it))?;
         let client = match event.op.and_then(|op| self.operations.operation(op)) {
             Some(operation) => self.short_client_name(operation),
             None => "a client".to_owned(),
         };
-        let is_its_load = |other: &CacheEvent| other.op == event.op && other.kind.node().is_some();
-        let load = latest_event(&self.run, anomaly, is_its_load);
-        let replica = match load.and_then(|(_, load)| load.kind.node()) {
-            Some(node) => self.short_replica_name(node),
-            None => "a replica".to_owned(),
+        let sources = event.op.map(|op| load_sources(&self.run, op));
+        let replica = match sources.as_deref() {
+            Some([only]) => self.short_replica_name(*only),
+            _ => "the store".to_owned(),
         };
         let words = RaceWords {
             client: &client,

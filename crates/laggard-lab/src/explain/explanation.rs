@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use laggard_run::{
     Timeline,
-    check::{Anomaly, StalenessExplanation, explain},
+    check::{Anomaly, StalenessExplanation, explain, run_history::RunOperation},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, action::Command,
+    EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimDuration,
+    action::{Command, Membership},
+    data::KeyState,
     scenario::PresetChange,
 };
 
@@ -24,9 +26,9 @@ use crate::{
     laboratory::notification::StatusMessage,
     saved::as_step,
     sentences::{
-        FRESH_EMPTY_READ, FRESH_READ, ReplicaFinding, commands_text, delivery_text,
-        endless_wait_text, late_copy_text, missing_write_text, prevention_lines, race_rule_text,
-        read_text, repair_text, standby_lines, stranded_text,
+        FRESH_EMPTY_READ, FRESH_READ, OutlivedBy, ReplicaFinding, commands_text, delivery_text,
+        endless_wait_text, late_copy_text, missing_write_text, outlived_text, prevention_lines,
+        race_rule_text, read_text, repair_text, standby_lines, stranded_text,
     },
     snapshot::freshness::{VersionConflict, find_conflicts},
     statistics::CureRanking,
@@ -212,8 +214,32 @@ impl Narrator<'_> {
                 FRESH_READ
             };
             lines.push(verdict.to_owned());
+            lines.extend(operation.and_then(|operation| self.outlived_line(operation)));
         }
         Some(lines)
+    }
+
+    /// Says why the store no longer has what the cache gave to `read`, if that is so.
+    fn outlived_line(self, read: &RunOperation) -> Option<String> {
+        let Some(OperationOutcome::Found(KeyState::One(version))) = &read.answer else {
+            return None;
+        };
+        if read.cached.is_none() || version.is_expired() {
+            return None;
+        }
+        let simulation = self.timeline.simulation();
+        let losses = self.timeline.ledger().losses(simulation);
+        let is_held = |node| simulation.held(node, read.key).contains(version);
+        let has_expired = |node| simulation.time_left(node, version) == Some(SimDuration::ZERO);
+        let is_lost = losses.iter().any(|loss| loss.write == version.id);
+        let cause = if is_lost && !simulation.node_ids().any(is_held) {
+            OutlivedBy::Loss
+        } else if simulation.owners(read.key).all(has_expired) {
+            OutlivedBy::Expiry
+        } else {
+            return None;
+        };
+        Some(outlived_text(cause, &simulation.names().write(version)))
     }
 
     /// Describes the state of a replica, and then where each write that it misses is now.
@@ -225,8 +251,16 @@ impl Narrator<'_> {
         let owners: Vec<NodeId> = simulation.owners(report.key).collect();
         let conflicts = find_conflicts(self.timeline, report.key);
         let text = |finding: ReplicaFinding| finding.text(node, report.key, &names);
+        if simulation.membership(node) == Membership::Left {
+            return vec![text(ReplicaFinding::HasLeft)];
+        }
         if !owners.contains(&node) {
-            return vec![text(ReplicaFinding::NoCopy { owners })];
+            let finding = if simulation.held(node, report.key).is_empty() {
+                ReplicaFinding::NoCopy { owners }
+            } else {
+                ReplicaFinding::UnreadCopy { owners }
+            };
+            return vec![text(finding)];
         }
         if let Some(Some(VersionConflict { here, with, there })) = conflicts.get(node.index()) {
             return vec![text(ReplicaFinding::Conflict {
@@ -286,7 +320,9 @@ impl Narrator<'_> {
         let (helps, words) = match findings.repair.as_ref() {
             None => (Vec::new(), String::new()),
             Some(RepairPlan::ByItself(_)) => return None,
-            Some(RepairPlan::Commands(commands, _)) => {
+            Some(
+                RepairPlan::Commands(commands, _) | RepairPlan::BeforeEviction { commands, .. },
+            ) => {
                 let names = self.timeline.simulation().names();
                 (
                     commands.clone(),

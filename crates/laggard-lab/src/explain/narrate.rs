@@ -118,6 +118,9 @@ impl Narrator<'_> {
         let ledger = self.timeline.ledger();
         let op = operation_of(&fact.kind);
         let protocol = &simulation.settings().protocol;
+        let settings = simulation.settings();
+        let keeps_several_writes =
+            |key| settings.is_crdt(key) || settings.conflict_resolution(key).keeps_siblings();
         let context = EventContext {
             names: &simulation.names(),
             value: &|write| self.written(write),
@@ -125,6 +128,10 @@ impl Narrator<'_> {
             client: op.and_then(|op| ledger.client_of(op)),
             operation: op.and_then(|op| ledger.answered(op)),
             overwrite: self.overwrite_reason(&fact.kind),
+            merges_writes: matches!(
+                fact.kind,
+                CoordinatorActed { key, .. } if keeps_several_writes(key)
+            ),
             partition: match &fact.kind {
                 PartitionStarted { id } => self.partition(*id),
                 _ => String::new(),

@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use laggard_run::{
     CommandSource, Timeline,
-    check::{Anomaly, AnomalyKind},
+    check::{Anomaly, AnomalyKind, run_history::RunOperation},
 };
-use laggard_sim::{KeyId, NodeId, OperationId, action::KeyOperation};
+use laggard_sim::{
+    KeyId, NodeId, OperationId, OperationOutcome, action::KeyOperation, data::ConflictResolution,
+};
 
 use crate::{diagnosis::DiagnosisSubject, snapshot::freshness::find_conflicts};
 
@@ -65,8 +67,8 @@ impl ToldRead {
         Self::of(timeline, logged.op)
     }
 
-    /// Returns the anomaly of the read if it has one, and otherwise the current state of its
-    /// replica.
+    /// Returns the anomaly of the read if it has one, or else a double count that its answer
+    /// includes, or else the current state of its replica.
     pub fn subject(&self, timeline: &Timeline) -> DiagnosisSubject {
         let returned = timeline
             .history()
@@ -78,7 +80,30 @@ impl ToldRead {
                 return DiagnosisSubject::Anomaly(Arc::clone(own));
             }
         }
-        DiagnosisSubject::at(timeline, self.node, self.key)
+        match self.included_double_count(timeline) {
+            Some(anomaly) => DiagnosisSubject::Anomaly(anomaly),
+            None => DiagnosisSubject::at(timeline, self.node, self.key),
+        }
+    }
+
+    /// Returns the latest update of which the answer to this read includes two attempts.
+    fn included_double_count(&self, timeline: &Timeline) -> Option<Arc<Anomaly>> {
+        let history = timeline.history();
+        let Some(OperationOutcome::Found(found)) = &history.operation(self.op)?.answer else {
+            return None;
+        };
+        let is_included = |anomaly: &&Arc<Anomaly>| {
+            let write = anomaly.op.and_then(|op| history.operation(op));
+            let attempts = write.map_or(&[][..], RunOperation::all_accepted).iter();
+            let counted =
+                attempts.filter(|it| found.reflects(&it.version, ConflictResolution::LogOrder));
+            counted.count() > 1
+        };
+        let anomalies = timeline.ledger().anomalies().iter().rev();
+        anomalies
+            .filter(|anomaly| anomaly.kind == AnomalyKind::CountedTwice && anomaly.key == self.key)
+            .find(is_included)
+            .cloned()
     }
 }
 

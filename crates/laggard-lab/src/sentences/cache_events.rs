@@ -106,6 +106,12 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
                 _ => format!("the user delivered {message}"),
             }
         }
+        CacheEventKind::Expired(value) if value.is_empty() => {
+            format!("the empty entry of {key} expired in the cache")
+        }
+        CacheEventKind::Evicted(value) if value.is_empty() => {
+            format!("the cache evicted the empty entry of {key}")
+        }
         CacheEventKind::Expired(value) => format!("{} expired in the cache", shown(value)),
         CacheEventKind::Evicted(value) => format!("the cache evicted {}", shown(value)),
         CacheEventKind::FailedOver => "the cache failed over to its replica".to_owned(),

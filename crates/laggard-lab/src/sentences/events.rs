@@ -55,6 +55,8 @@ pub struct EventContext<'a> {
     pub operation: Option<&'a FinishedOperation>,
     /// Why a replica kept one of two writes.
     pub overwrite: OverwriteReason,
+    /// True if the fact's key keeps several writes, as a counter, a set or siblings do.
+    pub merges_writes: bool,
     /// The fact's partition with its name and its sides.
     pub partition: String,
     /// The protocol's word for the replica that takes the writes, such as `primary`.
@@ -176,6 +178,11 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 }
                 Speculated { to } => format!(
                     "{node} waited too long for {key} and asked {} too",
+                    name(to)
+                ),
+                // The newest write of a merged state need not be the one that the replica lacked.
+                Repaired { to, .. } if ctx.merges_writes => format!(
+                    "{node} read {key} and sent all its writes to {}, which lacked some",
                     name(to)
                 ),
                 Repaired { to, write: sent } => {
@@ -565,6 +572,7 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 PromotionCause::TookOver => "its predecessor handed over",
                 PromotionCause::Elected => "the others elected it",
                 PromotionCause::Restarted => "its configuration says so",
+                PromotionCause::Detached => "but only of its own data",
             };
             format!(
                 "{node} became {}, {how}: term {term}, from offset {offset}",

@@ -28,6 +28,13 @@ pub enum ReplicaFinding<'a> {
         /// The replicas that do.
         owners: Vec<NodeId>,
     },
+    /// The replica has a copy of the key, but owns it no longer or not yet.
+    UnreadCopy {
+        /// The replicas that own it.
+        owners: Vec<NodeId>,
+    },
+    /// The replica has been removed from the cluster.
+    HasLeft,
     /// The replica and another one hold concurrent writes.
     Conflict {
         /// The version at this replica.
@@ -75,6 +82,13 @@ impl ReplicaFinding<'_> {
                     "{node} keeps no copy of {key}; its replicas are {}.",
                     names.nodes(owners).join(", ")
                 )
+            }
+            Self::UnreadCopy { owners } => format!(
+                "{node} has a copy of {key}, but does not own it; its replicas are {}.",
+                names.nodes(owners).join(", ")
+            ),
+            Self::HasLeft => {
+                format!("{node} has left the cluster, and exchanges no writes with it.")
             }
             Self::Conflict { here, other, there } => format!(
                 "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither is known to be based on the other.",
@@ -237,6 +251,26 @@ pub const FRESH_READ: &str = "That read missed no write that was acknowledged be
 pub const FRESH_EMPTY_READ: &str =
     "That read is not stale: it missed no acknowledged write that changes its result.";
 
+/// Why the store no longer has a version that the cache has served.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OutlivedBy {
+    /// The store has lost the write.
+    Loss,
+    /// The key has expired at all its replicas.
+    Expiry,
+}
+
+/// Returns the sentence for a read that got `write` from the cache, although the store no longer
+/// has it.
+pub fn outlived_text(cause: OutlivedBy, write: &str) -> String {
+    match cause {
+        OutlivedBy::Loss => format!("But the store has lost {write}, and only the cache has it."),
+        OutlivedBy::Expiry => {
+            format!("But {write} has expired in the store. The cache does not know that deadline.")
+        }
+    }
+}
+
 /// What it takes for a replica to receive the writes that it lacks.
 #[derive(Debug, Clone, PartialEq)]
 pub enum RepairPlan {
@@ -244,6 +278,16 @@ pub enum RepairPlan {
     ByItself(SimDuration),
     /// The smallest set of commands that helps, and the time that the replica then needs.
     Commands(Vec<Command>, SimDuration),
+    /// The cache has a stale entry, and would load a stale value again. So its replica must catch
+    /// up before the entry is evicted.
+    BeforeEviction {
+        /// The commands that the replica needs, if any.
+        commands: Vec<Command>,
+        /// The time that the replica then needs.
+        after: SimDuration,
+        /// The key to evict.
+        key: KeyId,
+    },
     /// Only a new write would help.
     Nothing,
 }
@@ -256,6 +300,21 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
         RepairPlan::Commands(all, SimDuration::ZERO) => commands_text(all, names),
         RepairPlan::Commands(all, after) => {
             format!("{}; then it takes {after}", commands_text(all, names))
+        }
+        RepairPlan::BeforeEviction {
+            commands,
+            after,
+            key,
+        } => {
+            let mut steps = Vec::new();
+            if !commands.is_empty() {
+                steps.push(commands_text(commands, names));
+            }
+            if *after > SimDuration::ZERO {
+                steps.push(format!("wait for {after}"));
+            }
+            let eviction = commands_text(&[Command::Cache(CacheCommand::Evict(*key))], names);
+            format!("{}, and only then {eviction}", steps.join(", "))
         }
     };
     format!("What will fix it: {fix}.")

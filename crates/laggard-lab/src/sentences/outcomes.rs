@@ -170,6 +170,11 @@ fn general_outcome_text(
             format!("{replica} is still joining"),
             "Ask another replica (?at=NAME), or wait until it has its copy.",
         ),
+        OperationOutcome::ReplicaLeft => text(
+            "replica left",
+            format!("{replica} has left the cluster"),
+            "Ask another replica (?at=NAME).",
+        ),
         NotFresh(guarantee) => text(
             "session unmet",
             format!(
@@ -322,6 +327,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         Throttled { .. } => "throttled",
         CoordinatorDown => "coordinator_down",
         OperationOutcome::StillJoining => "still_joining",
+        OperationOutcome::ReplicaLeft => "replica_left",
         NotFresh(_) => "not_fresh",
         TimedOut { .. } => "timed_out",
         CoordinatorCrashed => "coordinator_crashed",

@@ -130,6 +130,7 @@ fn outcomes() -> Vec<OperationOutcome> {
         O::RevisionConflict,
         O::Throttled { region: 1 },
         O::CoordinatorDown,
+        O::ReplicaLeft,
         O::NotFresh(SessionGuarantee::ReadYourWrites),
         O::TimedOut {
             received: 1,
@@ -182,6 +183,7 @@ fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: OverwriteRe
         client: Some(ALICE),
         operation: Some(operation),
         overwrite,
+        merges_writes: false,
         partition: partition_text(PartitionId(0), Some("atlantic"), &shape, &names()),
         leader: "primary",
         others: "the primary",

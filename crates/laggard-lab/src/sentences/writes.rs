@@ -30,6 +30,13 @@ pub enum WriteFinding {
         /// The time at which the replica accepted it.
         at: SimTime,
     },
+    /// It is one of several attempts of a write that its client sent again.
+    Repeated {
+        /// The writer.
+        client: ClientId,
+        /// The numbers of the versions that all attempts have made.
+        versions: Vec<u32>,
+    },
     /// The answer that the writer received.
     Answer {
         /// The writer.
@@ -156,6 +163,14 @@ impl WriteFinding {
                 };
                 format!("{client} {did}; {node} accepted it at {}.", time(at))
             }
+            Self::Repeated { client, versions } => format!(
+                "{} sent this write more than once, and its attempts made the versions {}.",
+                names.client(*client),
+                list_text(
+                    versions.iter().map(|number| format!("v{number}")),
+                    MAX_LISTED
+                )
+            ),
             Self::Answer {
                 client,
                 node,

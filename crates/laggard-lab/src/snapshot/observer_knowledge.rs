@@ -160,6 +160,7 @@ pub(crate) fn comes_from_replica(answer: &OperationOutcome) -> bool {
     !matches!(
         answer,
         OperationOutcome::CoordinatorDown
+            | OperationOutcome::ReplicaLeft
             | OperationOutcome::TimedOut { .. }
             | OperationOutcome::CoordinatorCrashed
             | OperationOutcome::Disconnected

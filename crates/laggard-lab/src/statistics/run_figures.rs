@@ -46,7 +46,7 @@ run_counts! {
     FailedExpectations "failed_expectations" "Claims, expectations and steps that failed",
     UnknownExpectations "unknown_expectations" "Claims and expectations that could not be judged",
     CacheHits "cache_hits" "Reads that found their key in the cache",
-    CacheLoads "cache_loads" "Reads that went past the cache to the store",
+    CacheLoads "cache_loads" "Reads that went past the cache, and that the store answered",
 }
 
 impl RunCount {

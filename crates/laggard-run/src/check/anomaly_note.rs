@@ -413,6 +413,7 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::Throttled { .. } => "another region is as far behind as the bound allows".into(),
         Outcome::CoordinatorDown => "it is down".into(),
         Outcome::StillJoining => "it is still joining".into(),
+        Outcome::ReplicaLeft => "it has left the cluster".into(),
         Outcome::NotFresh(guarantee) => sentence!(
             "that would break the client's {}",
             guarantee.name().replace('_', " ")

@@ -113,6 +113,9 @@ pub enum OperationOutcome {
     /// The replica that the client asked is joining, and serves no clients until it has copied the
     /// data. The operation did not happen.
     StillJoining,
+    /// The replica that the client asked has been removed from the cluster, and no longer runs. The
+    /// operation did not happen.
+    ReplicaLeft,
     /// No replica that the client asked can meet the session guarantee, because each lacks writes
     /// that the client depends on. The operation did not happen.
     NotFresh(SessionGuarantee),

@@ -227,7 +227,12 @@ impl Simulation {
         let node = open.node;
         let status = self.nodes[node.index()].status;
         if status == NodeStatus::Crashed {
-            return self.finish(op, OperationOutcome::CoordinatorDown);
+            let outcome = if self.topology.has_left(node) {
+                OperationOutcome::ReplicaLeft
+            } else {
+                OperationOutcome::CoordinatorDown
+            };
+            return self.finish(op, outcome);
         }
         if status.queues_messages() {
             // The request stays in the socket of a frozen process and times out.

@@ -12,7 +12,9 @@ use laggard_lab::{
 use laggard_preset::WithChanges as _;
 use laggard_sim::{Seed, scenario::Scenario};
 
-use super::support::{DELIVER_FILL, HOLD_FILL, READ, SETTLE, WRITE, play, scenario, shop};
+use super::support::{
+    DELIVER_FILL, EVICT, HOLD_FILL, READ, SETTLE, WRITE, play, reads, scenario, shop,
+};
 use crate::support::built_in_preset;
 
 /// The explanation of the last anomaly of a run.
@@ -87,6 +89,53 @@ fn a_lagging_standby_is_named_and_the_primary_prevents_it() {
     assert!(explained.is_prevented_by("fill from the primary"));
     assert!(explained.is_prevented_by("a lease and a watcher of the log"));
     assert!(explained.has_tried_in_vain("commit then delete"));
+}
+
+#[test]
+fn an_eviction_is_advised_only_after_the_source_has_caught_up() {
+    let stale = ["isolate: db2", WRITE, SETTLE, READ, SETTLE, READ];
+    let details = explain(shop("1ms", "load_from: db2", &stale)).details;
+    let (_, advice) = details
+        .split_once("What will fix it: heal the partition, wait for ")
+        .expect(&details);
+    let (time, _) = advice
+        .split_once(", and only then evict price")
+        .expect(&details);
+
+    let is_stale_after = |steps: &[&str]| {
+        let steps = [&stale[..], steps, &[READ]].concat();
+        let run = play(shop("1ms", "load_from: db2", &steps));
+        reads(&run).last().expect("a read").staleness.is_some()
+    };
+    assert!(is_stale_after(&[EVICT]));
+    let pause = format!("pause: {time}");
+    assert!(!is_stale_after(&["heal: all", &pause, EVICT]));
+}
+
+#[test]
+fn a_cached_miss_is_blamed_on_the_new_replica_that_answered_it() {
+    let explained = explain(scenario(
+        "title: A new node
+system: cassandra
+cache: {}
+clients: [{name: ben, at: a}]
+data: {balance: 250}
+script:
+  - add_replica: {name: d, bootstrap: false, before: b}
+  - read: {by: ben, key: balance}
+  - pause: 1s
+  - read: {by: ben, key: balance}",
+    ));
+    assert_eq!(
+        explained.steps[1],
+        "Refill from a lagging replica: Ben stored what d still had."
+    );
+}
+
+#[test]
+fn a_load_that_fails_does_not_count_as_a_share_of_the_answered_reads() {
+    let run = play(shop("1ms", "load_from: db2", &["crash: db2", READ, READ]));
+    assert_eq!(run.ledger().tally.cache_loads, 0);
 }
 
 #[test]

@@ -38,7 +38,10 @@ fn a_read_that_is_stale_because_a_replica_joined_gets_that_cause() {
     };
     let without_bootstrap = script("{name: d, bootstrap: false, before: b}");
     assert_cause(&without_bootstrap, "d joined without bootstrap");
-    assert_cause(&format!("system: redis\n{}", script("d")), "d was added later");
+    assert_cause(
+        &format!("system: redis\n{}", script("d")),
+        "d was added later",
+    );
 }
 
 #[test]

@@ -141,6 +141,7 @@ fn is_right_about_conflict(timeline: &Timeline, a: NodeId, b: NodeId, plan: &Rep
     let (commands, after) = match plan {
         RepairPlan::ByItself(after) => (&[][..], *after),
         RepairPlan::Commands(commands, after) => (&commands[..], *after),
+        RepairPlan::BeforeEviction { .. } => return false,
         RepairPlan::Nothing => return true,
     };
     let mut fork = Fork::of(timeline);
@@ -207,6 +208,7 @@ fn a_suggested_repair_is_sufficient_and_necessary() {
                         );
                         ("commands", fork.catches_up(node, &missing, *after))
                     }
+                    RepairPlan::BeforeEviction { .. } => ("an eviction without a cache", false),
                     RepairPlan::Nothing => {
                         fork.apply_all(&all_fixes(timeline.simulation()));
                         (

@@ -68,14 +68,26 @@ impl CacheHistory {
     }
 
     /// Judges the answer to `op` if the cache gave it, which is then the latest event.
-    fn judge(&self, op: OperationId, staleness: Option<&Staleness>) -> Option<CachedRead> {
+    fn judge(
+        &self,
+        op: OperationId,
+        staleness: Option<&Staleness>,
+        ledger: &Ledger,
+    ) -> Option<CachedRead> {
         let event = &self.steps.back()?.event;
         let is_shared = matches!(event.kind, CacheEventKind::SharedLoad(_));
         if event.op != Some(op) || !(is_shared || matches!(event.kind, CacheEventKind::Hit(_))) {
             return None;
         }
-        let history = self.keys.get(&event.key?);
+        let key = event.key?;
+        let history = self.keys.get(&key);
         let missed = staleness.and_then(|staleness| staleness.missing.last());
+        // Every load begins after the initial value was stored, so its replica must have lacked it.
+        let initial = ledger.initial_version(key);
+        if initial.is_some_and(|initial| Some(&initial.id) == missed) {
+            let race = Some(CacheRace::LaggingReplica);
+            return Some(CachedRead { race });
+        }
         let race = history
             .zip(missed)
             .and_then(|(history, missed)| history.race(*missed, is_shared));
@@ -189,12 +201,8 @@ impl Ledger {
     ) {
         match (&event.kind, event.op) {
             (CacheEventKind::Hit(_), _) => self.tally.cache_hits += 1,
-            (&CacheEventKind::AskedStore { node, is_read }, Some(op)) => {
-                self.on_new_contact(op, node);
-                if is_read {
-                    self.tally.cache_loads += 1;
-                }
-            }
+            (CacheEventKind::Loaded { .. }, _) => self.tally.cache_loads += 1,
+            (&CacheEventKind::AskedStore { node, .. }, Some(op)) => self.on_new_contact(op, node),
             _ => {}
         }
 
@@ -224,6 +232,6 @@ impl Ledger {
         op: OperationId,
         staleness: Option<&Staleness>,
     ) -> Option<CachedRead> {
-        self.cache.as_ref()?.judge(op, staleness)
+        self.cache.as_ref()?.judge(op, staleness, self)
     }
 }

@@ -93,7 +93,7 @@ pub struct Tally {
     pub primary_reads: u64,
     /// Reads that found their key in the cache.
     pub cache_hits: u64,
-    /// Reads that went past the cache to the store.
+    /// Reads that went past the cache, and that the store answered.
     pub cache_loads: u64,
     /// Acknowledged writes.
     pub writes: u64,

@@ -59,7 +59,7 @@ impl ReplicaSetMember {
 
     /// Makes a removed member the primary of its own data.
     pub(super) fn detach(&mut self, ctx: &mut MemberContext) {
-        self.become_primary(self.term, PromotionCause::Promoted, ctx);
+        self.become_primary(self.term, PromotionCause::Detached, ctx);
     }
 
     /// Takes over a new list of members. A member that is not on it is left alone in its set.

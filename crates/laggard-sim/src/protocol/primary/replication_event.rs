@@ -133,6 +133,8 @@ pub enum PromotionCause {
     Elected,
     /// It was primary before it crashed, and knows of no later primary.
     Restarted,
+    /// It was removed from its replica set, and is the primary of its own data.
+    Detached,
 }
 
 /// How a replica was brought up to date.

@@ -242,6 +242,7 @@ fn is_retryable(outcome: &OperationOutcome) -> bool {
         outcome,
         OperationOutcome::NotPrimary { .. }
             | OperationOutcome::CoordinatorDown
+            | OperationOutcome::ReplicaLeft
             | OperationOutcome::CoordinatorCrashed
             | OperationOutcome::Disconnected
             | OperationOutcome::Mongo(MongoError::SteppedDown)
