@@ -8,8 +8,8 @@ lesson:
   minutes: 6
   predict: when a cache keeps an old value although every write deletes it, and which remedy helps
   terms: [cache, lease, TTL]
-  rule: A fill can put an old value back after its delete. A lease stops a slow fill, but not a load from a lagging replica.
-  beyond: A TTL limits how long an old value stays. A lease and loads from the primary together stop both of these races.
+  rule: A fill can put an old value back after a delete. A lease stops a slow fill, but not a load from a lagging replica.
+  beyond: A TTL only limits how long an old value stays. To stop both races, use leases and load from the primary.
   goal:
     say: Let the cache keep the old price after both databases have a new one.
     actions: 2
@@ -42,53 +42,51 @@ script:
   - read: {by: ben, key: price}
   - write: {by: ann, key: price, value: 15}
   - until: converged
-  - predict: Ben's fill of 12 is slow. Ann commits 15 and deletes. The fill will arrive next. What does Ben read an hour later?
+  - predict: Ben's fill of 12 is held up in the network. Ann commits 15 and deletes. The fill will arrive next. What does Ben read an hour later?
     choices: {a: 15, b: an error, c: 12}
     note: Most say a, because Ann has deleted the key. Ask what was in the cache when her delete arrived.
   - cache: {do: deliver, message: fill}
   - pause: 1h
   - read: {by: ben, key: price}
     answer: c
-  - say: Still 12. The delete (4) found nothing, and the slow fill (5) came after it. The old price stays until the next write.
+  - say: Still 12. This is a race, in which the delete (4) came before the slow fill (5). The old price stays until the next write.
     claim: {all: [{read: last, stale: true}, {cache: price, holds: 12}, {replica: db1, key: price, holds: 15}]}
   - cache: {do: evict, key: price}
   - set: {cache: {fill: lease}}
   - cache: {do: hold, message: fill}
   - read: {by: ben, key: price}
-  - say: We empty the cache and try a remedy. Ben's miss gets a lease (3), a permit for one fill. A delete would end it. His fill is slow again.
+  - say: We begin again with an empty cache, and try a remedy. Ben's miss gets a lease (1), a permit for one fill. His fill is held up again.
     claim: {all: [{read: last, returns: 15}, {cache: price, holds: null}]}
   - write: {by: ann, key: price, value: 20}
   - until: converged
   - cache: {do: deliver, message: fill}
   - pause: 100ms
-  - say: Ann's delete (4) has ended Ben's lease, so the cache refuses his old 15 (5). It stays empty, and the next read will load 20.
+  - say: A delete ends a lease. Ann's delete (4) came first, so the cache refuses Ben's old 15 (5). It stays empty, and the next read will load 20.
     claim: {all: [{cache: price, holds: null}, {replica: db1, key: price, holds: 20}]}
-  - read: {by: ben, key: price}
-  - pause: 200ms
   - set: {cache: {load_from: db2}}
   - write: {by: ann, key: price, value: 25}
   - pause: 200ms
-  - predict: Ann has committed 25 and deleted. Ben's next read will miss, get a new lease, and load from db2, which lags. What will the cache hold?
-    choices: {a: nothing, b: 20, c: 25}
-    note: Most say a, because the lease has just helped. Ask which delete would end this lease.
   - read: {by: ben, key: price}
+  - predict: Now misses load from the standby db2. Ann commits 25 and deletes. Then Ben gets a new lease, and loads the 20 that db2 still has. What will the cache hold after his fill?
+    choices: {a: nothing, b: 20}
+    note: Most say a, because the lease has just helped. Ask which delete would end this lease.
   - pause: 200ms
-  - judge: {a: {cache: price, holds: null}, b: {cache: price, holds: 20}, c: {cache: price, holds: 25}}
+  - judge: {a: {cache: price, holds: null}, b: {cache: price, holds: 20}}
     answer: b
   - say: The old 20, from db2 (4). Ben got his lease (3) after the delete (2), so nothing ended it, and the cache took his fill (5).
     claim: {all: [{cache: price, holds: 20}, {replica: db2, key: price, holds: 20}, {replica: db1, key: price, holds: 25}]}
   - pause: 1h
   - read: {by: ben, key: price}
-  - say: An hour later db2 has 25, but the cache serves 20. A lease notices a delete after the miss. It cannot notice that a replica was behind.
+  - say: An hour later db2 has 25, but the cache serves 20. Only a delete that follows the miss ends a lease. A lagging replica does not.
     claim: {all: [{read: last, returns: 20}, {replica: db2, key: price, holds: 25}]}
   - set: {cache: {ttl: 10s}}
   - write: {by: ann, key: price, value: 30}
   - pause: 200ms
   - read: {by: ben, key: price}
-  - pause: 2s
-  - say: Ben has loaded an old price from db2 again, so the cache holds 25. But with a time to live (TTL) of 10 s, that entry expires by itself.
-    claim: {all: [{cache: price, holds: 25}, {replica: db2, key: price, holds: 30}]}
-  - pause: 10s
+  - pause: 200ms
+  - say: db2 lags again, so Ben has filled the cache with the old 25. But with a time to live (TTL) of 10 s, that entry expires by itself.
+    claim: {all: [{cache: price, holds: 25}, {replica: db2, key: price, holds: 25}, {replica: db1, key: price, holds: 30}]}
+  - pause: 11s
   - say: The entry has expired, so the next read will load 30. A TTL prevents no race, but it limits how long the old price stays.
     claim: {all: [{cache: price, holds: null}, {replica: db2, key: price, holds: 30}]}
 

@@ -52,13 +52,13 @@ script:
     claim: {all: [{replica: lima, key: color, lacks: red}, {replica: tokyo, key: color, holds: red}]}
   - pause: 10ms
     show: vector_clocks
-  - say: "A vector clock counts the events at each replica. Lima receives [1 0 0], keeps the larger of each count, and adds 1 to its own: [1 1 0]."
+  - say: "A vector clock counts the events at each replica. When Lima receives [1 0 0], it adopts each higher count, and adds 1 to its own: [1 1 0]."
     claim: {replica: lima, key: color, holds: lilac}
   - say: Green's [1 0 0] is nowhere higher than lilac's [1 2 0], so it is before. Red and lilac are each higher somewhere, so they are concurrent.
     claim: {replica: tokyo, key: color, holds: red}
   - pause: 10ms
     show: version_vectors
-  - say: A version vector belongs to a value, and counts only writes, not all events. Lilac builds on 1 write at Oslo, and is write 1 at Lima.
+  - say: A value has a version vector, which counts only writes. Lilac has 1 1 0, because it follows one write at Oslo and is the first at Lima.
     note: The event that wrote lilac had [1 2 0], because receiving green was an event at Lima. The value has [1 1 0].
     claim: {replica: lima, key: color, holds: lilac}
   - pause: 10ms
@@ -72,7 +72,7 @@ script:
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
   - write: {by: ann, key: color, value: plum}
   - write: {by: cleo, key: color, value: ice}
-  - predict: Plum has been written in Oslo, and ice in Tokyo. Compare their vectors. Which is before the other?
+  - predict: In Oslo, plum has replaced both siblings. In Tokyo, ice has replaced only red. Compare the vectors of plum and ice. Which is before the other?
     choices: {a: ice, b: plum, c: neither}
     note: Many say a, because the sum of its counts is smaller. Ask about the last column.
   - until: converged

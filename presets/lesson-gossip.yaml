@@ -34,11 +34,11 @@ data:
 
 script:
   - write: {by: ann, key: news, value: rain}
-  - say: Only 1 of 64 replicas has Ann's write. In each round, every replica will send its data to one other, at random. That is gossip.
+  - say: Only 1 of 64 replicas has the new value, rain. In each round, every replica will send its data to one other, at random. That is gossip.
     claim: {all: [{replica: n1, key: news, holds: rain}, {replica: n64, key: news, holds: fog}]}
   - pause: 1200ms
     show: rounds
-  - say: After three rounds, 15 replicas have it. Each passes it on at its next turn, often within the same round, so the bars grow fast.
+  - say: After three rounds, 15 replicas have it. A replica may receive it and send it on in the same round, so a bar can more than double.
     claim: diverged
   - predict: The table shows that 4 replicas need 2.6 rounds on average, and 16 need 6.4. How many rounds do these 64 need in all?
     choices: {a: about 5, b: about 10, c: about 26}
@@ -54,19 +54,22 @@ script:
     show: replicas
   - write: {by: ann, key: news, value: snow}
   - pause: 4750ms
-  - say: n64 is down, and misses Ann's next write. The other 63 have it.
+  - say: n64 is down, and has missed the next write, snow. The other 63 have it.
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
-  - predict: n64 will restart. Nobody has kept a message for it, and nobody writes again. What does Ben read there 2 s later?
+  - predict: n64 will restart. Nobody has kept a message for it, and nobody writes again. What does n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}
     note: Some say b, as in the first lesson. Ask whether these replicas ever stop talking.
   - restart: n64
   - pause: 2s
-  - read: {by: ben, key: news}
+  - judge:
+      a: {replica: n64, key: news, holds: snow}
+      b: {replica: n64, key: news, holds: rain}
+      c: {replica: n64, key: news, holds: fog}
     answer: a
   - say: Snow. All 64 have it, because the rounds go on without new writes. This endless repair is called anti-entropy.
     claim: {replica: n64, key: news, holds: snow}
   - write: {by: ann, key: news, value: sun}
-  - say: That has a price. Ann changes one key, and to pass it on, n1 sends all 32 keys. It does not know which one the other lacks.
+  - say: Anti-entropy has a price. One key has changed to sun, and to pass it on, n1 sends all 32 keys. It does not know which one the other lacks.
     show: exchange
     claim: {replica: n1, key: news, holds: sun}
   - set: {anti_entropy: {every: 400ms, style: push, digest: merkle}}

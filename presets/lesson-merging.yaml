@@ -10,7 +10,7 @@ lesson:
   predict: the result of merging two counters or two sets, and when a deleted value comes back
   terms: [tombstone]
   rule: A CRDT merges to the same result in any order, and any number of times. A deletion must be remembered until every replica has it.
-  beyond: A merge keeps no limit. Two replicas can each sell the last ticket, and the merged counter then shows -1.
+  beyond: A merge cannot enforce a limit. Two replicas can each sell the last ticket, and the merged counter then shows -1.
   goal:
     say: Let both replicas count a like at the same time, and lose neither.
     actions: 2
@@ -35,7 +35,7 @@ script:
   - increment: {by: ann, key: likes, amount: 3}
   - increment: {by: ben, key: likes, amount: 2}
   - pause: 600ms
-  - say: During a partition, Ann adds 3 likes and Ben adds 2. This counter is a CRDT, which keeps a separate count for each replica.
+  - say: In a partition, Ann adds 3 likes and Ben 2. This counter keeps a count for each replica. It is a conflict-free replicated data type (CRDT).
     claim: {all: [{replica: oslo, key: likes, holds: 3}, {replica: lima, key: likes, holds: 2}]}
   - predict: The partition will end, and Oslo will send its counts to Lima. What does Ben read there?
     choices: {a: 2, b: 3, c: 5}
@@ -49,7 +49,7 @@ script:
   - say: "Five. Lima merges by taking the larger of each count: 3 for Oslo and 2 for Lima. The value is their sum."
     claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
   - repair: oslo
-  - predict: Oslo has no answer yet, and will send its 3 likes again. What does Ben read after they arrive?
+  - predict: Lima's +2 has not reached Oslo yet. Oslo will now send its own 3 likes again. What does Ben read after they arrive?
     choices: {a: 5, b: 8}
     note: Some say b, because they think of a message that says "add 3". This one says "my count is 3".
   - pause: 350ms
@@ -65,7 +65,7 @@ script:
   - remove: {by: ann, key: cart, value: pen}
   - add: {by: ben, key: cart, value: pen}
   - pause: 600ms
-  - say: The cart is a set with a book and a pen. Ann removes both. At the same time Ben, who is cut off, adds the pen once more.
+  - say: The cart is a set. In Oslo, its book and its pen have been removed. Lima is cut off and still has both. There Ben adds the pen once more.
     claim: {all: [{replica: oslo, key: cart, lacks: pen}, {replica: lima, key: cart, holds: [book, pen]}]}
   - predict: The replicas will merge their carts. What does Ben read?
     choices: {a: [book, pen], b: pen, c: book}
@@ -76,7 +76,7 @@ script:
     show: merge
   - read: {by: ben, key: cart}
     answer: b
-  - say: The pen. A remove cancels only the adds that it has seen. Oslo had seen the first book, but not this new pen from Lima.
+  - say: The pen. A remove cancels only the adds that it has seen. Oslo had seen the initial book, but not this new pen from Lima.
     claim: {replica: lima, key: cart, holds: pen}
   - until: converged
   - delete: {by: ann, key: photo}
@@ -87,14 +87,14 @@ script:
     show: replicas
   - delete: {by: ann, key: note}
   - pause: 3s
-  - predict: Ann deleted the note 3 s ago, and Lima missed it. To save space, Oslo dropped the tombstone after 2 s. What does Ann read after a merge?
+  - predict: Ann has deleted a note that Lima still has. Tombstones are dropped after a while, so Oslo now holds nothing. What will it hold after a merge?
     choices: {a: null, b: hello}
     note: Most say a. Ask how Oslo can tell a value that it has deleted from one that it has never received.
   - heal: all
   - repair: lima
   - until: {replica: oslo, key: note, holds: hello}
     show: merge
-  - read: {by: ann, key: note}
+  - judge: {a: {replica: oslo, key: note, holds: null}, b: {replica: oslo, key: note, holds: hello}}
     answer: b
   - say: The note is back. Without the tombstone Oslo had nothing, so Lima's old version looked like a write that Oslo had missed.
     claim: {replica: oslo, key: note, holds: hello}

@@ -47,30 +47,30 @@ script:
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - predict: Her next like timed out too. Her retry will carry the same ID as attempt 1, an idempotency key. What will the counter show then?
+  - predict: Her next like has a unique ID, an idempotency key, which Amsterdam has stored with it. It timed out too, and her retry will carry the same key. What will the counter show then?
     choices: {a: 13, b: 14}
   - heal: all
   - pause: 1200ms
   - until: converged
   - judge: {a: {replica: ams, key: likes, holds: 13}, b: {replica: ams, key: likes, holds: 14}}
     answer: a
-  - say: 13. Amsterdam stored the key with attempt 1. It knew the key of attempt 2, so it said OK and did not count again.
+  - say: 13. Amsterdam knew the key of attempt 2, so it said OK and did not count again. The key has reached the other replicas with the like.
     claim: {all: [{counted_twice: 1}, {available: 100%}, {replica: nyc, key: likes, holds: 13}]}
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
   - set: {client: ann, at: lon}
-  - predict: Her third like timed out at Amsterdam. This time she will retry at London, with the same key. Will London count attempt 2?
+  - predict: Her third like timed out too, and only Amsterdam has its key. This time she will retry at London, with the same key. Will London count attempt 2?
     choices: {a: "no", b: "yes"}
-    note: Most say a, because the key worked a moment ago. Ask where the key is stored.
+    note: Some say a, because the key worked a moment ago. Ask how London could know it.
   - pause: 1200ms
   - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
     answer: b
-  - say: Yes. The key is stored with attempt 1, which only Amsterdam has. So both sides have gone from 13 to 14, each by its own count.
+  - say: Yes. The key could not cross the partition, so London took attempt 2 for a new like. Each side now has 14, and each has the key.
     claim: {all: [{counted_twice: 1}, {replica: ams, key: likes, holds: 14}, {replica: lon, key: likes, holds: 14}]}
   - heal: all
   - until: converged
-  - say: The partition ends, and the replicas add up what Amsterdam and London have counted. That makes 15, so the like counts twice.
+  - say: The partition has ended, and the replicas add up Amsterdam's count and London's. That makes 15, so this like counts twice despite its key.
     claim: {all: [{counted_twice: 2}, {replica: nyc, key: likes, holds: 15}]}
 
 expect: [converged, {counted_twice: 2}, {lost_writes: 0}]

@@ -11,7 +11,7 @@ lesson:
   terms: [ring, data centre]
   rule: On a ring, a new replica takes over some keys, and all others stay where they are. Local quorums overlap only within one data centre.
   goal:
-    say: Show the price (a). Let Ann's write of it time out, although both of its owners in Europe store it.
+    say: Press a until you see the price. Make Ann's write time out, although both owners in Europe store it.
     actions: 3
     reached: {all: [{write: last, by: ann, outcome: error}, {replica: par, key: price, lacks: 10}, {replica: ams, key: price, lacks: 10}]}
     hints:
@@ -38,7 +38,9 @@ data: {cart: tea, name: ann, price: 10}
 script:
   - write: {by: ann, key: price, value: 12}
   - pause: 1s
-  - say: Europe (eu) keeps two copies of each key. A hash puts the key on a ring (▲), and the next two replicas own it (●).
+  - say: The replicas of Europe (eu) stand on a ring. It is drawn as a line, which leads from ams over ber and par back to ams.
+    claim: converged
+  - say: Europe keeps two copies of each key. A hash puts the key on the ring (▲), and the next two replicas own it (●).
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
   - say: On the ring, the key "price" lies just before par, and after par comes ams. So these two have Ann's 12, and ber has no copy.
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}]}
@@ -61,7 +63,7 @@ script:
     answer: c
   - say: Only the price moves, from ams to rom (○), which gets Ann's new 15 at once. The other keys stay. This is called consistent hashing.
     claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: cart, lacks: jam}]}
-  - say: rom answers no reads until it has copied from ams. Until then a write waits for 2 + 1, which are the two owners and rom.
+  - say: rom may lack older data, so it answers no reads until it has copied from ams. Until then a write waits for 2 + 1, the two owners and rom.
     claim: {all: [{replica: rom, key: price, holds: 15}, {write: last, outcome: ok}]}
   - until: settled
   - write: {by: ann, key: price, value: 18}

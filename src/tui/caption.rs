@@ -174,6 +174,11 @@ impl<'a> Caption<'a> {
             styles.span(&self.headline.lead, ColourRole::Title)
         };
         let rest = styles.span(&self.headline.rest, ColourRole::Text);
+        // The response to a key has no full stop, and needs one if a sentence follows in its row.
+        let mut closed_lead = lead.clone();
+        if !self.headline.rest.is_empty() && !lead.content.ends_with(['.', '?', '!', ':', '…']) {
+            closed_lead.content.to_mut().push('.');
+        }
         let rows = usize::from(min_height(width));
         let paragraphs = |paragraphs: &[&[_]]| -> Vec<Line<'static>> {
             paragraphs
@@ -190,11 +195,14 @@ impl<'a> Caption<'a> {
                 from_ref(&lead),
                 &[rest.clone(), advice.clone()],
             ]));
-            layouts.push(paragraphs(&[&[lead.clone(), rest.clone()], &[advice]]));
+            layouts.push(paragraphs(&[
+                &[closed_lead.clone(), rest.clone()],
+                &[advice],
+            ]));
         }
         layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
         let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
-        let mut lines = fitting.unwrap_or_else(|| paragraphs(&[&[lead, rest]]));
+        let mut lines = fitting.unwrap_or_else(|| paragraphs(&[&[closed_lead, rest]]));
 
         if let Some(note) = &self.note {
             lines.extend(flow(&[styles.span(note, ColourRole::Dim)], width));

@@ -16,4 +16,4 @@ pub use clocks::{ClockedEvent, EventAction, clocked_events};
 pub use exchange::Exchange;
 pub use merge::Merge;
 pub(crate) use rounds::ScalingCache;
-pub use rounds::{ClusterRounds, SCALING_RUNS, Spread};
+pub use rounds::{ClusterRounds, Spread};

@@ -141,6 +141,7 @@ impl<'a> CacheAndStore<'a> {
             picture: self,
             cache,
             replicas: &places,
+            store_top: store.y,
         };
         rails.render(top, buffer);
         places

@@ -213,7 +213,7 @@ impl OperationWords<'_> {
             // In a preset without clients, the client is called "You", which needs another form of
             // the verb.
             let verb = match self.verb() {
-                "reads" if name == "You" => "are reading",
+                "reads" if name == "You" && self.operation.answer.is_none() => "are reading",
                 verb if name == "You" => verb.trim_end_matches('s'),
                 verb => verb,
             };
@@ -342,7 +342,7 @@ impl OperationWords<'_> {
             words.push(trouble("but LOST"));
         }
         if snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question() {
-            words.push(trouble("TWICE"));
+            words.push(trouble("but TWICE"));
         }
         words
     }

@@ -1,9 +1,10 @@
 //! Builds the cards for one key of a snapshot.
 
-use laggard_lab::{ReplicaFreshness, Snapshot, sentences::short_duration, text::clip};
+use laggard_lab::{ReplicaFreshness, Snapshot, TraceSide, sentences::short_duration, text::clip};
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
-    data::{CrdtState, CrdtUpdate, KeyState, Value, Version},
+    action::Membership,
+    data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
     protocol::ReplicaRole,
 };
 use ratatui::text::Line;
@@ -97,6 +98,12 @@ impl KeyView {
         } else if self.takes_writes(node) {
             Card {
                 standing: Some(Standing::FutureOwner),
+                ..self.card_of_state(self.held(node))
+            }
+        } else if self.snapshot.replica(node).membership == Membership::Left {
+            // Only a Redis replica is still drawn after it has left, and it goes on serving.
+            Card {
+                note: vec!["on its own".to_owned(), "alone".to_owned()],
                 ..self.card_of_state(self.held(node))
             }
         } else if !self.held(node).is_empty() {
@@ -348,6 +355,8 @@ impl KeyView {
             badges.extend(self.write_badge(waiting.write, &leads, styles));
         }
 
+        badges.extend(self.idempotency_badge(node, styles));
+
         let suspected = replica
             .believes_down
             .iter()
@@ -383,6 +392,34 @@ impl KeyView {
             );
         }
         badges
+    }
+
+    /// Returns the forms of a badge for a replica that stores the idempotency key of the last
+    /// write, if its client has had to repeat that write.
+    fn idempotency_badge(&self, node: NodeId, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+        let write = self.snapshot.last_operation_of(TraceSide::Writer)?;
+        let attempts = write.attempts.as_ref()?;
+        // Before the second attempt, only the client's policy tells whether there is a key.
+        let client = self.snapshot.view.clients.get(write.client.index())?;
+        let retries = client.policy.on_timeout.retries();
+        let has_key = match attempts.count {
+            1 => retries.is_some_and(|retries| retries.has_key),
+            _ => attempts.has_key,
+        };
+        let held = self.held(node);
+        let is_stored = |version: &Version| match held.as_crdt() {
+            Some(_) => held.reflects(version, ConflictResolution::LogOrder),
+            None => held.contains(version),
+        };
+        let stored = attempts.accepted.iter().filter(|it| is_stored(&it.version));
+        let forms = match stored.count() {
+            _ if !has_key => return None,
+            0 => return None,
+            1 => ["has the idempotency key", "has the key", "key"],
+            _ => ["has the key twice", "key twice", "key"],
+        };
+        let line = |form| Line::from(styles.span(form, ColourRole::Text));
+        Some(forms.map(line).into())
     }
 
     /// Returns the forms of a badge about a write: each of `leads`, followed by the write's chip.

@@ -26,6 +26,9 @@ use crate::{
     },
 };
 
+/// Cards up to this width have only one blank column between them.
+const NARROW_CARD_WIDTH: u16 = 15;
+
 /// The options that the caller of the picture has set.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SceneOptions {
@@ -243,7 +246,16 @@ impl<'a> Scene<'a> {
         let free = area.width.saturating_sub(cells(name.width() + 1));
         name.render(area, buffer);
         if let Some(remark) = first_fitting(forms, free) {
-            remark.right_aligned().render(area, buffer);
+            // Narrow cards are only one column apart, so the remark could be read with the next name.
+            let has_margin = area.width <= NARROW_CARD_WIDTH && cells(remark.width()) < free;
+            let width = if has_margin {
+                area.width - 1
+            } else {
+                area.width
+            };
+            remark
+                .right_aligned()
+                .render(Rect { width, ..area }, buffer);
         }
     }
 

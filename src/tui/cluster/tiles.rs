@@ -302,7 +302,10 @@ impl<'a> Tiles<'a> {
             if area.height > 2 {
                 lines.push(self.selected_line(node));
             } else {
-                entries.insert(0, self.selected_name(node));
+                // Without the dot, the first value would seem to be that of this replica.
+                let mut name = self.selected_name(node);
+                name.push(self.styles.span("  ·", ColourRole::Dim));
+                entries.insert(0, name);
             }
         }
 

@@ -11,7 +11,7 @@ use laggard_sim::protocol::sql::{
 };
 
 use super::replication::{advise, advise_at, is_untouched, name};
-use crate::tui::{sql_status::SqlStatus, ui::Ui};
+use crate::tui::{members::waits_for_copy, sql_status::SqlStatus, ui::Ui};
 
 pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.sql()?;
@@ -20,7 +20,8 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         selected.view.process,
         ProcessState::Stopped | ProcessState::Killed
     );
-    if is_down && policy.patroni.is_none() {
+    // The database of a new server starts by itself once it has its copy.
+    if is_down && policy.patroni.is_none() && !waits_for_copy(snapshot, selected.node) {
         let tip = Tip::AdministerDatabase(name(snapshot, selected.node));
         return Some(advise(tip));
     }

@@ -118,7 +118,7 @@ fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
         };
         columns.push(Column {
             heading: match dot.counter {
-                0 => format!("first {element}"),
+                0 => format!("initial {element}"),
                 _ => format!("{element} from {}", snapshot.actor_name(dot.node)),
             },
             cells: states.map(|state| cell(state).to_owned()),

@@ -2,7 +2,7 @@
 //! clusters of other sizes need.
 //!
 //! ```text
-//! replicas that have v2          replicas  rounds, mean of 10 runs
+//! replicas that have v2          replicas  rounds on average
 //!               13  16                  4  ███ 2.9
 //!            8  ██  ██                 16  ██████ 5.8
 //!  1  2  4  ██  ██  ██
@@ -11,7 +11,7 @@
 
 use laggard_lab::{
     Snapshot,
-    drawings::{ClusterRounds, SCALING_RUNS, Spread},
+    drawings::{ClusterRounds, Spread},
 };
 use ratatui::{
     layout::Rect,
@@ -107,7 +107,7 @@ fn scaling_lines(
     hidden_from: Option<usize>,
     styles: Styles<'_>,
 ) -> Vec<Line<'static>> {
-    let heading = format!("replicas  rounds, mean of {SCALING_RUNS}");
+    let heading = "replicas  rounds on average";
     let mut lines = vec![styles.span(heading, ColourRole::Dim).into()];
     let all = clusters.iter().map(|cluster| cluster.rounds);
     let scale = (MAX_BAR_WIDTH / all.fold(1.0, f64::max)).min(1.0);

@@ -283,3 +283,14 @@ fn every_step_that_the_lesson_numbers_is_drawn_with_that_number() {
     }
     assert_eq!(expected.next(), None);
 }
+
+#[test]
+fn a_step_names_its_replica_if_the_ring_is_in_the_way_of_its_wire() {
+    let preset = "title: A ring
+cluster: {replicas: 4, replication: {leaderless: {n: 2}}}
+cache: {}
+data: {v: 1, w: 1, x: 1, y: 1, z: 1}";
+    let scenario = laggard_preset::parse("ring", preset.as_bytes()).expect("a valid preset");
+    let mut stage = Stage::played(scenario, "3w||");
+    stage.assert_shows(&["ring ", "commit at c"]);
+}

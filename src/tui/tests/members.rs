@@ -322,3 +322,19 @@ fn a_removed_redis_replica_can_be_added_again_and_counts_as_connected_at_once() 
     stage.keys("1⏎");
     stage.assert_shows(&["JOINING", "2 connected; waiting for a full copy: b"]);
 }
+
+#[test]
+fn a_removed_redis_replica_is_drawn_as_a_server_on_its_own() {
+    let mut stage = opened("title: Alone\nsystem: redis\ndata: {x: 1}", "3");
+    stage.run("remove-replica");
+    stage.keys("wr");
+    stage.assert_shows(&["HAS LEFT", "on its own"]);
+    assert!(!stage.text(80, 24).contains("old copy"));
+}
+
+#[test]
+fn a_joining_standby_is_not_called_down() {
+    let mut stage = opened("title: A standby\nsystem: postgres\ndata: {x: 1}", " K►⎋4r");
+    stage.assert_shows(&["is still joining"]);
+    assert!(!stage.text(80, 24).contains("is down"));
+}

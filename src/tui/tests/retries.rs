@@ -22,12 +22,15 @@ fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
     let mut stage = Stage::built_in("lesson-retries");
     let expected: [(&str, &[&str]); 5] = [
         ("which is a retry", &["TIMEOUT · retries"]),
-        ("looked like a new like", &["OK TWICE", "attempt 2, no key"]),
+        (
+            "looked like a new like",
+            &["OK but TWICE", "attempt 2, no key"],
+        ),
         ("knew the key", &["OK", "attempt 2, key known"]),
-        ("only Amsterdam has", &["PARTITION", "attempt 2, same key"]),
+        ("could not cross", &["PARTITION", "attempt 2, same key"]),
         (
             "That makes 15",
-            &["OK TWICE", "counted at ams", "counted at lon"],
+            &["OK but TWICE", "counted at ams", "counted at lon"],
         ),
     ];
     for (sentence, parts) in expected {
@@ -60,4 +63,21 @@ fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
             "An idempotency key on each write",
         ],
     );
+}
+
+#[test]
+fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
+    let mut stage = Stage::built_in("lesson-retries");
+    for (sentence, cards) in [
+        ("looked like a new like", 0),
+        ("has a unique ID", 1),
+        ("knew the key", 3),
+        ("only Amsterdam has its key", 1),
+    ] {
+        let is_said =
+            (0..4).any(|_| go_on(&mut stage, "a").is_some_and(|said| said.contains(sentence)));
+        assert!(is_said, "{sentence}");
+        let text = stage.text(80, 24);
+        assert_eq!(text.matches("has the key").count(), cards, "{text}");
+    }
 }

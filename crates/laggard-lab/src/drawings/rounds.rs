@@ -14,7 +14,7 @@ use crate::Snapshot;
 /// The sizes of the clusters that are tried. Each is four times the one before it.
 const SIZES: [usize; 4] = [4, 16, 64, 256];
 /// The number of runs of each size.
-pub const SCALING_RUNS: u32 = 10;
+const SCALING_RUNS: u32 = 10;
 /// The number of rounds after which a write is no longer followed.
 const MAX_ROUNDS: u64 = 40;
 
@@ -66,7 +66,7 @@ impl Spread {
 pub struct ClusterRounds {
     /// The size of the cluster.
     pub replicas: usize,
-    /// The mean number of rounds of [`SCALING_RUNS`] runs.
+    /// The mean number of rounds over ten runs.
     pub rounds: f64,
 }
 

@@ -241,11 +241,15 @@ impl Snapshot {
     /// Returns the steps that explain what the cache holds for the focused key, in their order.
     ///
     /// They are those of the last read that missed, of the last write, and of the operations that
-    /// have come since or are still under way.
+    /// have come since or are still under way. An eviction ends a story, so the first step after it
+    /// has the number 1.
     pub fn cache_trace(&self) -> Vec<TraceStep> {
         let mut steps = self.past_steps();
         steps.extend(self.unanswered_commit(&steps));
         steps.extend(self.steps_in_flight());
+        if let Some(eviction) = self.last_eviction() {
+            keep_operations_after(&mut steps, eviction);
+        }
         for side in [TraceSide::Reader, TraceSide::Writer] {
             keep_latest_operations(&mut steps, side);
             let is_at_cache =
@@ -263,6 +267,13 @@ impl Snapshot {
                 ..dated.step
             })
             .collect()
+    }
+
+    /// Returns the step of the run at which the focused key was last evicted.
+    fn last_eviction(&self) -> Option<u64> {
+        let mut events = self.cache_events(self.focus).rev();
+        let eviction = events.find(|step| matches!(step.event.kind, CacheEventKind::Evicted(_)))?;
+        Some(eviction.at.step)
     }
 
     fn past_steps(&self) -> Vec<DatedStep> {
@@ -401,6 +412,17 @@ impl Snapshot {
                 && step.event.op == message.op
                 && step.event.kind.message() == Some(message.kind)
         })
+    }
+}
+
+/// Removes the operations that were over at the step `since`, unless nothing has happened after it.
+fn keep_operations_after(steps: &mut Vec<DatedStep>, since: u64) {
+    let later = steps.iter().filter(|dated| dated.at > since);
+    let recent: Vec<Option<OperationId>> = later.map(|dated| dated.step.op).collect();
+    if !recent.is_empty() {
+        steps.retain(|DatedStep { at, step }| {
+            *at > since || (step.op.is_some() && recent.contains(&step.op))
+        });
     }
 }
 

@@ -30,6 +30,8 @@ pub(super) struct Rails<'a> {
     /// The card of the cache, including the row of its name.
     pub(super) cache: Rect,
     pub(super) replicas: &'a [Placement],
+    /// The first row of the store's area.
+    pub(super) store_top: u16,
 }
 
 /// The place of the writers or of the readers.
@@ -139,9 +141,10 @@ impl Rails<'_> {
         let TraceTarget::Store(Some(node)) = self.store_step(side)?.target else {
             return None;
         };
-        let top = self.replicas.iter().map(|place| place.area.y).min()?;
-        let is_reachable =
-            |place: &&Placement| place.node == node && place.area.y == top && place.area.height > 1;
+        // A wire that ended above the ring would seem to lead to a replica on it.
+        let is_reachable = |place: &&Placement| {
+            place.node == node && place.area.y == self.store_top && place.area.height > 1
+        };
         Some(self.replicas.iter().find(is_reachable)?.area)
     }
 
@@ -199,11 +202,7 @@ impl Rails<'_> {
             let label = self.label(step).line(length.saturating_sub(WIRE_ENDS));
             let slack = length.saturating_sub(cells(label.width()) + WIRE_ENDS);
             let covered = self.covered(step, slack);
-            let dash = if step.progress.is_open() {
-                "╌"
-            } else {
-                "─"
-            };
+            let dash = dash(step);
             let mut parts = self.start_and_label(rail, step, covered, label);
             let rest = dash.repeat(usize::from(slack - covered));
             parts.push(self.span(rest, ColourRole::Border));
@@ -270,7 +269,7 @@ impl Rails<'_> {
         let mut parts = self.start_and_label(rail, step, 0, label);
         let length = cells(parts.iter().map(Line::width).sum::<usize>());
         let Some(port) = rail.port else {
-            parts.push(self.tip(step, "▼", "╌"));
+            parts.push(self.tip(step, "▼", dash(step)));
             return rail.put(canvas, y, parts);
         };
 
@@ -285,5 +284,14 @@ impl Rails<'_> {
             parts.push(self.span(corner, ColourRole::Border));
         }
         rail.put(canvas, y, parts);
+    }
+}
+
+/// Returns a piece of a step's wire, which is dashed while the message is in flight.
+fn dash(step: &TraceStep) -> &'static str {
+    if step.progress.is_open() {
+        "╌"
+    } else {
+        "─"
     }
 }

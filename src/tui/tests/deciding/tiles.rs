@@ -91,7 +91,7 @@ fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
             " v1  ┃  v1   v1   v1   v1   v1   v1",
             "     ┃  v1   v1   v1   v1   v1   v1",
             "     ┃  v1   v1   v1",
-            "► n3   new v2  2   old v1  28",
+            "► n3  ·   new v2  2   old v1  28",
             "× 1 down  z 1 frozen  PARTITION",
         ],
     );
