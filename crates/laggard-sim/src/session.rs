@@ -160,7 +160,11 @@ impl Session {
         remember(&mut memory.token.written, version, conflicts);
     }
 
-    #[inline]
+    #[expect(
+        clippy::inline_always,
+        reason = "every read comes here, and the cache's call would keep it from being inlined"
+    )]
+    #[inline(always)]
     pub(crate) fn record_read(
         &mut self,
         key: KeyId,
@@ -189,12 +193,14 @@ impl Session {
     }
 
     /// Returns the version of `key` that the client read or wrote last, if there was one.
+    #[inline]
     pub(crate) fn last_version(&self, key: KeyId) -> Option<WriteId> {
         self.history(key)?.last_version
     }
 
     /// Returns the revision of `key` that the client read or wrote last, unless it was a deleted
     /// one.
+    #[inline]
     pub(crate) fn last_revision(&self, key: KeyId) -> Option<RevisionId> {
         self.history(key)?.last_revision
     }
@@ -242,6 +248,7 @@ impl Session {
 
     /// Returns the latest timestamp in the token of `key`, if the client carries a token. Its next
     /// write needs a later one, or it would lose to a version that the client already knows.
+    #[inline]
     pub(crate) fn latest_stamp(&self, key: KeyId, policy: &ClientPolicy) -> Option<Timestamp> {
         if policy.mechanism != SessionMechanism::Token || policy.guarantees.is_empty() {
             return None;

@@ -50,6 +50,7 @@ pub struct Placement<'a> {
 }
 
 /// The order in which the nodes of one ring are preferred for a key.
+#[derive(Clone, Copy)]
 struct RingWalk<'a> {
     /// The nodes in ring order, or `None` for all nodes in the order of their ids.
     members: Option<&'a [NodeId]>,
@@ -57,6 +58,23 @@ struct RingWalk<'a> {
     copies: u16,
     /// The index of the key's first replica.
     first: u16,
+}
+
+impl RingWalk<'_> {
+    /// Returns the node that is `step` places after the key's first replica.
+    #[inline]
+    fn node(self, step: u16) -> NodeId {
+        let position = self.first + step;
+        let position = if position < self.length {
+            position
+        } else {
+            position - self.length
+        };
+        match self.members {
+            Some(members) => members[usize::from(position)],
+            None => NodeId(position),
+        }
+    }
 }
 
 impl Topology {
@@ -229,7 +247,7 @@ impl<'a> Placement<'a> {
         self.pending_owner_among(self.topology.changed.as_ref()?, key)
     }
 
-    #[inline(never)]
+    #[cold]
     fn pending_owner_among(self, members: &Members, key: KeyId) -> Option<NodeId> {
         if members.present == members.future {
             return None;
@@ -331,48 +349,37 @@ impl<'a> Placement<'a> {
         self,
         key: KeyId,
     ) -> impl Iterator<Item = Vec<(NodeId, bool)>> + use<'a> {
-        (0..self.ring_count()).map(move |ring| self.walk(ring, key).collect())
+        (0..self.ring_count()).map(move |ring| {
+            let walk = self.walk(ring, key);
+            let steps = 0..walk.length;
+            steps
+                .map(|step| (walk.node(step), step < walk.copies))
+                .collect()
+        })
     }
 
-    /// Returns the nodes of one ring from the position of `key` on, with `true` for those that hold
-    /// it.
-    #[inline]
-    fn walk(
-        self,
-        ring: usize,
-        key: KeyId,
-    ) -> impl Iterator<Item = (NodeId, bool)> + Clone + use<'a> {
-        let RingWalk {
-            members,
-            length,
-            copies,
-            first,
-        } = match &self.topology.changed {
+    /// Returns the order of the nodes of one ring from the position of `key` on.
+    #[inline(never)]
+    fn walk(self, ring: usize, key: KeyId) -> RingWalk<'a> {
+        match &self.topology.changed {
             None => self.walk_without_tokens(ring, key),
             Some(members) => self.walk_by_tokens(members, ring, key),
-        };
-        (0..length).map(move |step| {
-            let position = first + step;
-            let position = if position < length {
-                position
-            } else {
-                position - length
-            };
-            let node = members.map_or(NodeId(position), |members| members[usize::from(position)]);
-            (node, step < copies)
-        })
+        }
     }
 }
 
 /// Returns the replicas of `key` in their order of preference, zone by zone if each zone has a
 /// ring.
+#[inline]
 pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + '_ {
     // This runs for every operation, and `flat_map` over the rings is several times slower.
     let mut ring = 0;
-    let mut nodes = placement.walk(0, key);
+    let mut walk = placement.walk(0, key);
+    let mut steps = 0..walk.copies.min(walk.length);
     std::iter::from_fn(move || {
         loop {
-            if let Some((node, true)) = nodes.next() {
+            if let Some(step) = steps.next() {
+                let node = walk.node(step);
                 if placement.arbiters.contains(&node) {
                     continue;
                 }
@@ -382,7 +389,8 @@ pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = Node
             if ring >= placement.ring_count() {
                 return None;
             }
-            nodes = placement.walk(ring, key);
+            walk = placement.walk(ring, key);
+            steps = 0..walk.copies.min(walk.length);
         }
     })
 }

@@ -147,14 +147,8 @@ impl Simulation {
                 action: action.clone(),
             });
         }
-        if server.is_none() && begun.is_some() {
-            return self.end_cached_operation(op, OperationOutcome::Sql(SqlError::NoServer));
-        }
         if server.is_none() {
-            return self.record(EventKind::Answered {
-                op,
-                outcome: OperationOutcome::Sql(SqlError::NoServer),
-            });
+            return self.fail_without_server(op, begun.is_some());
         }
 
         let state = &self.clients[client.index()];
@@ -210,7 +204,19 @@ impl Simulation {
         }
     }
 
+    /// Ends an operation for which the load balancer has no server.
+    #[cold]
+    fn fail_without_server(&mut self, op: OperationId, was_at_cache: bool) {
+        let outcome = OperationOutcome::Sql(SqlError::NoServer);
+        if was_at_cache {
+            self.end_cached_operation(op, outcome);
+        } else {
+            self.record(EventKind::Answered { op, outcome });
+        }
+    }
+
     /// Returns the responses that `node` needs for an operation at `level`.
+    #[inline]
     fn block_for(&self, level: ConsistencyLevel, node: NodeId) -> RequiredResponses {
         self.settings.block_for(level, self.topology.zone_of(node))
     }
@@ -225,21 +231,8 @@ impl Simulation {
             return;
         }
         let node = open.node;
-        let status = self.nodes[node.index()].status;
-        if status == NodeStatus::Crashed {
-            let outcome = if self.topology.has_left(node) {
-                OperationOutcome::ReplicaLeft
-            } else {
-                OperationOutcome::CoordinatorDown
-            };
-            return self.finish(op, outcome);
-        }
-        if status.queues_messages() {
-            // The request stays in the socket of a frozen process and times out.
-            return;
-        }
-        if self.turns_clients_away(node) {
-            return self.finish(op, OperationOutcome::StillJoining);
+        if !self.is_up(node) || self.turns_clients_away(node) {
+            return self.turn_away(op, node);
         }
         if let Some(guarantee) = guarantees::unmet_by_write(self, op) {
             return self.on_ineligible_replica(op, guarantee);
@@ -310,6 +303,19 @@ impl Simulation {
                 stamp,
             },
         );
+    }
+
+    /// Handles an operation whose coordinator does not run, or serves no clients yet.
+    #[cold]
+    fn turn_away(&mut self, op: OperationId, node: NodeId) {
+        let outcome = match self.status(node) {
+            NodeStatus::Up => OperationOutcome::StillJoining,
+            NodeStatus::Crashed if self.topology.has_left(node) => OperationOutcome::ReplicaLeft,
+            NodeStatus::Crashed => OperationOutcome::CoordinatorDown,
+            // The request stays in the socket of a frozen process and times out.
+            NodeStatus::Frozen => return,
+        };
+        self.finish(op, outcome);
     }
 
     /// Passes a coordinator's answer to the client, unless it would break a session guarantee.
@@ -630,31 +636,28 @@ impl Simulation {
     /// Draws the next operation of the workload, for one of the replicas that serve clients.
     #[inline]
     fn draw_workload_operation(&mut self) -> Option<DrawnOperation> {
-        if self.topology.changed.is_some() {
-            return self.draw_operation_among_members();
-        }
-        self.workload
-            .next_operation(&self.scenario, &self.clients, self.nodes.len())
-    }
-
-    #[cold]
-    fn draw_operation_among_members(&mut self) -> Option<DrawnOperation> {
-        let serving: Vec<NodeId> = self
-            .node_ids()
-            .filter(|node| self.is_offered_to_clients(*node))
-            .collect();
-        let count = if serving.is_empty() {
-            self.nodes.len()
-        } else {
-            serving.len()
+        let serving = match self.topology.changed {
+            Some(_) => self.serving_replicas(),
+            None => None,
         };
+        let count = serving.as_ref().map_or(self.nodes.len(), Vec::len);
         let mut drawn = self
             .workload
             .next_operation(&self.scenario, &self.clients, count)?;
-        if !serving.is_empty() {
+        if let Some(serving) = serving {
             drawn.node = drawn.node.map(|nth| serving[nth.index()]);
         }
         Some(drawn)
+    }
+
+    /// Returns the replicas that clients may choose, or `None` if there are none.
+    #[cold]
+    fn serving_replicas(&self) -> Option<Vec<NodeId>> {
+        let nodes = self.node_ids();
+        let serving: Vec<NodeId> = nodes
+            .filter(|node| self.is_offered_to_clients(*node))
+            .collect();
+        (!serving.is_empty()).then_some(serving)
     }
 
     /// Returns the replica for a workload operation under a protocol with a leader. Real

@@ -345,9 +345,10 @@ impl Simulation {
         self.open
             .iter()
             .any(|(_, open)| open.client == client && open.source == OperationSource::Command)
-            || self
-                .cache_waiters()
-                .any(|waiter| waiter == (client, OperationSource::Command))
+            || self.cache.is_some()
+                && self
+                    .cache_waiters()
+                    .any(|waiter| waiter == (client, OperationSource::Command))
     }
 
     /// Returns true if an open operation that a command submitted has a deadline.

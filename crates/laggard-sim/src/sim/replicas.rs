@@ -145,11 +145,10 @@ impl Simulation {
         };
         match output {
             ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
-            ReplicaOutput::Reply { op, answer, source } if self.attempts.is_some() => {
-                self.on_attempt_reply(op, node, answer, source);
-            }
             ReplicaOutput::Reply { op, answer, source } => {
-                if !self.has_driver_moved_on(op, node) {
+                if let Some(op) = self.operation_of(Some(op))
+                    && !self.has_driver_moved_on(op, node)
+                {
                     self.on_reply(op, answer, source);
                 }
             }

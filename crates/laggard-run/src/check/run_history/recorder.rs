@@ -354,12 +354,12 @@ impl Recorder {
         };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
-        operation.cached = ledger.answered(op).and_then(|answered| answered.cached);
         operation.end_attempts(outcome);
-        operation.source = ledger.answered(op).map(|answered| answered.source);
-        operation.staleness = ledger
-            .answered(op)
-            .and_then(|answered| answered.staleness.clone());
+        if let Some(answered) = ledger.answered(op) {
+            operation.cached = answered.cached;
+            operation.source = Some(answered.source);
+            operation.staleness.clone_from(&answered.staleness);
+        }
         if is_leaderless
             && matches!(outcome, OperationOutcome::Found(_))
             && operation.asked.is_empty()

@@ -129,23 +129,15 @@ impl Simulation {
         if self.attempts.is_none() {
             return request;
         }
-        request
-            .filter(|request| !self.is_given_up(*request))
-            .map(OperationId::operation)
+        self.operation_of_attempt(request?)
     }
 
-    /// Handles the answer of `node` to `request`, in a run in which writes have been repeated.
     #[cold]
-    pub(in crate::sim) fn on_attempt_reply(
-        &mut self,
-        request: OperationId,
-        node: NodeId,
-        answer: OperationOutcome,
-        source: NodeId,
-    ) {
-        let op = request.operation();
-        if !self.is_given_up(request) && !self.has_driver_moved_on(op, node) {
-            self.on_reply(op, answer, source);
+    fn operation_of_attempt(&self, request: OperationId) -> Option<OperationId> {
+        if self.is_given_up(request) {
+            None
+        } else {
+            Some(request.operation())
         }
     }
 

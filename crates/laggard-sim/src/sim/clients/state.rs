@@ -140,6 +140,7 @@ impl ClientState {
     }
 
     /// Returns the versions that the answer of a read must reflect.
+    #[inline]
     pub(super) fn read_token(&self, action: &KeyOperation, key: KeyId) -> Option<SessionToken> {
         let is_checked = matches!(action, KeyOperation::Read)
             && self.policy.mechanism == SessionMechanism::Token
