@@ -67,7 +67,7 @@ script:
   - write: {by: ann, key: price, value: 25}
   - pause: 200ms
   - read: {by: ben, key: price}
-  - predict: Now misses load from the standby db2. Ann commits 25 and deletes. Then Ben gets a new lease, and loads the 20 that db2 still has. What will the cache hold after his fill?
+  - predict: From now on, Ben loads from the standby db2. Ann commits 25 and deletes. Then Ben gets a new lease, and loads the 20 that db2 still has. What will the cache hold after his fill?
     choices: {a: nothing, b: 20}
     note: Most say a, because the lease has just helped. Ask which delete would end this lease.
   - pause: 200ms
@@ -77,7 +77,7 @@ script:
     claim: {all: [{cache: price, holds: 20}, {replica: db2, key: price, holds: 20}, {replica: db1, key: price, holds: 25}]}
   - pause: 1h
   - read: {by: ben, key: price}
-  - say: An hour later db2 has 25, but the cache serves 20. Only a delete that follows the miss ends a lease. A lagging replica does not.
+  - say: An hour later db2 has 25, but the cache serves 20. A lease guards against a later delete. It does not check that a value is fresh.
     claim: {all: [{read: last, returns: 20}, {replica: db2, key: price, holds: 25}]}
   - set: {cache: {ttl: 10s}}
   - write: {by: ann, key: price, value: 30}

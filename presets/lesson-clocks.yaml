@@ -48,7 +48,7 @@ script:
     note: Many say a, since 1 is less than 3 and red is further left. Ask how Lima could have known of red.
   - judge: {a: {not: {replica: lima, key: color, lacks: red}}, b: {replica: lima, key: color, lacks: red}}
     answer: b
-  - say: No. Red has not reached Lima, so the two are concurrent. Green and red both have (1), and only green is before lilac.
+  - say: No. No arrow links red and lilac, so they are called concurrent. Green and red both have (1), but only green is before lilac.
     claim: {all: [{replica: lima, key: color, lacks: red}, {replica: tokyo, key: color, holds: red}]}
   - pause: 10ms
     show: vector_clocks
@@ -58,7 +58,7 @@ script:
     claim: {replica: tokyo, key: color, holds: red}
   - pause: 10ms
     show: version_vectors
-  - say: A value has a version vector, which counts only writes. Lilac has 1 1 0, because it follows one write at Oslo and is the first at Lima.
+  - say: A value has a version vector, which counts only writes, and no receipts. So lilac now has 1 1 0, for green at Oslo and for itself at Lima.
     note: The event that wrote lilac had [1 2 0], because receiving green was an event at Lima. The value has [1 1 0].
     claim: {replica: lima, key: color, holds: lilac}
   - pause: 10ms

@@ -54,7 +54,7 @@ script:
     show: replicas
   - write: {by: ann, key: news, value: snow}
   - pause: 4750ms
-  - say: n64 is down, and has missed the next write, snow. The other 63 have it.
+  - say: The last replica, n64, is down (×), and has missed the next write, snow. The other 63 have it.
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
   - predict: n64 will restart. Nobody has kept a message for it, and nobody writes again. What does n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}

@@ -76,7 +76,7 @@ script:
     show: merge
   - read: {by: ben, key: cart}
     answer: b
-  - say: The pen. A remove cancels only the adds that it has seen. Oslo had seen the initial book, but not this new pen from Lima.
+  - say: The pen. A remove cancels only the adds that it has seen. Oslo had not seen Ben's new pen from Lima, so that one stays.
     claim: {replica: lima, key: cart, holds: pen}
   - until: converged
   - delete: {by: ann, key: photo}

@@ -60,7 +60,7 @@ script:
   - increment: {by: ann, key: likes}
   - pause: 1200ms
   - set: {client: ann, at: lon}
-  - predict: Her third like timed out too, and only Amsterdam has its key. This time she will retry at London, with the same key. Will London count attempt 2?
+  - predict: Her third like has a new key, which only Amsterdam has. It timed out too. This time she will retry at London, with the same key. Will London count attempt 2?
     choices: {a: "no", b: "yes"}
     note: Some say a, because the key worked a moment ago. Ask how London could know it.
   - pause: 1200ms
@@ -70,7 +70,7 @@ script:
     claim: {all: [{counted_twice: 1}, {replica: ams, key: likes, holds: 14}, {replica: lon, key: likes, holds: 14}]}
   - heal: all
   - until: converged
-  - say: The partition has ended, and the replicas add up Amsterdam's count and London's. That makes 15, so this like counts twice despite its key.
+  - say: The partition has ended. The replicas add both counts to the initial 10. That makes 15, so this like counts twice despite its key.
     claim: {all: [{counted_twice: 2}, {replica: nyc, key: likes, holds: 15}]}
 
 expect: [converged, {counted_twice: 2}, {lost_writes: 0}]

@@ -61,7 +61,7 @@ script:
       b: {replica: rom, key: price, lacks: 15}
       c: {replica: rom, key: price, holds: 15}
     answer: c
-  - say: Only the price moves, from ams to rom (○), which gets Ann's new 15 at once. The other keys stay. This is called consistent hashing.
+  - say: Only the price will move, from ams to rom (○). The other keys stay, which is called consistent hashing. Ann's new 15 already reaches rom.
     claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: cart, lacks: jam}]}
   - say: rom may lack older data, so it answers no reads until it has copied from ams. Until then a write waits for 2 + 1, the two owners and rom.
     claim: {all: [{replica: rom, key: price, holds: 15}, {write: last, outcome: ok}]}
@@ -73,7 +73,7 @@ script:
   - say: America (us) is a second data centre, with two copies of its own. Ann waited only for the two in Europe, which are a local quorum.
     claim: {all: [{replica: nyc, key: price, holds: 18}, {replica: sfo, key: price, holds: 18}]}
   - partition: [[ams, ber, par, rom], [nyc, sfo]]
-  - predict: A partition separates Europe from America. Ann will write 20 in par, and then Ben will read in nyc. What does he get?
+  - predict: A partition separates Europe, on the left, from America. Ann will write 20 in par, and then Ben will read in nyc. What does he get?
     choices: {a: 20, b: an error, c: 18}
     note: Both use a quorum. Ask of which replicas each of them is a majority.
   - write: {by: ann, key: price, value: 20}

@@ -60,9 +60,9 @@ impl Widget for Band<'_> {
 
         let mut area = area;
         if let Some(sums) = CounterSums::new(self.scene, self.cards)
-            && sums.height() + 2 <= area.height
+            && let Some(height) = sums.height(area.height.saturating_sub(2))
         {
-            let [top, rest] = split_top(area, sums.height());
+            let [top, rest] = split_top(area, height);
             sums.render(top, buffer);
             area = rest;
         }

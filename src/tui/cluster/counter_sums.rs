@@ -17,7 +17,10 @@ use super::{
     canvas::first_fitting,
     scene::{Placement, Scene},
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::spacing::row_if,
+};
 
 /// The rows to reserve below the cards. Each replica that has accepted an update needs one.
 pub(super) const SUM_ROWS: u16 = 2;
@@ -56,8 +59,38 @@ impl<'a> CounterSums<'a> {
         })
     }
 
-    pub(super) fn height(&self) -> u16 {
-        cells(self.updates.len())
+    /// Returns the rows that the sums take if `room` is free, or `None` if they do not fit. The
+    /// initial value gets a row only if one is left.
+    pub(super) fn height(&self, room: u16) -> Option<u16> {
+        let needed = cells(self.updates.len());
+        let wanted = needed + row_if(self.initial().is_some());
+        (needed <= room).then_some(wanted.min(room))
+    }
+
+    /// Returns the value to which the sums are added, unless it is zero or there are no sums.
+    fn initial(&self) -> Option<i64> {
+        let ledger = self.scene.snapshot.run.ledger();
+        match ledger.initial_version(self.scene.focus().key())?.value {
+            Value::Number(value) if value != 0 && !self.updates.is_empty() => Some(value),
+            _ => None,
+        }
+    }
+
+    /// Returns the rows below the card of `node`: the forms of each label, and its number.
+    fn rows(&self, node: NodeId, height: u16) -> Vec<([String; 2], String)> {
+        let mut rows = Vec::new();
+        if let Some(initial) = self.initial()
+            && usize::from(height) > self.updates.len()
+        {
+            let labels = ["initial value", "initial"].map(str::to_owned);
+            rows.push((labels, initial.to_string()));
+        }
+        for (origin, updates) in &self.updates {
+            let name = self.scene.snapshot.replica_name(*origin);
+            let labels = [format!("counted at {name}"), name.to_owned()];
+            rows.push((labels, self.sums(updates, node)));
+        }
+        rows
     }
 
     /// Returns the increments and decrements among `updates` that a replica has: `+1 -4`.
@@ -95,12 +128,9 @@ impl Widget for CounterSums<'_> {
                 continue;
             }
             let column = Rect::new(card.area.x, area.y, card.area.width, area.height);
-            for (row, (origin, updates)) in
-                column.inner(Margin::new(1, 0)).rows().zip(&self.updates)
-            {
-                let sums = Line::from(self.sums(updates, card.node)).right_aligned();
-                let name = snapshot.replica_name(*origin);
-                let labels = [format!("counted at {name}"), name.to_owned()];
+            let rows = self.rows(card.node, area.height);
+            for (row, (labels, number)) in column.inner(Margin::new(1, 0)).rows().zip(rows) {
+                let sums = Line::from(number).right_aligned();
                 let labels =
                     labels.map(|label| Line::from(self.scene.styles.span(label, ColourRole::Dim)));
                 let room = row.width.saturating_sub(cells(sums.width() + 1));

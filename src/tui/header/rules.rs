@@ -125,7 +125,7 @@ impl Rules {
 
     fn add_cache(&mut self, cache: &CachePolicy, snapshot: &Snapshot) {
         let (long, short) = match cache.on_write {
-            WriteRule::Delete => ("commit, then delete", "delete on write"),
+            WriteRule::Delete => ("commit, then delete", "commit, then delete"),
             WriteRule::DeleteFirst => ("delete, then commit", "delete first"),
             WriteRule::Set => ("commit, then set", "set on write"),
             WriteRule::Nothing => ("writes leave the cache alone", "no invalidation"),

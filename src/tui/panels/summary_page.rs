@@ -176,7 +176,7 @@ fn describe_run(snapshot: &Snapshot) -> String {
     let lost: u64 = snapshot.lost_writes().iter().map(|(_, lost)| lost).sum();
     let failed = tally.refused + tally.timed_out;
     format!(
-        "{} answered, {} of them stale; {} confirmed, {lost} of them lost; {} failed.",
+        "{} answered, {} of them stale; {} confirmed, {lost} of them lost; {} ended in an error.",
         pluralize(tally.reads, "read"),
         tally.stale_reads,
         pluralize(tally.writes, "write"),

@@ -30,7 +30,12 @@ fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
         ("could not cross", &["PARTITION", "attempt 2, same key"]),
         (
             "That makes 15",
-            &["OK but TWICE", "counted at ams", "counted at lon"],
+            &[
+                "OK but TWICE",
+                "initial value",
+                "counted at ams",
+                "counted at lon",
+            ],
         ),
     ];
     for (sentence, parts) in expected {
@@ -72,7 +77,7 @@ fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
         ("looked like a new like", 0),
         ("has a unique ID", 1),
         ("knew the key", 3),
-        ("only Amsterdam has its key", 1),
+        ("which only Amsterdam has", 1),
     ] {
         let is_said =
             (0..4).any(|_| go_on(&mut stage, "a").is_some_and(|said| said.contains(sentence)));

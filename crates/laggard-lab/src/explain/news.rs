@@ -164,6 +164,7 @@ impl Snapshot {
         };
         News::Start {
             copies: self.convergence.copies,
+            has_others: self.convergence.copies < self.view.replicas.len(),
             value,
         }
     }

@@ -70,6 +70,8 @@ pub enum News {
     Start {
         /// The number of replicas that hold the key.
         copies: usize,
+        /// True if the cluster has other replicas too.
+        has_others: bool,
         /// Their value, or `None` if they differ.
         value: Option<String>,
     },
@@ -307,9 +309,11 @@ impl News {
             Self::Start { value: None, .. } => "The replicas hold different values.".into(),
             Self::Start {
                 copies,
+                has_others,
                 value: Some(value),
             } => {
-                format!("{} {value}.", capitalize(&all_hold(*copies, " replicas")))
+                let noun = if *has_others { " owners" } else { " replicas" };
+                format!("{} {value}.", capitalize(&all_hold(*copies, noun)))
             }
             Self::Waiting {
                 client,
