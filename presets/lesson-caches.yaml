@@ -77,7 +77,7 @@ script:
     claim: {all: [{cache: price, holds: 20}, {replica: db2, key: price, holds: 20}, {replica: db1, key: price, holds: 25}]}
   - pause: 1h
   - read: {by: ben, key: price}
-  - say: An hour later db2 has 25, but the cache serves 20. A lease guards against a later delete. It does not check that a value is fresh.
+  - say: An hour later db2 has 25, but the cache serves 20. A lease stops only a fill that a delete has overtaken. It never checks the value.
     claim: {all: [{read: last, returns: 20}, {replica: db2, key: price, holds: 25}]}
   - set: {cache: {ttl: 10s}}
   - write: {by: ann, key: price, value: 30}

@@ -58,7 +58,7 @@ script:
     claim: {replica: tokyo, key: color, holds: red}
   - pause: 10ms
     show: version_vectors
-  - say: A value has a version vector, which counts only writes, and no receipts. So lilac now has 1 1 0, for green at Oslo and for itself at Lima.
+  - say: A value has a version vector, which counts only writes, and no receipts. So lilac's is 1 1 0, for green at Oslo and for itself at Lima.
     note: The event that wrote lilac had [1 2 0], because receiving green was an event at Lima. The value has [1 1 0].
     claim: {replica: lima, key: color, holds: lilac}
   - pause: 10ms

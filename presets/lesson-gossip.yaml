@@ -56,7 +56,7 @@ script:
   - pause: 4750ms
   - say: The last replica, n64, is down (×), and has missed the next write, snow. The other 63 have it.
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
-  - predict: n64 will restart. Nobody has kept a message for it, and nobody writes again. What does n64 hold 2 s later?
+  - predict: n64 will restart, and nobody will write again. What does n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}
     note: Some say b, as in the first lesson. Ask whether these replicas ever stop talking.
   - restart: n64

@@ -42,7 +42,7 @@ script:
     claim: converged
   - say: Europe keeps two copies of each key. A hash puts the key on the ring (▲), and the next two replicas own it (●).
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
-  - say: On the ring, the key "price" lies just before par, and after par comes ams. So these two have Ann's 12, and ber has no copy.
+  - say: On the ring, the key "price" lies between ber and par. Next come par and ams. So these two have Ann's 12, and ber has no copy.
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}]}
   - predict: A new replica, rom, will join the ring after par. Which keys will it own?
     choices: {a: all three, b: none, c: only the price}

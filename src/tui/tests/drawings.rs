@@ -68,6 +68,7 @@ fn the_lesson_on_merging_draws_both_inputs_and_the_result_of_each_merge() {
         &[
             ("Five", &["had 0 2 2", "sent 3 0 3", "lima has 3 2 5"]),
             ("Still 5", &["had 3 2 5", "sent 3 0 3", "lima has 3 2 5"]),
+            ("merge their carts", &["cart, key 2 of 4", "+ pen added"]),
             (
                 "A remove",
                 &["oslo sent removed not seen", "has removed has it {pen}"],
