@@ -40,8 +40,8 @@ fn latest_event<'a>(
     })
 }
 
-/// Returns the replicas that answered the load of `op`. Without a leader, they need not include the
-/// replica that the client asked.
+/// Returns the replicas that answered the load of `op`. They need not include the replica that the
+/// client asked, which may have passed the read on.
 fn load_sources(timeline: &Timeline, op: OperationId) -> Vec<NodeId> {
     let Some(load) = timeline.history().operation(op) else {
         return Vec::new();
@@ -49,7 +49,7 @@ fn load_sources(timeline: &Timeline, op: OperationId) -> Vec<NodeId> {
     if timeline.simulation().settings().leaderless().is_some() {
         return load.answered.to_vec();
     }
-    Vec::from_iter(load.contacts.last().copied())
+    Vec::from_iter(load.source)
 }
 
 /// Returns the replicas that answered the last load of the key before the cache answered the read
