@@ -406,6 +406,9 @@ impl KeyView {
             1 => retries.is_some_and(|retries| retries.has_key),
             _ => attempts.has_key,
         };
+        if !has_key {
+            return None;
+        }
         let held = self.held(node);
         let is_stored = |version: &Version| match held.as_crdt() {
             Some(_) => held.reflects(version, ConflictResolution::LogOrder),
@@ -413,7 +416,6 @@ impl KeyView {
         };
         let stored = attempts.accepted.iter().filter(|it| is_stored(&it.version));
         let forms = match stored.count() {
-            _ if !has_key => return None,
             0 => return None,
             1 => ["has the idempotency key", "has the key", "key"],
             _ => ["has the key twice", "key twice", "key"],
