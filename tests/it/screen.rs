@@ -316,21 +316,35 @@ fn the_mouse_is_left_to_the_terminal_if_so_asked() {
     pty.wait("a click on a card", |terminal| picked(terminal, "3 tokyo"));
 }
 
-#[test]
-fn without_motion_nothing_is_drawn_between_two_events() {
-    let mut pty = laggard(&["--motion", "off"]);
-    pty.send(":slower\r".repeat(10) + "w");
+/// Starts the program with this setting of `--motion`, and makes a write that travels for an hour.
+///
+/// No event is due during that hour. The default preset would not do, because its replicas gossip,
+/// and how soon the next round follows the write depends on when the key arrives.
+fn with_a_write_in_flight(motion: &str) -> Pty {
+    let preset = "title: Slow\nnetwork: {latency: 1h}\ndata: {color: blue}\n\
+                  cluster: {replicas: 3, replication: {leaderless: {write: one, timeout: 3h}}}\n";
+    let file = folder(&format!("motion-{motion}")).join("slow.yaml");
+    fs::write(&file, preset).expect("a file");
+    let mut pty = laggard(&[file.to_str().expect("UTF-8"), "--motion", motion]);
+    pty.send("w");
     pty.wait_text("green v2");
     answered(&mut pty);
     assert!(shows(&pty.look(), &["running"]), "{}", pty.look().text());
+    pty
+}
+
+#[test]
+fn without_motion_nothing_is_drawn_between_two_events() {
+    let pty = with_a_write_in_flight("off");
     let before = pty.look().raw().len();
     thread::sleep(IDLE_PERIOD);
-    assert_eq!(pty.look().raw().len(), before);
+    let terminal = pty.look();
+    assert_eq!(terminal.raw().len(), before, "{}", terminal.text());
+}
 
-    let mut pty = laggard(&["--motion", "full"]);
-    pty.send(":slower\r".repeat(4) + "w");
-    pty.wait_text("green v2");
-    answered(&mut pty);
+#[test]
+fn with_full_motion_frames_are_drawn_between_two_events() {
+    let pty = with_a_write_in_flight("full");
     let before = pty.look().raw().len();
     pty.wait("motion", |terminal| terminal.raw().len() > before);
 }
