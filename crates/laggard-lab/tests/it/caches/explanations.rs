@@ -133,6 +133,30 @@ script:
 }
 
 #[test]
+fn a_stale_fill_is_not_blamed_on_the_replica_that_passed_the_load_on() {
+    // With this seed, b passes the load on to c, which the write has not reached.
+    let explained = explain(scenario(
+        "title: Any member may answer
+system: dynamodb
+seed: 3
+network: {latency: 1ms, links: [{from: a, to: c, latency: 5s}]}
+cache: {}
+clients: [{name: ben, at: b}]
+data: {stock: 5}
+script:
+  - write: {by: ben, key: stock, value: 4}
+  - pause: 100ms
+  - read: {by: ben, key: stock}
+  - pause: 100ms
+  - read: {by: ben, key: stock}",
+    ));
+    assert_eq!(
+        explained.steps[1],
+        "Refill from a lagging replica: Ben stored what c still had."
+    );
+}
+
+#[test]
 fn a_load_that_fails_does_not_count_as_a_share_of_the_answered_reads() {
     let run = play(shop("1ms", "load_from: db2", &["crash: db2", READ, READ]));
     assert_eq!(run.ledger().tally.cache_loads, 0);
