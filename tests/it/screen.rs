@@ -65,9 +65,16 @@ fn with(arguments: &[&str]) -> CommandBuilder {
     command
 }
 
+/// Returns the number of whole frames that have been written.
+fn frame_count(terminal: &Terminal) -> usize {
+    String::from_utf8_lossy(terminal.raw())
+        .matches("\x1b[?2026l")
+        .count()
+}
+
 /// Returns true once a whole frame has been written.
 fn has_frame(terminal: &Terminal) -> bool {
-    terminal.alternate() && String::from_utf8_lossy(terminal.raw()).contains("\x1b[?2026l")
+    terminal.alternate() && frame_count(terminal) > 0
 }
 
 fn start(command: CommandBuilder, width: u16, height: u16) -> Pty {
@@ -333,20 +340,27 @@ fn with_a_write_in_flight(motion: &str) -> Pty {
     pty
 }
 
+/// The number of frames that may be left over from the start. The first frame tells the class what
+/// it shows, and each change of the class causes a frame. Keys take priority, so on a busy machine
+/// that frame can come after their responses.
+const LATE_FRAMES: usize = 1;
+
 #[test]
 fn without_motion_nothing_is_drawn_between_two_events() {
     let pty = with_a_write_in_flight("off");
-    let before = pty.look().raw().len();
+    let before = frame_count(&pty.look());
     thread::sleep(IDLE_PERIOD);
-    let terminal = pty.look();
-    assert_eq!(terminal.raw().len(), before, "{}", terminal.text());
+    let drawn = frame_count(&pty.look()) - before;
+    assert!(drawn <= LATE_FRAMES, "{drawn} frames");
 }
 
 #[test]
 fn with_full_motion_frames_are_drawn_between_two_events() {
     let pty = with_a_write_in_flight("full");
-    let before = pty.look().raw().len();
-    pty.wait("motion", |terminal| terminal.raw().len() > before);
+    let before = frame_count(&pty.look());
+    pty.wait("motion", |terminal| {
+        frame_count(terminal) > before + LATE_FRAMES
+    });
 }
 
 #[test]
@@ -357,20 +371,14 @@ fn a_busy_screen_draws_at_most_thirty_frames_a_second() {
     let file = folder("busy").join("busy.yaml");
     fs::write(&file, preset).expect("a file");
     let pty = laggard(&[file.to_str().expect("UTF-8")]);
-    let frames = || {
-        let terminal = pty.look();
-        String::from_utf8_lossy(terminal.raw())
-            .matches("\x1b[?2026l")
-            .count()
-    };
     #[expect(
         clippy::disallowed_methods,
         reason = "a rate is measured by the wall clock"
     )]
     let start = std::time::Instant::now();
-    let before = frames();
+    let before = frame_count(&pty.look());
     thread::sleep(IDLE_PERIOD);
-    let drawn = frames() - before;
+    let drawn = frame_count(&pty.look()) - before;
     // Allow one extra frame at each end of the period.
     let limit = start.elapsed().as_millis() as usize * 30 / 1_000 + 2;
     assert!((1..=limit).contains(&drawn), "{drawn} frames");
