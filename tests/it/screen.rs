@@ -9,6 +9,7 @@ mod full_disk;
 mod game;
 mod guest;
 mod handout;
+mod idle;
 mod keys;
 mod kills;
 mod lessons;
@@ -370,16 +371,17 @@ fn a_busy_screen_draws_at_most_thirty_frames_a_second() {
                   cluster: {replicas: 3, replication: {leaderless: {read: quorum}}}\n";
     let file = folder("busy").join("busy.yaml");
     fs::write(&file, preset).expect("a file");
-    let pty = laggard(&[file.to_str().expect("UTF-8")]);
+    // The period begins before the program does, so that it covers every frame, however late the
+    // test reads it.
     #[expect(
         clippy::disallowed_methods,
         reason = "a rate is measured by the wall clock"
     )]
     let start = std::time::Instant::now();
-    let before = frame_count(&pty.look());
+    let pty = laggard(&[file.to_str().expect("UTF-8")]);
     thread::sleep(IDLE_PERIOD);
-    let drawn = frame_count(&pty.look()) - before;
+    let drawn = frame_count(&pty.look());
     // Allow one extra frame at each end of the period.
     let limit = start.elapsed().as_millis() as usize * 30 / 1_000 + 2;
-    assert!((1..=limit).contains(&drawn), "{drawn} frames");
+    assert!((2..=limit).contains(&drawn), "{drawn} frames");
 }

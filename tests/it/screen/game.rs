@@ -1,8 +1,10 @@
 //! `laggard play` in a terminal: the keys that the screen shows, the progress, the votes of phones.
 
-use std::{fs, path::Path, thread};
+use std::{fs, path::Path};
 
-use crate::screen::{IDLE_PERIOD, LAGGARD, Pty, folder, in_a_shell_ready, served::request, with};
+use crate::screen::{
+    LAGGARD, Pty, folder, idle::check_idle, in_a_shell_ready, served::request, with,
+};
 
 const DOWN: &str = "\x1b[B";
 
@@ -121,10 +123,7 @@ fn a_held_win_writes_nothing() {
     let mut pty = play(&["1"], &folder("game-idle"));
     win_first_level(&mut pty);
     pty.wait_text("q quit");
-    thread::sleep(IDLE_PERIOD / 10);
-    let before = pty.look().raw().len();
-    thread::sleep(IDLE_PERIOD);
-    assert_eq!(pty.look().raw().len(), before);
+    check_idle(&pty);
 }
 
 #[test]

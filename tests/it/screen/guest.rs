@@ -11,7 +11,8 @@ use std::{
 use rustix::process::Signal;
 
 use crate::screen::{
-    IDLE_PERIOD, LAGGARD, Pty, Terminal, answered, folder, in_a_shell, laggard, shows, start, with,
+    LAGGARD, Pty, Terminal, answered, folder, idle::check_idle, in_a_shell, laggard, shows, start,
+    with,
 };
 
 fn check_key_quits(key: &str) {
@@ -228,17 +229,6 @@ fn every_frame_is_wrapped_in_synchronized_output() {
     assert_eq!(count(b"\x1b[?2026h") + 1, count(b"\x1b[?2026l"));
 }
 
-/// Asserts that the program writes nothing and never wakes up for a while.
-fn check_idle(pty: &Pty) {
-    #[cfg(target_os = "linux")]
-    let wakes = at_rest(pty);
-    let bytes = pty.look().raw().len();
-    thread::sleep(IDLE_PERIOD);
-    assert_eq!(pty.look().raw().len(), bytes);
-    #[cfg(target_os = "linux")]
-    assert_eq!(context_switches(pty), wakes);
-}
-
 #[test]
 fn a_paused_program_writes_no_byte_and_never_wakes() {
     let mut pty = laggard(&[]);
@@ -257,36 +247,6 @@ fn a_settled_program_writes_no_byte_and_never_wakes_though_its_clock_runs() {
         shows(terminal, &["converged", "running"])
     });
     check_idle(&pty);
-}
-
-/// How often the program's threads were put to sleep or interrupted.
-#[cfg(target_os = "linux")]
-fn context_switches(pty: &Pty) -> u64 {
-    let tasks = fs::read_dir(format!("/proc/{}/task", pty.pid())).expect("a process");
-    let statuses =
-        tasks.filter_map(|task| fs::read_to_string(task.ok()?.path().join("status")).ok());
-    let count = |status: String| {
-        let lines = status.lines().filter(|line| line.contains("ctxt_switches"));
-        lines
-            .filter_map(|line| line.split_whitespace().nth(1)?.parse::<u64>().ok())
-            .sum::<u64>()
-    };
-    statuses.map(count).sum()
-}
-
-/// Waits until the number of context switches stops rising, and returns it.
-#[cfg(target_os = "linux")]
-fn at_rest(pty: &Pty) -> u64 {
-    let mut last = context_switches(pty);
-    for _ in 0..100 {
-        thread::sleep(Duration::from_millis(100));
-        let now = context_switches(pty);
-        if now == last {
-            return now;
-        }
-        last = now;
-    }
-    panic!("it never comes to rest")
 }
 
 #[test]
