@@ -1,6 +1,7 @@
 //! Tests of the whole screen with the real actor behind it. Time passes only when a test lets it.
 
 mod advice;
+mod availability;
 mod budget;
 mod cache;
 mod captions;

@@ -73,7 +73,7 @@ pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
     QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
-pub(super) use selection::Selection;
+pub(super) use selection::{PickedLink, Selection};
 pub(super) use session_editor::{badges, session_entries};
 pub(super) use settings_state::{SettingRow, SettingsState};
 pub(super) use status_area::{StatusArea, StatusLine};

@@ -126,6 +126,7 @@ pub use saved::{EncodeSessionError, encode_session};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
     DroppedMessage, PauseKind, Playhead, PlayheadCount, ScriptView, Snapshot,
+    availability::SideAvailability,
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,

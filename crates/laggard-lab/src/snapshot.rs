@@ -5,6 +5,7 @@
 //! Only the event lines and the consistency checks are computed in advance, because they cover
 //! operations that the run may forget. A reader that skips snapshots therefore misses none of them.
 
+pub(crate) mod availability;
 pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod events;

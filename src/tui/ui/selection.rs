@@ -15,10 +15,20 @@ pub(crate) struct Selection {
     /// True if reads and writes go to the replica that the client's routing policy chooses, rather
     /// than to the selected replica.
     pub(crate) is_routed: bool,
+    /// The link that the keys change, while one is picked.
+    pub(crate) link: Option<PickedLink>,
     /// The replica that was selected when `client` was last chosen. Selecting another replica also
     /// selects a client of that replica.
     client_chosen_for: Option<NodeId>,
     chosen_key: Option<ChosenKey>,
+}
+
+/// The link between the selected replica and another one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct PickedLink {
+    /// The selected replica.
+    pub(crate) from: NodeId,
+    pub(crate) to: NodeId,
 }
 
 /// A key that the user chose to look at.

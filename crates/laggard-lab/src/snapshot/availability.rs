@@ -1,0 +1,405 @@
+//! Whether the clients on one side of a partition can still write and read.
+//!
+//! The answers follow from the settings and the network alone, because every frame asks for them.
+//! Where the outcome depends on chance, on timing or on a replica's beliefs, there is no answer.
+
+use laggard_sim::{
+    NodeId, ReplicaView, SimDuration,
+    action::{
+        ConsistencyLevel, CountedReplicas, DisconnectedReads, Membership, OperationKind,
+        PrimaryAccess, PrimaryPolicy, Protocol, ReadPreference, ReadTargets, SemiSyncMode,
+        SqlDialect, SqlPolicy, SynchronousCommit, WritePropagation, quorum,
+    },
+    net::PartitionShape,
+    protocol::{
+        ReplicaRole,
+        primary::{ConnectionState, MemberState},
+        sql::{ProcessState, ReceiverState, SqlRole, policy::PatroniSyncMode},
+    },
+};
+
+use crate::Snapshot;
+
+/// The work grows with the square of the number of copies, so larger clusters get no answer.
+const MAX_COPIES: usize = 128;
+
+/// What the clients on one side of a partition can do with the focused key, at the levels that are
+/// set.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SideAvailability {
+    /// True if a write is acknowledged. In a cluster with a primary, it must go to the primary.
+    pub can_write: bool,
+    /// True if a read is answered.
+    pub can_read: bool,
+    basis: Basis,
+}
+
+/// The fact that decides what a side can do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Basis {
+    /// Both levels are a majority of all copies.
+    Quorum(CopyCount),
+    /// The levels count copies in another way.
+    Copies(CopyCount),
+    /// The side has a running primary.
+    Primary,
+    /// The side has no running primary.
+    NoPrimary,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct CopyCount {
+    /// The running replicas of the key on this side.
+    here: usize,
+    total: usize,
+}
+
+/// Whether the answer of one replica gets back to another before the client gives up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Reach {
+    Never,
+    Perhaps,
+    Surely,
+}
+
+impl SideAvailability {
+    /// Returns labels for the side, from the longest to the shortest.
+    pub fn forms(&self) -> Vec<String> {
+        let abilities: &[&str] = match (self.can_write, self.can_read) {
+            (true, true) => &["can write and read", "available"],
+            (true, false) => &["writes only", "no reads"],
+            (false, true) => &["reads only", "no writes"],
+            (false, false) => &["no writes or reads", "no writes"],
+        };
+        let counted = |count: CopyCount| format!("{} of {}", count.here, count.total);
+        let (subject, abilities) = match self.basis {
+            Basis::Quorum(count) if self.can_write && self.can_read => {
+                (Some(counted(count)), &["a quorum"][..])
+            }
+            Basis::Quorum(count) if count.here * 2 <= count.total && !self.can_read => {
+                (Some(counted(count)), &["no quorum"][..])
+            }
+            Basis::Quorum(_) | Basis::Copies(_) if self.can_write && self.can_read => {
+                (None, abilities)
+            }
+            Basis::Quorum(count) | Basis::Copies(count) => (Some(counted(count)), abilities),
+            Basis::Primary => (None, abilities),
+            Basis::NoPrimary => (Some("no primary".to_owned()), abilities),
+        };
+        let longest = subject.map(|subject| format!("{subject}: {}", abilities[0]));
+        let shorter = abilities.iter().map(ToString::to_string);
+        longest.into_iter().chain(shorter).collect()
+    }
+}
+
+impl Snapshot {
+    /// Returns what a client on `side` can do now. Returns `None` if that is uncertain, if it
+    /// differs between the replicas of the side, or if it could give away the answer to a question.
+    pub fn side_availability(&self, side: &[NodeId]) -> Option<SideAvailability> {
+        let settings = &self.view.settings;
+        let is_changing = self.view.transfer.is_some();
+        if self.has_question() || self.has_cache() || is_changing {
+            return None;
+        }
+        let serves = |node: &NodeId| {
+            self.is_up(*node) && self.replica(*node).membership == Membership::Member
+        };
+        let running: Vec<NodeId> = side.iter().copied().filter(serves).collect();
+        if running.is_empty() {
+            return None;
+        }
+        match &settings.protocol {
+            Protocol::Leaderless(_) => self.leaderless_availability(&running),
+            Protocol::Primary(policy) => self.replica_set_availability(policy, &running),
+            Protocol::Sql(policy) => self.sql_availability(policy, &running),
+            Protocol::Chain(_) => None,
+        }
+    }
+
+    fn leaderless_availability(&self, running: &[NodeId]) -> Option<SideAvailability> {
+        let settings = &self.view.settings;
+        let owners: Vec<NodeId> = self.run.simulation().owners(self.focus).collect();
+        if owners.len() > MAX_COPIES {
+            return None;
+        }
+        let mut here = running.to_vec();
+        here.retain(|node| owners.contains(node));
+        let coordinators = if here.is_empty() { running } else { &here };
+        let can = |kind| {
+            let verdicts = coordinators.iter();
+            unanimous(verdicts.map(|node| self.meets_level(*node, kind, &owners)))
+        };
+
+        let count = CopyCount {
+            here: here.len(),
+            total: owners.len(),
+        };
+        let is_majority = |level: ConsistencyLevel| {
+            !level.needs_zones() && level.required(settings.copies) == quorum(settings.copies)
+        };
+        let has_quorums = is_majority(settings.write_level) && is_majority(settings.read_level);
+        Some(SideAvailability {
+            can_write: can(OperationKind::Write)?,
+            can_read: can(OperationKind::Read)?,
+            basis: if has_quorums {
+                Basis::Quorum(count)
+            } else {
+                Basis::Copies(count)
+            },
+        })
+    }
+
+    /// Returns whether an operation that `node` coordinates gets the answers that its level needs.
+    fn meets_level(&self, node: NodeId, kind: OperationKind, owners: &[NodeId]) -> Option<bool> {
+        let settings = &self.view.settings;
+        let protocol = &settings.protocol;
+        let is_read = kind == OperationKind::Read;
+        let level = if is_read {
+            settings.read_level
+        } else {
+            settings.write_level
+        };
+        let required = settings.block_for(level, self.zone_of(node));
+        let asks_few = is_read && protocol.read_targets() == Some(ReadTargets::Exactly);
+        let repairs = is_read && protocol.has_read_repair();
+        let round_trips = 1 + u64::from(asks_few) + u64::from(repairs);
+
+        let is_met = |least: Reach| {
+            let answer = |owner: &&NodeId| self.reach(node, **owner, round_trips) >= least;
+            let in_zone = |zone: usize| {
+                let is_local =
+                    |owner: &&NodeId| self.zone_of(**owner).is_some_and(|id| id.index() == zone);
+                owners.iter().filter(is_local).filter(answer).count()
+            };
+            match required.counted {
+                CountedReplicas::All | CountedReplicas::AllAndHints => {
+                    let count = usize::from(required.count);
+                    owners.iter().filter(answer).take(count).count() == count
+                }
+                CountedReplicas::Zone(zone) => in_zone(zone.index()) >= required.count.into(),
+                CountedReplicas::EachZone => {
+                    let mut zones = settings.per_zone.iter().enumerate();
+                    zones.all(|(zone, n)| *n == 0 || in_zone(zone) >= quorum(*n).into())
+                }
+            }
+        };
+        if !is_met(Reach::Perhaps) {
+            let others_count =
+                protocol.has_sloppy_quorum() || required.counted == CountedReplicas::AllAndHints;
+            return (!others_count).then_some(false);
+        }
+
+        // A read that asks only as many replicas as it needs may choose one that cannot answer.
+        let may_ask_in_vain = || {
+            owners.iter().any(|owner| {
+                self.run.simulation().believes_up(node, *owner)
+                    && self.reach(node, *owner, round_trips) != Reach::Surely
+            })
+        };
+        let needs_others = required.count > 1;
+        let is_gossiped = !is_read && settings.propagation == WritePropagation::Gossip;
+        let is_uncertain = !owners.contains(&node)
+            || needs_others && (is_gossiped || asks_few && may_ask_in_vain());
+        (!is_uncertain && is_met(Reach::Surely)).then_some(true)
+    }
+
+    fn replica_set_availability(
+        &self,
+        policy: &PrimaryPolicy,
+        running: &[NodeId],
+    ) -> Option<SideAvailability> {
+        let has_plain_reads = self.view.settings.read_level.required(u16::MAX) == 1;
+        if policy.regions.is_some() || policy.groups.len() > 1 || !has_plain_reads {
+            return None;
+        }
+        let primaries = self.leaders_among(running);
+        if !primaries.is_empty() {
+            let verdicts = primaries.iter();
+            return Some(SideAvailability {
+                can_write: unanimous(verdicts.map(|node| self.primary_commits(*node, policy)))?,
+                can_read: true,
+                basis: Basis::Primary,
+            });
+        }
+
+        let has_data = |node: &NodeId| {
+            self.replica(*node).member.as_ref().is_some_and(|member| {
+                let may_be_loading = matches!(member.link, ConnectionState::Connecting { .. })
+                    && policy.sync_duration > SimDuration::ZERO;
+                member.state == MemberState::Ready && !may_be_loading
+            })
+        };
+        let can_read = match (policy.reads_from, policy.cut_off) {
+            (ReadPreference::Primary, _) => false,
+            (ReadPreference::Any, DisconnectedReads::Answer) if running.iter().any(has_data) => {
+                true
+            }
+            (ReadPreference::Any, _) => return None,
+        };
+        Some(SideAvailability {
+            can_write: false,
+            can_read,
+            basis: Basis::NoPrimary,
+        })
+    }
+
+    /// Returns whether a write at the primary of a replica set is acknowledged.
+    fn primary_commits(&self, primary: NodeId, policy: &PrimaryPolicy) -> Option<bool> {
+        let settings = &self.view.settings;
+        let online = &self.replica(primary).member.as_ref()?.connected.online;
+        let lag = |node: NodeId| self.replica(node).member.as_ref()?.lag;
+        let is_good = |node: &&NodeId| {
+            self.is_up(**node) && lag(**node).is_some_and(|lag| lag <= policy.max_lag)
+        };
+        let may_be_good =
+            |node: &NodeId| *node != primary && lag(*node).is_none_or(|lag| lag <= policy.max_lag);
+        let min_replicas = usize::from(policy.min_replicas);
+        if policy.access == PrimaryAccess::ReadOnly
+            || self.node_ids().filter(may_be_good).count() < min_replicas
+        {
+            return Some(false);
+        }
+
+        let needed = usize::from(settings.block_for(settings.write_level, None).count);
+        let may_confirm = |node: &NodeId| {
+            !settings.arbiters().contains(node) && self.reach(primary, *node, 1) > Reach::Never
+        };
+        let has_cut_links = self.view.partitions.iter().any(|cut| is_link(&cut.shape));
+        if self.node_ids().filter(may_confirm).count() < needed {
+            // Members may pass the log on around a cut link.
+            return (!has_cut_links).then_some(false);
+        }
+        let confirms = |node: &&NodeId| {
+            let is_current = self.replica(**node).member.as_ref().is_some_and(|member| {
+                member.behind == Some(0) && matches!(member.link, ConnectionState::Up { .. })
+            });
+            is_current && may_confirm(node) && self.reach(primary, **node, 2) == Reach::Surely
+        };
+        let is_sure = online.iter().filter(is_good).count() >= min_replicas
+            && 1 + online.iter().filter(confirms).count() >= needed;
+        is_sure.then_some(true)
+    }
+
+    fn sql_availability(&self, policy: &SqlPolicy, running: &[NodeId]) -> Option<SideAvailability> {
+        let is_running = |node: &NodeId| {
+            let server = self.replica(*node).sql.as_ref();
+            server.is_some_and(|server| server.process == ProcessState::Running)
+        };
+        let is_standby = |node: &NodeId| {
+            let server = self.replica(*node).sql.as_ref();
+            server.is_some_and(|server| server.role == SqlRole::Standby)
+        };
+        // The application would send these reads to a server on another side.
+        let reads_elsewhere = policy.reads_from == ReadPreference::Primary;
+        if reads_elsewhere || !running.iter().all(is_running) {
+            return None;
+        }
+        let primaries = self.leaders_among(running);
+        if primaries.is_empty() {
+            let refuse_writes = policy.dialect == SqlDialect::Postgres || policy.mariadb.read_only;
+            return (refuse_writes && running.iter().all(is_standby)).then_some(SideAvailability {
+                can_write: false,
+                can_read: true,
+                basis: Basis::NoPrimary,
+            });
+        }
+        let verdicts = primaries.iter();
+        Some(SideAvailability {
+            can_write: unanimous(verdicts.map(|node| self.sql_commits(*node, policy)))?,
+            can_read: true,
+            basis: Basis::Primary,
+        })
+    }
+
+    /// Returns whether a commit at a SQL primary is acknowledged.
+    fn sql_commits(&self, primary: NodeId, policy: &SqlPolicy) -> Option<bool> {
+        let server = self.replica(primary).sql.as_ref()?;
+        if policy.dialect == SqlDialect::Mariadb {
+            return (policy.semi_sync == SemiSyncMode::Off).then_some(true);
+        }
+        let names = &policy.postgres.standby_names;
+        let is_local = matches!(
+            policy.synchronous_commit,
+            SynchronousCommit::Off | SynchronousCommit::Local
+        );
+        let has_no_standbys = names.count == 0 && server.synchronous.is_empty();
+        if let Some(patroni) = policy.patroni {
+            // Patroni changes the synchronous standbys by itself.
+            return (is_local
+                || patroni.synchronous_mode == PatroniSyncMode::Off && has_no_standbys)
+                .then_some(true);
+        }
+        if is_local || has_no_standbys {
+            return Some(true);
+        }
+
+        let may_confirm = |node: &NodeId| {
+            *node != primary
+                && names.rank(*node).is_some()
+                && self.reach(primary, *node, 1) > Reach::Never
+        };
+        let needed = usize::from(names.count);
+        if self.node_ids().filter(may_confirm).count() < needed {
+            return Some(false);
+        }
+        let confirms = |node: &&NodeId| {
+            is_streaming(self.replica(**node)) && self.reach(primary, **node, 2) == Reach::Surely
+        };
+        let waits_for_apply = policy.synchronous_commit == SynchronousCommit::RemoteApply;
+        let is_sure = !waits_for_apply
+            && server.waiting_commits == 0
+            && server.synchronous.iter().filter(confirms).count() >= needed;
+        is_sure.then_some(true)
+    }
+
+    fn leaders_among(&self, nodes: &[NodeId]) -> Vec<NodeId> {
+        let leads = |node: &NodeId| self.replica(*node).role.is_some_and(ReplicaRole::is_leader);
+        nodes.iter().copied().filter(leads).collect()
+    }
+
+    /// Returns whether `asker` gets an answer from `other` that takes `round_trips`.
+    fn reach(&self, asker: NodeId, other: NodeId, round_trips: u64) -> Reach {
+        let simulation = self.run.simulation();
+        if asker == other {
+            return Reach::Surely;
+        }
+        if !simulation.can_reach(asker, other) || !simulation.can_reach(other, asker) {
+            return Reach::Never;
+        }
+        let network = simulation.network();
+        let links = [network.profile(asker, other), network.profile(other, asker)];
+        let [out, back] =
+            links.map(|link| link.delay.tail_latency().scaled(network.latency_percent));
+        let longest_wait = SimDuration(out.0.saturating_add(back.0).saturating_mul(round_trips));
+        let is_sure = links.iter().all(|link| link.loss.is_never())
+            && longest_wait < self.view.settings.timeout
+            && simulation.believes_up(asker, other);
+        if is_sure {
+            Reach::Surely
+        } else {
+            Reach::Perhaps
+        }
+    }
+}
+
+fn is_link(shape: &PartitionShape) -> bool {
+    matches!(
+        shape,
+        PartitionShape::Link(..) | PartitionShape::OneWay { .. }
+    )
+}
+
+fn is_streaming(replica: &ReplicaView) -> bool {
+    replica
+        .sql
+        .as_ref()
+        .is_some_and(|server| server.receiver == ReceiverState::Streaming && server.fault.is_none())
+}
+
+/// Returns the verdict on which all agree, unless one of them is uncertain.
+fn unanimous(mut verdicts: impl Iterator<Item = Option<bool>>) -> Option<bool> {
+    let first = verdicts.next()??;
+    verdicts
+        .all(|verdict| verdict == Some(first))
+        .then_some(first)
+}
