@@ -59,6 +59,7 @@ mod protocol;
 mod read;
 mod resolve;
 pub mod schema;
+pub mod square;
 mod suggest;
 pub mod systems;
 pub mod terms;

@@ -11,6 +11,10 @@ use super::either::either;
 pub struct NetworkConfig {
     /// How long a message takes, one way: a duration or a distribution. Default: 80ms.
     pub latency: Option<LatencyConfig>,
+    /// Whether latency grows with distance. The n replicas stand row by row on a square of ⌈√n⌉
+    /// columns. `latency` is then the latency between neighbours, and other links multiply it by
+    /// their length, rounded to a half. Default: false.
+    pub by_distance: Option<bool>,
     /// The share of messages that never arrive. Default: 0%.
     pub loss: Option<Probability>,
     /// The share of messages that arrive twice. Default: 0%.

@@ -18,6 +18,7 @@ use crate::{
         NetworkConfig, Quantile,
     },
     problem::{quoted, suggestion},
+    square,
 };
 
 /// The distribution that replaces an invalid one.
@@ -88,7 +89,11 @@ impl PresetResolver<'_> {
                 .reorder
                 .map_or(DeliveryOrder::Unordered, delivery_order),
         };
-        let mut built = net::Network::new(self.replicas.list().len(), profile);
+        let count = self.replicas.list().len();
+        let mut built = net::Network::new(count, profile.clone());
+        if network.by_distance == Some(true) {
+            square::delay_by_distance(&mut built, count, &profile.delay);
+        }
 
         let at = at.key("links");
         let mut directed_link_count = 0;
