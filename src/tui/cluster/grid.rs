@@ -14,6 +14,7 @@ use super::{
     canvas::{Canvas, first_fitting},
     chips::Chip,
     lanes::{arrival_forms, arrivals},
+    quorum::Quorums,
     scene::{Placement, Scene},
 };
 use crate::terminal::{paint::cells, theme::ColourRole};
@@ -157,6 +158,7 @@ impl<'a> CardGrid<'a> {
     pub(super) fn draw(self, buffer: &mut Buffer) -> Vec<Placement> {
         let scene = self.scene;
         let has_wires = self.is_stack && self.wired_chips().count() <= MAX_WIRES;
+        let quorums = Quorums::of(scene);
         let mut bodies = Vec::new();
         for &Placement { node, area } in &self.cards {
             let name = Rect { height: 1, ..area };
@@ -168,6 +170,7 @@ impl<'a> CardGrid<'a> {
             if let Some(client) = client {
                 remarks.extend(client.forms.iter().skip(1).cloned());
             }
+            remarks.extend(quorums.marks(node, scene.styles));
             if let Some(chip) = arrivals(scene, node).next()
                 && !has_wires
             {

@@ -83,6 +83,24 @@ impl<'a> Quorums<'a> {
             .is_some_and(|returned| returned < read.invoked);
         is_in_order && write.answered.contains(&node) && read.answered.contains(&node)
     }
+
+    /// Returns the forms of the mark of a replica that has confirmed the write or answered the read,
+    /// the longest first. They are for arrangements without brackets. Other replicas have none.
+    pub(super) fn marks(&self, node: NodeId, styles: Styles<'_>) -> Vec<Line<'static>> {
+        let has_answered = |operation: Option<&RunOperation>| {
+            operation.is_some_and(|operation| operation.answered.contains(&node))
+        };
+        let (forms, role): (&[&str], _) = match (has_answered(self.write), has_answered(self.read))
+        {
+            _ if self.is_in_both(node) => (&["IN BOTH", "BOTH", "WR"], ColourRole::Title),
+            (true, true) => (&["confirmed, answered", "WR"], ColourRole::Text),
+            (true, false) => (&["confirmed", "W"], ColourRole::Text),
+            (false, true) => (&["answered", "R"], ColourRole::Text),
+            (false, false) => return Vec::new(),
+        };
+        let line = |form: &&str| Line::from(styles.span(*form, role));
+        forms.iter().map(line).collect()
+    }
 }
 
 /// A bracket in one row, which spans some cards.
