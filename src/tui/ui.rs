@@ -51,7 +51,7 @@ pub(super) use cache_messages::cache_fault_entries;
 use calm_picture::CalmPicture;
 pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
 pub use effect::Effect;
-pub(super) use effect::{ActionResult, refusal, request_from_key};
+pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 use laggard_lab::{

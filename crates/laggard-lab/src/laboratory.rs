@@ -22,6 +22,7 @@ mod reload;
 pub(crate) mod reload_report;
 mod replay;
 pub(crate) mod request;
+pub(crate) mod restart;
 pub(crate) mod speed;
 mod state;
 mod told_read;
@@ -200,6 +201,7 @@ impl Laboratory {
                 .map(|run_until| run_until.description.clone()),
             replay_status: self.replay_status(),
             reload_report: self.reload_report.clone(),
+            restarts: self.restarts_view(),
             breakpoint: self.stops.breakpoint.map(Breakpoint::target),
             verdicts: crate::snapshot::verdicts_on_demand(run, self.judge.clone()),
             notification: self.notification.clone(),
@@ -366,8 +368,8 @@ impl Laboratory {
             Request::Seek(position) => self.seek(position),
             Request::SeekTime(time) => self.seek_time(time),
             Request::ToEnd => self.seek_end(),
-            Request::Undo => self.start_rewrite(self.timeline.prepare_undo()),
-            Request::Redo => self.start_rewrite(self.timeline.prepare_redo()),
+            Request::Undo => self.undo(),
+            Request::Redo => self.redo(),
             Request::CancelReplay => self.cancel_replay(),
             Request::Wait(span) => {
                 self.stop();
@@ -400,6 +402,7 @@ impl Laboratory {
             #[cfg(not(feature = "reload"))]
             Request::Reload(..) => {}
             Request::Load(scenario, seed) => self.load_and_play(scenario, seed),
+            Request::Restart(run) => self.restart(run),
         }
     }
 
@@ -461,13 +464,14 @@ impl Laboratory {
         }
     }
 
-    /// Replaces this laboratory with `fresh`, and keeps the deferred requests.
-    fn replace_with(&mut self, fresh: Self) {
-        let old = std::mem::replace(self, fresh);
-        self.notification.number += old.notification.number;
+    /// Replaces this laboratory with `fresh`, and keeps the deferred requests. Returns the old one.
+    fn replace_with(&mut self, fresh: Self) -> Self {
+        let mut old = std::mem::replace(self, fresh);
+        self.notification.number += std::mem::take(&mut old.notification).number;
         self.run_number = old.run_number + 1;
-        self.focus_changes += old.focus_changes + 1;
+        self.focus_changes += std::mem::take(&mut old.focus_changes) + 1;
         self.slice = old.slice;
-        self.deferred_requests = old.deferred_requests;
+        self.deferred_requests = std::mem::take(&mut old.deferred_requests);
+        old
     }
 }

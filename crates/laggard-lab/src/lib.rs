@@ -119,6 +119,7 @@ pub use laboratory::{
     notification::{Notification, StatusMessage},
     reload_report::ReloadReport,
     request::LaboratoryRequest,
+    restart::{NewRun, RestartsView},
     speed::Speed,
 };
 pub use laggard_run::check::TimePrecision;

@@ -42,8 +42,8 @@ use laggard_sim::{
 };
 
 use crate::{
-    EventLine, Explanation, GoalAttempt, Notification, ReloadReport, ReplicaFreshness, Speed,
-    StepFocus, TimePrecision, ToldRead,
+    EventLine, Explanation, GoalAttempt, Notification, ReloadReport, ReplicaFreshness,
+    RestartsView, Speed, StepFocus, TimePrecision, ToldRead,
     chart::{Detail, KeyChart},
     diagnosis::{DeliveryPreviews, RepairPlan},
     drawings::ClusterRounds,
@@ -135,6 +135,8 @@ pub struct Snapshot {
     pub replay_status: Option<String>,
     /// The outcome of the reload that produced this run, if one did.
     pub reload_report: Option<Arc<ReloadReport>>,
+    /// The restarts that led to this run.
+    pub restarts: RestartsView,
     /// A warning for the user, as long as the journal cannot be written.
     pub journal_failure: Option<Arc<str>>,
     /// The anomaly that will stop the clock, if a breakpoint is set.
@@ -408,6 +410,7 @@ impl Snapshot {
             run_until: None,
             replay_status: None,
             reload_report: None,
+            restarts: RestartsView::default(),
             journal_failure: None,
             breakpoint: None,
             notification: Notification::default(),

@@ -5,10 +5,10 @@ use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use crate::tui::{
     members::staying_replicas,
     registry::Action,
-    settings::{CONFLICT_RULES, Restart, SettingId, TurnDirection, conflict_rule},
+    settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
     ui::{
         ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
-        refusal, request_from_key,
+        key_source, refusal, request_from_key,
     },
 };
 
@@ -96,34 +96,40 @@ impl Ui {
         Ok(Vec::new())
     }
 
-    /// Lets a replica join the running cluster, or lets the newest one leave it.
+    /// Begins a new run with one replica more or less. If this run cannot be restarted, lets a
+    /// replica join it, or lets the newest one leave it.
     fn turn_replicas(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
-        let plan = match (direction, &staying_replicas(snapshot)[..]) {
-            (TurnDirection::Down, [_, .., newest]) => {
-                CommandPlan::remove_replica(*newest, snapshot)
-            }
-            (TurnDirection::Down, _) => return Err(refusal("this is its limit")),
-            _ => CommandPlan::add_replica(Action::AddReplica, &self.selection, snapshot),
+        let replicas = staying_replicas(snapshot);
+        let count = match direction {
+            TurnDirection::Down => replicas.len().saturating_sub(1),
+            TurnDirection::Up | TurnDirection::Cycle => replicas.len() + 1,
+        };
+        if !(1..=MAX_REPLICAS).contains(&count) {
+            return Err(refusal("this is its limit"));
+        }
+        let restart = Restart::Replicas(count);
+        if restart.obstacle(&snapshot.scenario).is_none() {
+            return self.restart(restart, snapshot);
+        }
+        let plan = match replicas.get(count) {
+            Some(newest) => CommandPlan::remove_replica(*newest, snapshot),
+            None => CommandPlan::add_replica(Action::AddReplica, &self.selection, snapshot),
         };
         Ok(self.execute(Action::Settings, plan, snapshot))
     }
 
     /// Begins a new run. The settings panel stays open.
     pub(super) fn restart(&mut self, restart: Restart, snapshot: &Snapshot) -> ActionResult {
-        let run = restart.plan(snapshot).map_err(refusal)?;
+        let source = key_source(Action::Settings);
+        let run = restart.plan(snapshot, source).map_err(refusal)?;
         let chosen = self.settings.chosen;
         // This also forgets the name of the preset, which no longer opens this run.
         self.reset();
         self.settings.chosen = chosen;
         self.side_panel = SidePanel::Settings;
         self.status
-            .show(format!("a new run with {}", restart.describe()));
-        let seed = run.scenario.seed;
-        let mut effects = vec![Effect::Request(LaboratoryRequest::Load(run.scenario, seed))];
-        for command in run.commands {
-            effects.extend(request_from_key(Action::Settings, vec![command]));
-        }
-        Ok(effects)
+            .show(format!("a new run with {}; u goes back", run.change));
+        Ok(vec![Effect::Request(LaboratoryRequest::Restart(run))])
     }
 }
 

@@ -15,6 +15,12 @@ use crate::tui::{
 
 impl Ui {
     pub(super) fn control_time(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
+        let restarts = &snapshot.restarts;
+        if (action == Action::Undo && restarts.is_next_to_undo)
+            || (action == Action::Redo && restarts.is_next_to_redo)
+        {
+            self.forget_old_run();
+        }
         let request = match action {
             Action::PauseOrRun if snapshot.is_running() => LaboratoryRequest::Pause,
             Action::PauseOrRun => LaboratoryRequest::Play,

@@ -277,10 +277,10 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
 
 /// Returns true if the request may move the run in time, so that the answer must give the time.
 fn changes_time(request: &LaboratoryRequest) -> bool {
-    use LaboratoryRequest::{Comparison, Execute, Load, Redo, Undo};
+    use LaboratoryRequest::{Comparison, Execute, Load, Redo, Restart, Undo};
     !matches!(
         request,
-        Execute(..) | Undo | Redo | Comparison(_) | Load(..)
+        Execute(..) | Undo | Redo | Comparison(_) | Load(..) | Restart(_)
     )
 }
 

@@ -1,7 +1,7 @@
 //! The settings panel. It shows six settings at a time, and explains the chosen one.
 //!
 //! ```text
-//!   Replicas            1   2  [3]  4   5   6   …       join and leave
+//!   Replicas            1   2  [3]  4   5   6   …       restarts the run
 //! ► Write level (W)     ONE  [QUORUM]  ALL              waits for 2 of 3
 //!   Latency             1 ms ━━━━━━━━━━━━━━━━●───── 10 s     2–3 s
 //! ```
@@ -104,7 +104,10 @@ impl<'a> SettingsPanel<'a> {
                     current: count.to_string(),
                     marked: self.marked(focus, count.to_string()),
                 };
-                let note = "join and leave".to_owned();
+                let note = match Restart::Replicas(count).obstacle(&self.snapshot.scenario) {
+                    Some(_) => "join and leave".to_owned(),
+                    None => "restarts the run".to_owned(),
+                };
                 ("Replicas".to_owned(), self.choices(&choices, width), note)
             }
             SettingRow::Conflicts => {

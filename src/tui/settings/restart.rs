@@ -1,4 +1,4 @@
-//! The changes that a running simulation cannot make: a typed number of replicas, and the conflict
+//! The changes that a running simulation cannot make: another number of replicas, and the conflict
 //! rule. Each rewrites the preset and begins a new run.
 //!
 //! The new preset has no script and no expectations, because their sentences and claims describe
@@ -6,13 +6,15 @@
 
 use std::{mem::discriminant, sync::Arc};
 
-use laggard_lab::Snapshot;
+use laggard_lab::{NewRun, Snapshot};
+use laggard_run::CommandSource;
 use laggard_sim::{
-    Simulation,
+    NodeId, Simulation,
     action::{Command, ReplicationFactor, SettingChange},
     data::{ConflictResolution, ValueKind},
     net::LinkSelector,
     scenario::Scenario,
+    units::{parse_duration, write_duration},
 };
 use serde_yaml::Value;
 use thiserror::Error;
@@ -35,19 +37,15 @@ const CITIES: [&str; 9] = [
     "rome", "cairo", "perth", "quito", "delhi", "bern", "cork", "dakar", "seoul",
 ];
 
+/// Up to this many replicas, the links that the preset names keep their latency. In a larger
+/// cluster they would be holes in the wave of a write.
+const MAX_REPLICAS_WITH_NAMED_LATENCY: usize = 6;
+
 /// A change that begins a new run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Restart {
     Replicas(usize),
     Conflicts(ConflictResolution),
-}
-
-/// The run that a [`Restart`] begins.
-#[derive(Debug)]
-pub(crate) struct NewRun {
-    pub(crate) scenario: Arc<Scenario>,
-    /// The commands that reapply the settings that were changed in the old run.
-    pub(crate) commands: Vec<Command>,
 }
 
 /// The reason why a run allows no [`Restart`] of some kind, whatever the new value is.
@@ -128,38 +126,54 @@ impl Restart {
     }
 
     /// Returns the new run, or an error if the preset does not work with the change.
-    pub(crate) fn plan(self, snapshot: &Snapshot) -> Result<NewRun, RestartError> {
-        let mut scenario =
-            self.rewrite_preset(&snapshot.scenario)
-                .map_err(|cause| RestartError {
-                    restart: self,
-                    cause,
-                })?;
+    pub(crate) fn plan(
+        self,
+        snapshot: &Snapshot,
+        source: CommandSource,
+    ) -> Result<NewRun, RestartError> {
+        let mut scenario = self
+            .rewrite_preset(snapshot)
+            .map_err(|cause| RestartError {
+                restart: self,
+                cause,
+            })?;
         scenario.seed = snapshot.run.seed();
         let scenario = Arc::new(scenario);
         Ok(NewRun {
             commands: kept_settings(snapshot, &scenario),
             scenario,
+            source,
+            change: self.describe(),
         })
     }
 
-    /// Applies the change to the YAML of the old preset, and parses the result.
-    fn rewrite_preset(self, old: &Scenario) -> Result<Scenario, RestartFailure> {
-        if let Some(obstacle) = self.obstacle(old) {
+    /// Applies this change and the earlier ones to the YAML of the preset that the user opened, and
+    /// parses the result. So a cluster is the same whichever sizes it had before.
+    fn rewrite_preset(self, snapshot: &Snapshot) -> Result<Scenario, RestartFailure> {
+        let present = &snapshot.scenario;
+        if let Some(obstacle) = self.obstacle(present) {
             return Err(obstacle.into());
         }
+        let first = snapshot.restarts.first_scenario.as_ref().unwrap_or(present);
+        let (count, rule) = match self {
+            Self::Replicas(count) => (count, present.settings.conflicts),
+            Self::Conflicts(rule) => (present.replicas.len(), rule),
+        };
 
-        let mut preset: Value = serde_yaml::from_str(&old.text)?;
+        let mut preset: Value = serde_yaml::from_str(&first.text)?;
         for key in ["about", "script", "expect", "play"] {
             remove(&mut preset, key);
         }
-        match self {
-            Self::Replicas(count) => resize(&mut preset, count, old),
-            Self::Conflicts(rule) => {
-                let cluster = &mut preset["cluster"];
-                cluster["conflicts"] = conflict_rule_name(rule).replace(' ', "_").into();
-                remove(cluster, "versions");
-            }
+        if count != first.replicas.len() {
+            resize(&mut preset, count, first);
+        }
+        if count > first.replicas.len().max(3) {
+            spread_out(&mut preset["network"], count, first);
+        }
+        if rule != first.settings.conflicts {
+            let cluster = &mut preset["cluster"];
+            cluster["conflicts"] = conflict_rule_name(rule).replace(' ', "_").into();
+            remove(cluster, "versions");
         }
 
         let text = serde_yaml::to_string(&preset)?;
@@ -235,6 +249,59 @@ fn resize(preset: &mut Value, count: usize, old: &Scenario) {
     }
 }
 
+/// Makes the latencies of a grown cluster depend on distance. Neighbours are closer in a larger
+/// cluster, so that a write crosses any cluster in about two or three times the preset's latency.
+fn spread_out(network: &mut Value, count: usize, old: &Scenario) {
+    if network["by_distance"] == true {
+        return;
+    }
+    network["by_distance"] = true.into();
+    if count <= MAX_REPLICAS_WITH_NAMED_LATENCY {
+        return;
+    }
+
+    if network["latency"].is_null() {
+        let usual = old.network.typical(NodeId(0), NodeId(0));
+        network["latency"] = write_duration(usual.0).into();
+    }
+    let divisor = match count {
+        0..=25 => 2,
+        26..=100 => 4,
+        _ => 10,
+    };
+    divide_durations(&mut network["latency"], divisor);
+
+    if let Some(links) = network.get_mut("links").and_then(Value::as_sequence_mut) {
+        for link in links.iter_mut() {
+            remove(link, "latency");
+        }
+        let faults = ["loss", "duplicate", "reorder"];
+        links.retain(|link| faults.iter().any(|fault| link.get(fault).is_some()));
+    }
+}
+
+/// Divides every duration in `value`, which is a latency or a distribution of latencies.
+fn divide_durations(value: &mut Value, divisor: u64) {
+    match value {
+        Value::String(text) => {
+            if let Ok(nanoseconds) = parse_duration(text) {
+                *text = write_duration(nanoseconds / divisor);
+            }
+        }
+        Value::Sequence(items) => {
+            for item in items {
+                divide_durations(item, divisor);
+            }
+        }
+        Value::Mapping(map) => {
+            for item in map.values_mut() {
+                divide_durations(item, divisor);
+            }
+        }
+        _ => {}
+    }
+}
+
 /// Returns true if one of `names` occurs anywhere in `value`.
 fn mentions_any(value: &Value, names: &[String]) -> bool {
     match value {
@@ -270,15 +337,7 @@ fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> 
     let mut changes: Vec<Command> = Vec::new();
     let applied = snapshot.run.applied_commands();
     for logged in snapshot.run.log().iter().take(applied) {
-        let is_setting = matches!(
-            logged.command,
-            Command::Set(_)
-                | Command::SetLink {
-                    scope: LinkSelector::All,
-                    ..
-                }
-        );
-        if is_setting {
+        if matches!(logged.command, Command::Set(_) | Command::SetLink { .. }) {
             changes.retain(|earlier| !is_replaced_by(earlier, &logged.command));
             changes.push(logged.command.clone());
         }
@@ -286,13 +345,12 @@ fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> 
 
     // If N was set to all replicas, it must grow or shrink with the cluster, as in the new preset.
     let old_count = staying_replicas(snapshot).len();
-    if old_count != scenario.replicas.len() {
-        changes.retain(|change| match change {
-            Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies))) => {
-                usize::from(*copies) != old_count
-            }
-            _ => true,
-        });
+    for change in &mut changes {
+        if let Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies))) = change
+            && usize::from(*copies) == old_count
+        {
+            *copies = u16::try_from(scenario.replicas.len()).unwrap_or(u16::MAX);
+        }
     }
 
     let mut trial = Simulation::new(Arc::clone(scenario), scenario.seed);
@@ -311,8 +369,15 @@ fn is_replaced_by(earlier: &Command, later: &Command) -> bool {
             standby.is_none() || one == standby
         }
         (Command::Set(one), Command::Set(other)) => discriminant(one) == discriminant(other),
-        (Command::SetLink { change: one, .. }, Command::SetLink { change: other, .. }) => {
-            discriminant(one) == discriminant(other)
+        (
+            Command::SetLink {
+                scope: links,
+                change: one,
+            },
+            Command::SetLink { scope, change },
+        ) => {
+            let covers = *scope == LinkSelector::All || scope == links;
+            covers && discriminant(one) == discriminant(change)
         }
         _ => false,
     }

@@ -176,7 +176,7 @@ fn a_failover_follows_a_partition_during_the_hold() {
 fn an_idle_clock_says_so() {
     let mut stage = played("");
     assert_eq!(header(&stage), "Favorite color clock idle");
-    stage.keys("K►⎋");
+    stage.run("add-replica");
     assert!(header(&stage).contains(" running "));
     stage.wait(40_000);
     assert_eq!(header(&stage), "Favorite color clock idle");

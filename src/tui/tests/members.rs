@@ -225,9 +225,11 @@ fn the_ribbon_of_a_new_replica_begins_when_it_joins() {
 }
 
 #[test]
-fn the_arrows_of_the_settings_add_and_remove_a_replica_in_the_same_run() {
+fn the_arrows_of_the_settings_let_replicas_join_and_leave_a_run_that_cannot_restart() {
     use Membership::{Joining, Leaving, Member};
-    let mut stage = on_ring("3w|K►");
+    let mut scenario = laggard_preset::parse("ring", RING.as_bytes()).expect("a valid preset");
+    scenario.text = "".into();
+    let mut stage = Stage::played(scenario, "3w|K►");
     assert_eq!(
         memberships(&stage.snapshot()),
         [Member, Member, Member, Joining]
@@ -332,7 +334,10 @@ fn a_removed_redis_replica_is_drawn_as_a_server_on_its_own() {
 
 #[test]
 fn a_joining_standby_is_not_called_down() {
-    let mut stage = opened("title: A standby\nsystem: postgres\ndata: {x: 1}", " K►⎋4r");
+    let mut stage = opened(
+        "title: A standby\nsystem: postgres\ndata: {x: 1}",
+        " :add-replica⏎4r",
+    );
     stage.assert_shows(&["is still joining"]);
     assert!(!stage.text(80, 24).contains("is down"));
 }

@@ -1,6 +1,8 @@
 //! The settings panel: its rows, its sentences, and the changes that begin a new run.
 
-use laggard_sim::{SimDuration, action::ConsistencyLevel, data::ConflictResolution};
+use laggard_lab::encode_session;
+use laggard_run::CommandSource;
+use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel, data::ConflictResolution};
 
 use super::stage::Stage;
 use crate::{
@@ -100,7 +102,7 @@ fn an_arrow_announces_a_restart_and_only_enter_performs_it() {
 #[test]
 fn a_typed_number_of_replicas_begins_a_new_run_with_the_same_settings() {
     let mut stage = opened("favorite-color", "wK▼▼►▲▲");
-    stage.assert_shows(&["Enter begins a new run"]);
+    stage.assert_shows(&["Enter types any number"]);
     assert_eq!(replica_names(&stage).len(), 3);
 
     stage.keys("⏎5⏎");
@@ -114,6 +116,68 @@ fn a_typed_number_of_replicas_begins_a_new_run_with_the_same_settings() {
     assert_eq!(snapshot.tally.writes, 0);
     assert!(snapshot.scenario.script.is_empty(), "it told of 3 cities");
     assert!(stage.text(80, 24).contains("[5]"));
+}
+
+#[test]
+fn two_arrows_make_five_full_replicas_with_and_without_a_primary() {
+    for preset in ["favorite-color", "redis-failover", "postgres-price"] {
+        let mut stage = opened(preset, "w+K");
+        let percent = stage.snapshot().view.latency_percent;
+        stage.keys(&"►".repeat(5 - replica_names(&stage).len()));
+        let snapshot = stage.snapshot();
+        let replicas = &snapshot.view.replicas;
+        assert_eq!(replicas.len(), 5, "{preset}: {}", stage.status());
+        assert!(snapshot.view.transfer.is_none(), "{preset}");
+        for replica in replicas {
+            assert!(replica.owns[0], "{preset}");
+            assert_eq!(replica.held, replicas[0].held, "{preset}");
+        }
+        assert_eq!(snapshot.view.latency_percent, percent, "{preset}");
+    }
+}
+
+#[test]
+fn undo_returns_to_the_run_before_a_restart_and_redo_repeats_the_restart() {
+    let mut stage = opened("favorite-color", "+wK►►⎋5w");
+    for (key, replicas, writes) in [
+        ("u", 5, 0),
+        ("u", 4, 0),
+        ("u", 3, 1),
+        ("u", 3, 0),
+        (":redo⏎", 3, 1),
+        (":redo⏎", 4, 0),
+        (":redo⏎", 5, 0),
+        (":redo⏎", 5, 1),
+    ] {
+        stage.keys(key);
+        let text = stage.text(80, 24);
+        let found = (replica_names(&stage).len(), stage.snapshot().tally.writes);
+        assert_eq!(found, (replicas, writes), "{text}");
+        assert_eq!(stage.snapshot().view.latency_percent, 150);
+    }
+}
+
+#[test]
+fn a_write_crosses_sixty_four_replicas_as_a_wave_and_the_saved_preset_is_short() {
+    let stage = opened("favorite-color", "K⏎64⏎⎋w");
+    let snapshot = stage.snapshot();
+    let network = snapshot.run.simulation().network();
+    let from_corner = |to| network.typical(NodeId(0), NodeId(to));
+    let expected = [500, 1_000, 500, 750, 3_500, 5_000].map(SimDuration::millis);
+    assert_eq!([1, 2, 8, 9, 7, 63].map(from_corner), expected);
+
+    let (log, end) = (snapshot.run.log(), snapshot.view.position);
+    let saved = encode_session(&snapshot.scenario, snapshot.seed, log, end).expect("a preset");
+    assert!(saved.len() < 1_500, "{saved}");
+}
+
+#[test]
+fn a_cluster_that_grows_and_shrinks_again_has_its_old_replicas_and_links() {
+    let first = opened("favorite-color", "").snapshot();
+    let again = opened("favorite-color", "K⏎12⏎⏎2⏎►").snapshot();
+    assert_eq!(again.scenario.replicas, first.scenario.replicas);
+    assert_eq!(again.scenario.network, first.scenario.network);
+    assert_eq!(again.scenario.clients, first.scenario.clients);
 }
 
 #[test]
@@ -161,10 +225,10 @@ fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() 
         if restart.obstacle(&snapshot.scenario).is_some() {
             continue;
         }
-        let run = restart.plan(&snapshot);
+        let run = restart.plan(&snapshot, CommandSource::Program);
         let run = run.unwrap_or_else(|why| panic!("{name}: {why}"));
         assert_eq!(run.scenario.replicas.len(), count + 1, "{name}");
-        if let Err(why) = Restart::Replicas(1).plan(&snapshot) {
+        if let Err(why) = Restart::Replicas(1).plan(&snapshot, CommandSource::Program) {
             assert!(
                 why.to_string().starts_with("no restart with 1 replica: "),
                 "{why}"

@@ -45,11 +45,13 @@ pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;
 /// Returns the effect that executes `commands`. The run's log records the key of `action` as their
 /// source.
 pub(crate) fn request_from_key(action: Action, commands: Vec<Command>) -> Vec<Effect> {
-    let key = registry::main_key(action);
-    vec![Effect::Request(LaboratoryRequest::Execute(
-        commands,
-        CommandSource::Key(key.into()),
-    ))]
+    let request = LaboratoryRequest::Execute(commands, key_source(action));
+    vec![Effect::Request(request)]
+}
+
+/// Returns the key of `action` as the source of a command.
+pub(crate) fn key_source(action: Action) -> CommandSource {
+    CommandSource::Key(registry::main_key(action).into())
 }
 
 /// Returns a refusal that shows the message of an error.

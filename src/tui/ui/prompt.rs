@@ -63,9 +63,7 @@ impl PromptKind {
         match self {
             Self::Write => "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
             Self::Read => "key=K level=quorum by=CLIENT at=REPLICA",
-            Self::Replicas => {
-                "a number; Enter discards this run and its script, and begins a new run"
-            }
+            Self::Replicas => "a number; Enter begins a new run without the script",
             Self::Clock => "how far ahead: +2s, -300ms, 0",
             Self::Links => "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
             Self::Setting(setting) => setting.parser().map_or("", |parser| parser.usage),

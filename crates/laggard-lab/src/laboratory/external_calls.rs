@@ -252,6 +252,7 @@ impl Laboratory {
         for command in commands {
             self.timeline.apply(command, cause.clone())?;
         }
+        self.forget_undone_restarts();
         if was_in_past && !self.timeline.is_in_past() {
             self.forget_future();
             self.notify(StatusMessage::NewBranch);

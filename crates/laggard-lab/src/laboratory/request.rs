@@ -9,7 +9,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::{CompareWith, Speed};
+use crate::{CompareWith, NewRun, Speed};
 
 /// A request for [`Laboratory::handle`](crate::Laboratory::handle).
 #[derive(Debug, Clone, strum::IntoStaticStr)]
@@ -91,6 +91,8 @@ pub enum LaboratoryRequest {
     Frame,
     /// Opens another scenario.
     Load(Arc<Scenario>, Seed),
+    /// Begins a new run from a changed preset. [`Self::Undo`] returns to the present run.
+    Restart(NewRun),
     /// Replays the run with a changed preset, up to the same script step or the same time.
     /// Without the feature `reload`, this request is ignored.
     Reload(Arc<Scenario>, Seed),

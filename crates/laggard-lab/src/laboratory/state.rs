@@ -13,7 +13,7 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::diagnoses::ActiveDiagnoses;
+use super::{diagnoses::ActiveDiagnoses, restart::Restarts};
 use crate::{
     BreakpointTarget, ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport,
     SavedRun, ScriptView, Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun,
@@ -148,6 +148,7 @@ pub struct Laboratory {
     pub(crate) run_number: u64,
     pub(super) goal_attempt: Option<GoalAttempt>,
     pub(super) class_copy: ClassCopy,
+    pub(super) restarts: Restarts,
 
     // The clock.
     pub(super) clock: ClockState,
@@ -240,6 +241,7 @@ impl Laboratory {
             run_until: None,
             goal_attempt: None,
             class_copy: ClassCopy::default(),
+            restarts: Restarts::default(),
             diagnoses: ActiveDiagnoses::default(),
             notification: Notification::default(),
             judge: ConsistencyChecker::default(),

@@ -44,13 +44,13 @@ pub(super) fn sentences(
 }
 
 fn replica_sentences(snapshot: &Snapshot) -> Vec<String> {
-    let mut how = "→ adds one, and ← removes the newest.".to_owned();
-    if Restart::Replicas(1).obstacle(&snapshot.scenario).is_none() {
-        how += " Enter begins a new run with any number.";
-    }
+    let how = match Restart::Replicas(1).obstacle(&snapshot.scenario) {
+        None => "← and → begin a new run with one less or more. Enter types any number.",
+        Some(_) => "→ lets one join this run, and ← lets the newest leave.",
+    };
     vec![
         "A replica is a machine that can hold a copy of the data.".to_owned(),
-        how,
+        how.to_owned(),
     ]
 }
 

@@ -1,0 +1,151 @@
+//! Begins a new run from a changed preset. The old run is kept, so that undo can return to it.
+
+use std::{collections::VecDeque, mem, sync::Arc};
+
+use laggard_run::CommandSource;
+use laggard_sim::{action::Command, scenario::Scenario};
+
+use super::state::{Laboratory, LaboratoryOptions};
+use crate::{ClockState, StatusMessage};
+
+/// Undo can return through this many restarts.
+const MAX_EARLIER_RUNS: usize = 16;
+
+/// A new run from a changed preset.
+#[derive(Debug, Clone)]
+pub struct NewRun {
+    /// The changed preset, with the seed of the run.
+    pub scenario: Arc<Scenario>,
+    /// The commands that reapply the settings that were changed in the old run.
+    pub commands: Vec<Command>,
+    /// The source of these commands.
+    pub source: CommandSource,
+    /// What differs from the old run, such as `5 replicas`.
+    pub change: String,
+}
+
+/// What a snapshot says about the restarts that led to its run.
+#[derive(Debug, Clone, Default)]
+pub struct RestartsView {
+    /// The preset before the first restart, or `None` if there was no restart.
+    pub first_scenario: Option<Arc<Scenario>>,
+    /// True if the next undo returns to the run before the last restart.
+    pub is_next_to_undo: bool,
+    /// True if the next redo returns to the run after an undone restart.
+    pub is_next_to_redo: bool,
+}
+
+/// The runs before and after the present one.
+#[derive(Debug, Default)]
+pub(super) struct Restarts {
+    first_scenario: Option<Arc<Scenario>>,
+    /// The runs that undo returns to, the oldest first.
+    earlier: VecDeque<KeptRun>,
+    /// The runs that redo returns to, the next one last.
+    later: Vec<KeptRun>,
+}
+
+/// A run on the other side of a restart.
+#[derive(Debug)]
+struct KeptRun {
+    laboratory: Laboratory,
+    change: String,
+    /// The number of commands that the run on this side has at the restart.
+    commands: usize,
+}
+
+impl Laboratory {
+    pub(super) fn restart(&mut self, run: NewRun) {
+        let options = LaboratoryOptions {
+            seed: run.scenario.seed,
+            first_stale_read: self.stops.first_stale_read,
+            clock: ClockState::Running,
+        };
+        let first = &mut self.restarts.first_scenario;
+        first.get_or_insert_with(|| Arc::clone(&self.scenario));
+        let laboratory = self.switch_to(Self::new(run.scenario, options));
+        if let Err(refused) = self.apply_commands(run.commands, &run.source) {
+            self.notify(refused);
+        }
+
+        let kept = KeptRun {
+            laboratory,
+            change: run.change,
+            commands: self.given_commands(),
+        };
+        self.restarts.later.clear();
+        if self.restarts.earlier.len() == MAX_EARLIER_RUNS {
+            self.restarts.earlier.pop_front();
+        }
+        self.restarts.earlier.push_back(kept);
+    }
+
+    /// Undoes the last command, or the restart if no command has followed it.
+    pub(super) fn undo(&mut self) {
+        if self.restarts_view().is_next_to_undo
+            && let Some(earlier) = self.restarts.earlier.pop_back()
+        {
+            let later = self.cross_restart(earlier);
+            self.notify(StatusMessage::Undone(later.name()));
+            self.restarts.later.push(later);
+        } else {
+            self.start_rewrite(self.timeline.prepare_undo());
+        }
+    }
+
+    /// Restores the command or the restart that was undone last.
+    pub(super) fn redo(&mut self) {
+        if self.restarts_view().is_next_to_redo
+            && let Some(later) = self.restarts.later.pop()
+        {
+            let earlier = self.cross_restart(later);
+            self.notify(StatusMessage::DoneAgain(earlier.name()));
+            self.restarts.earlier.push_back(earlier);
+        } else {
+            self.start_rewrite(self.timeline.prepare_redo());
+        }
+    }
+
+    /// Forgets the restarts that were undone, because a new command takes their place.
+    pub(super) fn forget_undone_restarts(&mut self) {
+        self.restarts.later.clear();
+    }
+
+    pub(super) fn restarts_view(&self) -> RestartsView {
+        let is_next = |run: Option<&KeptRun>| {
+            !self.timeline.is_in_past()
+                && run.is_some_and(|run| run.commands == self.given_commands())
+        };
+        RestartsView {
+            first_scenario: self.restarts.first_scenario.clone(),
+            is_next_to_undo: is_next(self.restarts.earlier.back()),
+            is_next_to_redo: is_next(self.restarts.later.last()),
+        }
+    }
+
+    fn given_commands(&self) -> usize {
+        self.timeline.pruned_commands() + self.timeline.applied_commands()
+    }
+
+    /// Continues `run`. Returns the run that was left for it.
+    fn cross_restart(&mut self, run: KeptRun) -> KeptRun {
+        KeptRun {
+            laboratory: self.switch_to(run.laboratory),
+            change: run.change,
+            commands: self.given_commands(),
+        }
+    }
+
+    /// Continues `other`, which takes over the kept runs. Returns the laboratory that was replaced.
+    fn switch_to(&mut self, mut other: Self) -> Self {
+        other.restarts = mem::take(&mut self.restarts);
+        other.clock_changed = true;
+        self.replace_with(other)
+    }
+}
+
+impl KeptRun {
+    fn name(&self) -> String {
+        format!("restart with {}", self.change)
+    }
+}
