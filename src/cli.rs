@@ -90,7 +90,7 @@ use crate::link::RunLink;
 enum UsageError {
     #[error(
         "options before a command apply only to the screen, which takes a preset and no command\n\
-         put a command's options after it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
+         put a command's options after it: `laggard lesson quorum --remote`, `laggard run quorum --seed 7`"
     )]
     OptionBeforeCommand,
     #[error("no command is called {}\n{}", quoted(.0), hint(.0))]

@@ -6,7 +6,7 @@
 //!
 //! app      connects the laboratory to the event loop
 //! act      what each action does       draw      divides one frame among the widgets
-//! widgets  cluster, ribbons, caption, header, panels, event_list, operations, metrics
+//! widgets  cluster, ribbons, footer, header, panels, event_list, operations, metrics
 //! ui       the state of the screen     registry  the actions with their keys
 //! ```
 //!
@@ -23,6 +23,7 @@ mod drawings;
 mod event_list;
 pub(crate) mod find;
 mod flow;
+mod footer;
 pub mod game;
 mod header;
 mod key_line;
@@ -31,6 +32,7 @@ pub mod linear;
 mod list_window;
 mod members;
 mod metrics;
+mod notice;
 mod operations;
 mod outage_label;
 mod panels;

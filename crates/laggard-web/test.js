@@ -178,11 +178,11 @@ test("on a phone, the bar of keys and taps on cards and answers do it all", asyn
   await page.goto(`${site}#lesson quorum`);
   await shows(/begin the lesson/);
   await key("next");
-  await page.touchscreen.tap(...(await placeOf("b  two")));
+  await page.touchscreen.tap(...(await placeOf("b two")));
   await shows(/►\s+b/);
   await picture("phone-question");
   await key("next");
-  await shows(/as you said/);
+  await shows(/► . .*\(correct\)/);
 });
 
 test("#play opens the game; taps win a level, and the page remembers it", async (t) => {

@@ -46,8 +46,8 @@ use crate::{
 };
 
 const SETTINGS_AND_STATUS_HELP: &str = "\
-The options --theme, --color, --glyphs, --motion, --mouse, --big, --remote and
---cast can also be set in the environment (LAGGARD_THEME=light), or in the file
+The options --theme, --color, --glyphs, --motion, --mouse, --remote and --cast
+can also be set in the environment (LAGGARD_THEME=light), or in the file
 $XDG_CONFIG_HOME/laggard/config.yaml or ~/.config/laggard/config.yaml
 (`theme: light`). Flags override the environment, which overrides the file.
 
@@ -108,7 +108,7 @@ pub(super) struct ScreenArgs {
     pub(super) presentation: PresentationArgs,
 
     /// Read commands and print plain lines instead of a screen, for screen readers and pipes
-    #[arg(long, conflicts_with_all = ["theme", "color", "glyphs", "no_mouse", "mouse", "motion", "big", "remote", "cast", "serve", "watch"])]
+    #[arg(long, conflicts_with_all = ["theme", "color", "glyphs", "no_mouse", "mouse", "motion", "remote", "cast", "serve", "watch"])]
     pub(super) linear: bool,
 }
 
@@ -122,9 +122,9 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum)]
     pub(super) motion: Option<Motion>,
 
-    /// Begin in the big mode for projectors (key b)
-    #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
-    pub(super) big: Option<Toggle>,
+    /// Has no effect. Links from versions with a big mode may contain it
+    #[arg(long = "big", hide = true, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on")]
+    _big: Option<Toggle>,
 
     /// Use a presenter's remote: `PageDown` goes forward, `PageUp` back, . and b pause
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
@@ -361,7 +361,7 @@ edn     Jepsen's and Knossos's events; `laggard judge` reads them too. A key wit
         returned siblings, are refused, because no model can express them
 json    all details of each operation and fault, in the schema `laggard-history/2`
 csv     a line for each operation (RFC 4180)
-svg     a picture of the screen at one instant: --at, --size, --view, --theme, --big; or the run in motion,
+svg     a picture of the screen at one instant: --at, --size, --view, --theme; or the run in motion,
         for a page or a slide: --animate, --from, --at
 cast    a recording of the run for terminal players (asciicast 2; cast3: asciicast 3), ten frames a second of
         virtual time, with a marker at each caption; at most 10 minutes of it
@@ -452,10 +452,6 @@ pub(super) struct PictureArgs {
     /// svg, cast: the view [default: replicas]
     #[arg(long, value_enum)]
     pub(super) view: Option<View>,
-
-    /// svg, cast: use the big mode, in which the picture takes all rows
-    #[arg(long)]
-    pub(super) big: bool,
 
     /// svg, cast: the colours [default: dark]
     #[arg(long, value_enum)]

@@ -21,6 +21,10 @@ use super::{
     settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name},
 };
 
+/// Settings of earlier versions. A file that still has one is accepted, and the setting has no
+/// effect.
+const REMOVED_SETTINGS: [&str; 1] = ["big"];
+
 /// An environment variable has a value that its setting does not accept.
 #[derive(Debug, thiserror::Error)]
 #[error("{variable}: {} is not a choice here\nhelp: {}", quoted(.value), choice_help(.value, .choices))]
@@ -135,6 +139,9 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
         if report.is_full() {
             break;
         }
+        if REMOVED_SETTINGS.iter().any(|removed| *removed == key) {
+            continue;
+        }
         let path = root.key(key);
         let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else {
             let problem = report.add_at_key(&path, format!("unknown setting {}", quoted(key)));
@@ -189,18 +196,22 @@ mod tests {
 
     #[test]
     fn every_setting_has_its_word() {
-        let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nbig: true\nremote: on\ncast: v3\n";
+        let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nremote: true\ncast: v3\n";
         let config = parse_text(text).expect("right");
         assert_eq!(config.get("theme"), Some(ThemeArg::HighContrast));
         assert_eq!(config.get("color"), Some(ColorArg::Indexed));
         assert_eq!(config.get("mouse"), Some(Toggle::Off));
-        assert_eq!(config.get("big"), Some(Toggle::On));
         assert_eq!(config.get("remote"), Some(Toggle::On));
         assert_eq!(config.get("cast"), Some(AsciicastVersion::Three));
         assert_eq!(
             parse_text("color: '16'\n").expect("right").get("color"),
             Some(ColorArg::Sixteen)
         );
+    }
+
+    #[test]
+    fn a_file_with_a_removed_setting_is_accepted() {
+        assert_eq!(parse_text("big: on\n"), Ok(ScreenConfig::default()));
     }
 
     #[test]
@@ -213,7 +224,7 @@ mod tests {
     #[test]
     fn all_errors_are_reported_at_once_with_their_positions() {
         let message =
-            parse_text("thme: light\ntheme: lihgt\nmotion: [full]\nbig:\n").expect_err("wrong");
+            parse_text("thme: light\ntheme: lihgt\nmotion: [full]\nremote:\n").expect_err("wrong");
         insta::assert_snapshot!(message);
         let message = parse_text("light\n").expect_err("wrong");
         assert!(

@@ -19,7 +19,7 @@ use crate::terminal::cast::AsciicastVersion;
 #[derive(Debug, thiserror::Error)]
 enum ExportRefusal {
     #[error(
-        "--at, --from, --animate, --size, --view, --theme and --big are for pictures\n\
+        "--at, --from, --animate, --size, --view and --theme are for pictures\n\
          help: --format svg or cast, or leave them out"
     )]
     PictureOptions,

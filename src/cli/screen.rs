@@ -144,7 +144,6 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
 
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
     let modes = UiOptions {
-        big: args.big.unwrap_or(appearance.options.big),
         remote: args.remote.unwrap_or(appearance.options.remote),
         motion: args.motion.unwrap_or(appearance.options.motion),
         cast: args.cast.unwrap_or(appearance.options.cast),
@@ -262,7 +261,6 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         MouseCapture::On
     };
     let options = UiOptions {
-        big: saved.get("big").unwrap_or_default(),
         remote: saved.get("remote").unwrap_or_default(),
         motion: saved.get("motion").unwrap_or_default(),
         mouse,

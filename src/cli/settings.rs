@@ -28,7 +28,7 @@ pub(super) struct ScreenSetting {
 }
 
 /// All settings, in the order of the documentation.
-pub(super) static SETTINGS: [ScreenSetting; 8] = [
+pub(super) static SETTINGS: [ScreenSetting; 7] = [
     ScreenSetting {
         key: "theme",
         choices: choice_names::<ThemeArg>,
@@ -59,12 +59,6 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         choices: choice_names::<Toggle>,
         default: "on",
         doc: "Clicks and the wheel; `off` leaves the mouse to the terminal's own selection (`--no-mouse`).",
-    },
-    ScreenSetting {
-        key: "big",
-        choices: choice_names::<Toggle>,
-        default: "off",
-        doc: "The big mode for projectors, as key `b` switches it.",
     },
     ScreenSetting {
         key: "remote",
@@ -188,13 +182,13 @@ mod tests {
     fn a_choice_overrides_the_fallback() {
         let mut above = ScreenConfig::default();
         let mut below = ScreenConfig::default();
-        assert!(above.set("theme", "light") && above.set("big", "false"));
+        assert!(above.set("theme", "light") && above.set("remote", "false"));
         for setting in &SETTINGS {
             assert!(below.set(setting.key, (setting.choices)().last().expect("a word")));
         }
         let both = above.or(below.clone());
         assert_eq!(both.get("theme"), Some(ThemeArg::Light));
-        assert_eq!(both.get("big"), Some(Toggle::Off));
+        assert_eq!(both.get("remote"), Some(Toggle::Off));
         assert_eq!(both.get("color"), Some(ColorArg::Truecolor));
         assert_eq!(both.get("motion"), Some(Motion::Off));
         assert_eq!(ScreenConfig::default().or(below.clone()), below);

@@ -179,7 +179,6 @@ impl Ui {
             JoinPage => self.toggle_join_page(),
             NextTheme => self.set_theme(self.theme.next()),
             Names => self.toggle_names(),
-            Big => self.toggle_big(),
             Help => self.open_help(snapshot),
             Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),
             Session => self.open_list(

@@ -1,17 +1,13 @@
 //! The caption: a bold lead that says what has just happened, then what follows or what to try
 //! next.
 //!
-//! The caption shows the first of these that exists:
-//!
-//! 1. a warning, or the reason why a key was refused;
-//! 2. the sentence or the goal of a lesson;
-//! 3. the answer to the last key, unless the run has had a newer event;
-//! 4. the latest event of the run.
+//! The caption shows the sentence or the goal of a lesson, or else the latest event of the run. The
+//! response to a key is not a caption, but a notice below it.
 
 use std::slice::from_ref;
 
 use laggard_lab::{
-    GoalAttempt, GoalProgress, PauseKind, Snapshot, StatusMessage, sentences,
+    GoalAttempt, GoalProgress, PauseKind, Snapshot, sentences,
     sentences::{Headline, News, split_first_sentence},
 };
 use laggard_run::script::LessonPrompt;
@@ -22,17 +18,10 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use super::{
-    coach,
-    flow::flow,
-    ui::{Overlay, StatusLine, Ui},
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use super::{coach, flow::flow, notice, ui::Ui};
+use crate::terminal::theme::{ColourRole, Styles};
 
-/// A caption takes this many rows even if it needs fewer, so that the cards above it do not move.
+/// The rows that are kept for a caption, even if it needs fewer.
 const MIN_HEIGHT: u16 = 2;
 /// The minimum height on a screen narrower than [`NARROW_WIDTH`], where most captions wrap.
 const MIN_NARROW_HEIGHT: u16 = 4;
@@ -42,12 +31,10 @@ const NARROW_WIDTH: u16 = 58;
 pub(crate) struct Caption<'a> {
     styles: Styles<'a>,
     pub(crate) headline: Headline,
-    /// True if the lead is a refusal or a warning.
+    /// True if the lead reports a fault.
     is_trouble: bool,
     /// What to try next. It is left out if it would need an extra row.
     pub(crate) advice: Option<String>,
-    /// The response to the last key press, shown below the sentence of a lesson.
-    note: Option<String>,
 }
 
 impl<'a> Caption<'a> {
@@ -55,20 +42,17 @@ impl<'a> Caption<'a> {
     /// instead.
     pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
         let styles = ui.styles();
-        if ui.export.is_some() {
+        if ui.is_export {
             return Self::of_snapshot(snapshot, styles);
-        }
-        if let Some(trouble) = trouble(ui) {
-            return Self::plain(styles, trouble, "").into_trouble();
         }
         if let Some(replay) = &snapshot.replay_status {
             return Self::plain(styles, replay, "Any key stops it.");
         }
         if let Some(headline) = lesson_headline(ui, snapshot) {
-            return Self {
-                note: answer(ui, snapshot),
-                ..Self::of_headline(styles, headline)
-            };
+            return Self::of_headline(styles, headline);
+        }
+        if let Some(finding) = notice::finding(ui, snapshot) {
+            return Self::of_headline(styles, split_first_sentence(&finding));
         }
 
         let news = snapshot.news();
@@ -83,17 +67,6 @@ impl<'a> Caption<'a> {
             && matches!(&news, News::Conflict { first, second, .. } if first.client == second.client)
         {
             headline.rest.clear();
-        }
-
-        if let Some(answer) = answer(ui, snapshot) {
-            let message = &snapshot.notification.message;
-            if matches!(message, Some(StatusMessage::RunsDiffer(text)) if *text == answer) {
-                return Self::of_headline(styles, split_first_sentence(&answer));
-            }
-            headline = Headline {
-                lead: answer,
-                rest: headline.lead,
-            };
         }
 
         Self {
@@ -116,7 +89,7 @@ impl<'a> Caption<'a> {
     /// keys.
     pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
         let headline = match &snapshot.script.said {
-            Some(said) => split_first_sentence(&prompt_text(said)),
+            Some(said) => split_first_sentence(said.text()),
             None => snapshot.news().headline(),
         };
         Self::of_headline(styles, headline)
@@ -128,7 +101,6 @@ impl<'a> Caption<'a> {
             headline,
             is_trouble: false,
             advice: None,
-            note: None,
         }
     }
 
@@ -146,15 +118,11 @@ impl<'a> Caption<'a> {
         )
     }
 
-    /// Returns the caption with its lead marked as a fault or a refusal.
+    /// Returns the caption with its lead marked as a fault.
+    #[cfg(all(feature = "native", unix))]
     pub(super) fn into_trouble(mut self) -> Self {
         self.is_trouble = true;
         self
-    }
-
-    /// Returns the number of rows that the caption needs at this width.
-    pub(crate) fn height(&self, width: u16) -> u16 {
-        cells(self.lines(width).len()).max(min_height(width))
     }
 
     pub(crate) fn lines(&self, width: u16) -> Vec<Line<'static>> {
@@ -165,7 +133,7 @@ impl<'a> Caption<'a> {
             styles.span(&self.headline.lead, ColourRole::Title)
         };
         let rest = styles.span(&self.headline.rest, ColourRole::Text);
-        // The response to a key has no full stop, and needs one if a sentence follows in its row.
+        // A lead without a full stop needs one if a sentence follows in its row.
         let mut closed_lead = lead.clone();
         if !self.headline.rest.is_empty() && !lead.content.ends_with(['.', '?', '!', ':', '…']) {
             closed_lead.content.to_mut().push('.');
@@ -193,12 +161,7 @@ impl<'a> Caption<'a> {
         }
         layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
         let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
-        let mut lines = fitting.unwrap_or_else(|| paragraphs(&[&[closed_lead, rest]]));
-
-        if let Some(note) = &self.note {
-            lines.extend(flow(&[styles.span(note, ColourRole::Dim)], width));
-        }
-        lines
+        fitting.unwrap_or_else(|| paragraphs(&[&[closed_lead, rest]]))
     }
 }
 
@@ -215,69 +178,11 @@ impl Widget for &Caption<'_> {
     }
 }
 
-/// Returns the rows that a text of the script takes on a screen of this width.
-pub(crate) fn sentence_rows(text: &str, screen_width: u16) -> u16 {
-    /// The left and right margins of a wide screen, together.
-    const MARGINS: u16 = 6;
-    let ui = Ui::default();
-    let caption = Caption::of_headline(ui.styles(), split_first_sentence(text));
-    caption.height(screen_width.saturating_sub(MARGINS))
-}
-
 pub(super) fn min_height(width: u16) -> u16 {
     if width < NARROW_WIDTH {
         MIN_NARROW_HEIGHT
     } else {
         MIN_HEIGHT
-    }
-}
-
-/// Returns the response to the last key press, or the reason why it was refused, as one line. The
-/// line is shown while a panel hides the caption.
-pub(crate) fn notice(ui: &Ui, snapshot: &Snapshot) -> Option<Line<'static>> {
-    let styles = ui.styles();
-    let span = match trouble(ui) {
-        Some(trouble) => styles.span(format!("× {trouble}"), ColourRole::Trouble),
-        None => styles.span(answer(ui, snapshot)?, ColourRole::Dim),
-    };
-    Some(Line::from(span))
-}
-
-/// Returns the reason why the last key did nothing, or else the oldest warning.
-fn trouble(ui: &Ui) -> Option<String> {
-    match &ui.status.line {
-        Some(StatusLine::Refused(why)) => Some(why.to_string()),
-        _ => ui.status.warnings.first().cloned(),
-    }
-}
-
-/// Returns the response to the last key press, unless the latest event of the run is newer or says
-/// the same.
-fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
-    let Some(StatusLine::Done(text)) = &ui.status.line else {
-        return None;
-    };
-    let message = snapshot
-        .notification
-        .message
-        .as_ref()
-        .filter(|message| message.to_string() == *text);
-    let is_superseded = match message {
-        Some(
-            StatusMessage::StaleRead
-            | StatusMessage::StaleReadReached(_)
-            | StatusMessage::LostWrite,
-        ) => true,
-        Some(StatusMessage::Anomaly(_)) => snapshot.news().is_trouble(),
-        Some(StatusMessage::Reached(_)) => matches!(snapshot.news(), News::Converged { .. }),
-        // These messages arrive in the same step as their command, so that step must not hide them.
-        Some(_) => ui.status.is_outdated(snapshot),
-        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_news(snapshot),
-    };
-    if is_superseded {
-        None
-    } else {
-        Some(text.clone())
     }
 }
 
@@ -304,20 +209,6 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     Some(advice)
 }
 
-/// Returns what the script says to the class. A question comes with its choices.
-pub(crate) fn prompt_text(said: &LessonPrompt) -> String {
-    let LessonPrompt::Question { question, choices } = said else {
-        return said.text().to_owned();
-    };
-    let mut parts = vec![question.to_string()];
-    parts.extend(
-        choices
-            .iter()
-            .map(|choice| format!("{}) {}", choice.letter, choice.text)),
-    );
-    parts.join("   ")
-}
-
 /// Returns the goal of a lesson, or what the script said last.
 fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     if let Some(attempt) = &snapshot.goal_attempt {
@@ -329,10 +220,6 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
         rest: format!("The script says: {text}"),
     };
     Some(match (script.said.as_ref()?, &script.claim_result) {
-        // The question itself is in the panel.
-        (LessonPrompt::Question { .. }, _) if matches!(ui.overlay, Overlay::Question) => {
-            split_first_sentence("What do you expect?")
-        }
         (LessonPrompt::Text(text), _) if script.changed_by_user => {
             quoted("You changed this run.", text)
         }

@@ -5,14 +5,13 @@
 //!
 //! body              cards             a page: help, a list,
 //!                                     the join page or the
-//! caption           panel             end of a lesson
-//!
-//! tab bar
+//! footer            panel             end of a lesson
 //! key line          key line          key line
 //! ```
 //!
-//! The body shows the current tab. A panel replaces the caption and the tab bar. If it needs more
-//! rows it shrinks the body, so that it never covers a card.
+//! The body shows the current tab. Its area depends only on the size of the terminal, on the preset
+//! and on the panel that the user has opened. A panel replaces the footer. If it needs more rows it
+//! shrinks the body, so that it never covers a card.
 
 mod hidden_names;
 
@@ -27,18 +26,18 @@ use ratatui::{
 };
 
 use super::{
-    caption::{self, Caption},
     cluster::ClusterPicture,
     drawings::ScriptDrawing,
     event_list::EventList,
+    footer::{Footer, FooterHeight},
     header::Header,
     key_line::KeyLine,
     metrics::Metrics,
+    notice::Notice,
     operations::OperationsTable,
     panels,
     ribbons::{Bookmark, Ribbons},
     spacing::row_if,
-    tab_bar::TabBar,
     ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
     views::{self, ComparisonPicture},
 };
@@ -53,6 +52,8 @@ const WIDE: u16 = 100;
 const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
 /// The minimum height at which the ribbons may be drawn under the cards.
 const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
+/// A refusal or a warning below a panel or a page takes at most this many rows.
+const MAX_NOTICE_ROWS: u16 = 4;
 /// The rows that cards give up so that the ribbons fit.
 const SPARE_CARD_ROWS: u16 = 2;
 /// The height of the smallest cards: a row of names and a row of values.
@@ -83,12 +84,11 @@ pub fn present(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<
     ui.frame.cursor
 }
 
-/// The panels that can replace the caption and the tab bar.
+/// The panels that can replace the footer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Panel {
     Prompt,
     List,
-    Question,
     Settings,
     Explanation,
     Details,
@@ -108,7 +108,7 @@ impl Canvas<'_> {
         let Some(area) = area_within_margins(self.buffer) else {
             return;
         };
-        let key_rows = row_if(self.ui.export.is_none());
+        let key_rows = row_if(!self.ui.is_export);
         let [page, key_line] = Layout::vertical([Fill(1), Length(key_rows)]).areas(area);
 
         if self.ui.summary_page != SummaryPage::Hidden {
@@ -145,53 +145,56 @@ impl Canvas<'_> {
 
     /// Draws the header. Returns the area below it.
     fn draw_header(&mut self, area: Rect) -> Rect {
-        let rows = if self.ui.is_big() { 1 } else { 2 };
-        let [header, rest] = Layout::vertical([Length(rows), Fill(1)])
+        let [header, rest] = Layout::vertical([Length(2), Fill(1)])
             .spacing(self.blank())
             .areas(area);
         Header::new(self.ui, self.snapshot).render(header, self.buffer, &mut self.frame);
         rest
     }
 
-    /// Draws the header, the body, and below it either a panel or the caption with the tab bar.
+    /// Draws the header, the body, and below it either a panel or the footer.
     fn draw_laboratory(&mut self, area: Rect) {
         let area = self.draw_header(area);
-        let panel = self.open_panel();
-        let is_live = self.ui.export.is_none();
-        let has_tab_bar = is_live && panel.is_none() && !self.ui.is_big();
-        let [area, status, tab_bar] = Layout::vertical([
-            Fill(1),
-            Length(row_if(is_live)),
-            Length(row_if(has_tab_bar)),
-        ])
-        .areas(area);
-
-        let wanted = match panel {
-            Some(panel) => self.panel_height(panel, area.width),
-            None => self.caption_height(area.width),
-        };
-        let blank = if wanted > 0 { self.blank() } else { 0 };
-        let min_body = LOW_CARDS + 2 * self.blank();
-        let height = wanted.min(area.height.saturating_sub(min_body + blank));
-        let [body, _, below] =
-            Layout::vertical([Fill(1), Length(blank), Length(height)]).areas(area);
-
-        let body = self.draw_watch_notice(body);
-        self.draw_body(body, panel);
-        match panel {
-            Some(panel) => self.draw_panel(panel, below),
-            None => self.draw_caption(below),
+        let mut height = FooterHeight::of_preset(self.ui, self.snapshot, area.width, self.blank());
+        if let Some(panel) = self.open_panel() {
+            self.draw_body_and_panel(area, panel, height.rows());
+        } else {
+            let footer = Footer::new(self.ui, self.snapshot, &mut height);
+            let below = self.draw_body_above(area, height.rows(), None);
+            footer.render(below, self.buffer, &mut self.frame);
         }
-        if is_live && panel.is_some_and(|panel| panel != Panel::Prompt) {
+        self.frame.footer = Some(height);
+    }
+
+    /// Draws the body, and below it a panel that takes at least the rows of the footer.
+    fn draw_body_and_panel(&mut self, area: Rect, panel: Panel, footer_rows: u16) {
+        // A prompt shows a refusal itself.
+        let status_rows = match panel {
+            Panel::Prompt => row_if(!self.ui.is_export),
+            _ => self.status_height(area.width),
+        };
+        let panel_rows = self.panel_height(panel, area.width);
+        let wanted = panel_rows.saturating_add(self.blank() + status_rows);
+        let below = self.draw_body_above(area, wanted.max(footer_rows), Some(panel));
+
+        let [_, rest, status] =
+            Layout::vertical([Length(self.blank()), Fill(1), Length(status_rows)]).areas(below);
+        let [place] = Layout::vertical([Length(panel_rows)]).areas(rest);
+        self.draw_panel(panel, place);
+        if panel != Panel::Prompt {
             self.draw_status(status);
         }
-        if has_tab_bar {
-            let tabs = TabBar {
-                current: self.ui.view,
-                styles: self.ui.styles(),
-            };
-            tabs.render(tab_bar, self.buffer, &mut self.frame);
-        }
+    }
+
+    /// Draws the body above the last `rows` rows of `area`. Returns these rows, of which there are
+    /// fewer if the cards would not fit otherwise.
+    fn draw_body_above(&mut self, area: Rect, rows: u16, panel: Option<Panel>) -> Rect {
+        let min_body = LOW_CARDS + 2 * self.blank();
+        let rows = rows.min(area.height.saturating_sub(min_body));
+        let [body, below] = Layout::vertical([Fill(1), Length(rows)]).areas(area);
+        let body = self.draw_watch_notice(body);
+        self.draw_body(body, panel);
+        below
     }
 
     /// Draws the current tab. While a panel about the cluster is open, draws the Replicas tab
@@ -199,7 +202,7 @@ impl Canvas<'_> {
     fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
         let view = match panel {
             Some(Panel::Settings | Panel::Explanation | Panel::Details) => View::Replicas,
-            Some(Panel::Prompt | Panel::List | Panel::Question) | None => self.ui.view,
+            Some(Panel::Prompt | Panel::List) | None => self.ui.view,
         };
         let has_cards_above = !matches!(view, View::Replicas | View::Timeline)
             && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
@@ -244,7 +247,7 @@ impl Canvas<'_> {
             .spacing(1)
             .areas(area);
         let is_tall = self.buffer.area.height >= MIN_HEIGHT_FOR_RIBBONS;
-        if is_tall && !self.ui.is_big() && ribbons.height >= needed {
+        if is_tall && ribbons.height >= needed {
             self.draw_cluster(picture);
             self.draw_ribbons(ribbons);
         } else {
@@ -255,7 +258,7 @@ impl Canvas<'_> {
     fn draw_cluster(&mut self, area: Rect) {
         let snapshot = self.ui.calm_picture.shown(self.snapshot);
         let mut picture = ClusterPicture::new(snapshot, self.ui.styles());
-        if self.ui.export.is_none() {
+        if !self.ui.is_export {
             picture = picture.selected(self.ui.selection.replica);
         }
         StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
@@ -295,7 +298,7 @@ impl Canvas<'_> {
     /// reads.
     fn draw_ribbons(&mut self, area: Rect) {
         let mut ribbons = Ribbons::new(self.snapshot, self.ui.styles());
-        if self.ui.export.is_none() {
+        if !self.ui.is_export {
             let bookmarks = self.ui.marks.iter().map(|mark| Bookmark {
                 number: mark.number,
                 at: mark.at.at,
@@ -303,7 +306,7 @@ impl Canvas<'_> {
             ribbons = ribbons.bookmarks(bookmarks.collect());
         }
         if self.ui.view == View::Timeline {
-            if self.ui.export.is_none() || self.ui.views.timeline.shows_causes {
+            if !self.ui.is_export || self.ui.views.timeline.shows_causes {
                 ribbons = ribbons.selected(self.ui.selection.replica);
             }
             if self.ui.views.timeline.shows_causes {
@@ -313,23 +316,23 @@ impl Canvas<'_> {
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
     }
 
-    /// Returns the number of rows that the caption needs.
-    fn caption_height(&self, width: u16) -> u16 {
-        let reserved = self.ui.export.map_or(0, |export| export.sentence);
-        Caption::new(self.ui, self.snapshot)
-            .height(width)
-            .max(reserved)
+    /// Returns the rows of the notice below a panel or a page. Only trouble gets more than one.
+    fn status_height(&self, width: u16) -> u16 {
+        if self.ui.is_export {
+            return 0;
+        }
+        match Notice::of(self.ui, self.snapshot) {
+            Some(notice @ Notice::Trouble(_)) => {
+                cells(notice.lines(width, MAX_NOTICE_ROWS, self.ui.styles()).len())
+            }
+            Some(Notice::Quiet(_)) | None => 1,
+        }
     }
 
-    fn draw_caption(&mut self, area: Rect) {
-        Caption::new(self.ui, self.snapshot).render(area, self.buffer);
-    }
-
-    /// Draws the response to the last key press into the blank row below a panel, because the panel
-    /// hides the caption.
     fn draw_status(&mut self, area: Rect) {
-        if let Some(notice) = caption::notice(self.ui, self.snapshot) {
-            notice.render(area, self.buffer);
+        if let Some(notice) = Notice::of(self.ui, self.snapshot) {
+            let lines = notice.lines(area.width, area.height, self.ui.styles());
+            Paragraph::new(lines).render(area, self.buffer);
         }
     }
 
@@ -337,8 +340,8 @@ impl Canvas<'_> {
         KeyLine::new(self.ui, self.snapshot).render(area, self.buffer, &mut self.frame);
     }
 
-    /// Returns the panel that is shown. A prompt comes first, and a side panel covers a question
-    /// until it is closed.
+    /// Returns the panel that is shown. A prompt or a list comes first. A question that is being
+    /// asked covers a side panel.
     fn open_panel(&self) -> Option<Panel> {
         if matches!(self.ui.overlay, Overlay::Prompt(_)) {
             return Some(Panel::Prompt);
@@ -346,15 +349,12 @@ impl Canvas<'_> {
         if matches!(self.ui.overlay, Overlay::Choice(kind, _) if !kind.is_page()) {
             return Some(Panel::List);
         }
-        let has_question = panels::QuestionWidget::of(self.ui).is_some();
         match self.ui.side_panel {
-            _ if has_question && matches!(self.ui.overlay, Overlay::Question) => {
-                Some(Panel::Question)
-            }
+            _ if matches!(self.ui.overlay, Overlay::Question) => None,
             SidePanel::Settings => Some(Panel::Settings),
             SidePanel::Explanation => Some(Panel::Explanation),
             SidePanel::Inspector => Some(Panel::Details),
-            SidePanel::Closed => has_question.then_some(Panel::Question),
+            SidePanel::Closed => None,
         }
     }
 
@@ -364,7 +364,6 @@ impl Canvas<'_> {
         match panel {
             Panel::Prompt => self.prompt_height(width),
             Panel::List => self.list_height(width),
-            Panel::Question => self.question_height(width),
             Panel::Settings => panels::SettingsPanel::height(width),
             Panel::Explanation => panels::WhyPanel::new(self.ui, self.snapshot).height(width),
             Panel::Details => panels::DetailsPanel::new(self.ui, self.snapshot).height(width),
@@ -375,7 +374,6 @@ impl Canvas<'_> {
         match panel {
             Panel::Prompt => self.draw_prompt(area),
             Panel::List => self.draw_list(area),
-            Panel::Question => self.draw_question(area),
             Panel::Settings => self.draw_settings(area),
             Panel::Explanation => self.draw_explanation(area),
             Panel::Details => self.draw_details(area),
@@ -392,44 +390,6 @@ impl Canvas<'_> {
     fn draw_prompt(&mut self, area: Rect) {
         if let Overlay::Prompt(prompt) = &self.ui.overlay {
             panels::PromptPanel::new(prompt, self.ui).render(area, self.buffer, &mut self.frame);
-        }
-    }
-
-    /// Returns the rows of a question. It gets blank rows only if half of the screen remains for
-    /// the cluster.
-    fn question_height(&self, width: u16) -> u16 {
-        let explanation = self.answer_explanation_height(width);
-        let screen_height = self.buffer.area.height;
-        let room = if explanation > 0 {
-            // The question gets less room once its answer is explained, because the cluster then
-            // shows what decided the answer.
-            (screen_height / 3).saturating_sub(explanation)
-        } else {
-            (screen_height / 2).saturating_sub(2)
-        };
-        let question = panels::QuestionWidget::of(self.ui);
-        question.map_or(0, |question| question.height(width, room)) + explanation
-    }
-
-    /// Returns the rows of the sentence that explains an answer, with the blank row above it.
-    fn answer_explanation_height(&self, width: u16) -> u16 {
-        let explanation = Caption::of_answer(self.ui, self.snapshot);
-        explanation.map_or(0, |caption| self.blank() + caption.height(width))
-    }
-
-    fn draw_question(&mut self, area: Rect) {
-        let rows = self.answer_explanation_height(area.width);
-        let [choices, _, explanation] = Layout::vertical([
-            Fill(1),
-            Length(rows.min(self.blank())),
-            Length(rows.saturating_sub(self.blank())),
-        ])
-        .areas(area);
-        if let Some(question) = panels::QuestionWidget::of(self.ui) {
-            question.render(choices, self.buffer, &mut self.frame);
-        }
-        if let Some(caption) = Caption::of_answer(self.ui, self.snapshot) {
-            caption.render(explanation, self.buffer);
         }
     }
 
@@ -482,13 +442,15 @@ impl Canvas<'_> {
     }
 
     fn draw_summary_page(&mut self, area: Rect) {
-        let [area, status] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        let status_rows = self.status_height(area.width);
+        let [area, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
         panels::SummaryWidget::new(self.ui, self.snapshot).render(area, self.buffer);
         self.draw_status(status);
     }
 
     fn draw_join_page(&mut self, area: Rect) {
-        let [area, status] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        let status_rows = self.status_height(area.width);
+        let [area, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
         let page = views::JoinPage {
             ui: self.ui,
             snapshot: self.snapshot,
@@ -503,7 +465,7 @@ impl Canvas<'_> {
         let Some(notice) = &self.ui.watch_notice else {
             return body;
         };
-        if self.ui.export.is_some() {
+        if self.ui.is_export {
             return body;
         }
         let room = Size::new(body.width, body.height.saturating_sub(LOW_CARDS));
@@ -514,7 +476,6 @@ impl Canvas<'_> {
     }
 }
 
-/// Tells the user that the terminal is too small.
 /// Returns the screen without its margins. If the screen is too small, draws a notice and returns
 /// `None`.
 pub(super) fn area_within_margins(buffer: &mut Buffer) -> Option<Rect> {

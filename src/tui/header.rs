@@ -43,7 +43,7 @@ const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
 /// Says how an automatic pause ends.
 const AUTOMATIC_PAUSE_NOTE: &str = "until a write or fault  ";
 
-/// The header. An area of one row gets only the title and the clock.
+/// The header.
 pub(super) struct Header<'a> {
     ui: &'a Ui,
     snapshot: &'a Snapshot,
@@ -110,7 +110,7 @@ impl<'a> Header<'a> {
     /// Returns the right part of the first row. An exported frame has only the time.
     fn clock(&self, width: u16) -> Line<'static> {
         let now = clock_text(SimDuration(self.snapshot.view.position.at.0));
-        if self.ui.export.is_some() {
+        if self.ui.is_export {
             return self.span(now, ColourRole::Title).into();
         }
 
@@ -165,11 +165,23 @@ impl<'a> Header<'a> {
         ]
     }
 
+    /// Returns true if the user should be told how the pause ends, but a header of this width has
+    /// no room for it.
+    pub(super) fn leaves_pause_unexplained(&self, width: u16) -> bool {
+        let is_note = |span: &Span<'_>| span.content == AUTOMATIC_PAUSE_NOTE;
+        self.needs_pause_note() && !self.clock(width).iter().any(is_note)
+    }
+
+    /// Returns true during an automatic pause, except at a prompt, where the key line says how to
+    /// go on.
+    fn needs_pause_note(&self) -> bool {
+        self.snapshot.pause() == Some(PauseKind::Automatic) && self.snapshot.script.said.is_none()
+    }
+
     /// Returns true if the header says how the pause ends. It does so only if the note fits into
-    /// `room` beside the whole title, and not at a prompt, where the key line says how to go on.
+    /// `room` beside the whole title.
     fn explains_pause(&self, room: usize) -> bool {
-        let snapshot = self.snapshot;
-        if snapshot.pause() != Some(PauseKind::Automatic) || snapshot.script.said.is_some() {
+        if !self.needs_pause_note() {
             return false;
         }
         let title = self.title(u16::MAX);
@@ -190,8 +202,7 @@ impl<'a> Header<'a> {
             return area;
         };
         let layer = self.ui.base_layer();
-        let has_keys =
-            self.ui.export.is_none() && registry::key_in(layer, Action::LessLatency).is_some();
+        let has_keys = !self.ui.is_export && registry::key_in(layer, Action::LessLatency).is_some();
         let line = dial("latency", latency, has_keys, self.ui.styles());
         let [rest, place] = split_right(area, &line);
         line.render(place, buffer);

@@ -20,7 +20,7 @@ pub(super) use list::ListPanel;
 #[cfg(all(feature = "native", unix))]
 pub(super) use parts::titled_rule;
 pub(super) use prompt::PromptPanel;
-pub(super) use question::QuestionWidget;
+pub(super) use question::{QuestionLines, QuestionWidget};
 pub(super) use settings::SettingsPanel;
 pub(super) use summary_page::SummaryWidget;
 pub(super) use watch_notice::WatchNoticePanel;

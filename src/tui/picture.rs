@@ -14,9 +14,8 @@ use ratatui::{
 };
 
 use super::{
-    caption::{prompt_text, sentence_rows},
     draw::draw,
-    ui::{ExportLayout, Toggle, Ui, View},
+    ui::{Ui, View},
 };
 use crate::terminal::theme::{Glyphs, Theme};
 
@@ -26,14 +25,12 @@ pub(crate) struct RenderOptions {
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) view: View,
-    pub(crate) big: Toggle,
 }
 
 impl RenderOptions {
     fn ui(self) -> Ui {
         let mut ui = Ui::new(self.theme, self.glyphs);
         ui.view = self.view;
-        ui.options.big = self.big;
         ui
     }
 
@@ -45,11 +42,6 @@ impl RenderOptions {
             self.view
         }
     }
-
-    /// Returns the number of rows that the caption needs for this prompt.
-    fn prompt_rows(self, said: &LessonPrompt) -> u16 {
-        sentence_rows(&prompt_text(said), self.size.width)
-    }
 }
 
 /// Draws the present moment of a timeline, with `said` as its caption.
@@ -60,33 +52,25 @@ pub(crate) fn render_frame(
     said: Option<&LessonPrompt>,
 ) -> Buffer {
     let snapshot = paused_snapshot(timeline, focus, said.cloned());
-    let caption_rows = said.map_or(0, |said| options.prompt_rows(said));
     let mut ui = options.ui();
     ui.view = options.view_of(&snapshot);
-    render_for_export(&mut ui, &snapshot, options.size, caption_rows)
+    render_for_export(&mut ui, &snapshot, options.size)
 }
 
-/// Draws the screen without keys and advice. The caption gets at least `caption_rows` rows.
-pub(super) fn render_for_export(
-    ui: &mut Ui,
-    snapshot: &Snapshot,
-    size: Size,
-    caption_rows: u16,
-) -> Buffer {
+/// Draws the screen without keys and advice.
+pub(super) fn render_for_export(ui: &mut Ui, snapshot: &Snapshot, size: Size) -> Buffer {
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
     ui.assign_colours(snapshot);
-    ui.export = Some(ExportLayout {
-        sentence: caption_rows,
-    });
+    ui.is_export = true;
     draw(ui, snapshot, &mut buffer);
-    ui.export = None;
+    ui.is_export = false;
     buffer
 }
 
 /// Returns the screen as plain text, at the size of the last frame.
 pub(super) fn visible_text(ui: &mut Ui, snapshot: &Snapshot) -> String {
     let size = ui.frame.size;
-    buffer_text(&render_for_export(ui, snapshot, size, 1))
+    buffer_text(&render_for_export(ui, snapshot, size))
 }
 
 fn buffer_text(buffer: &Buffer) -> String {
@@ -126,12 +110,6 @@ impl<'a> Animation<'a> {
     /// Calls `on_frame` for every frame. Returns the duration of the animation.
     pub(crate) fn play(self, mut on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
         let moments = self.moments();
-        // Every frame reserves the rows of the longest caption, so that the cluster never moves.
-        let prompts = moments.iter().filter_map(|(_, said)| *said);
-        let caption_rows = prompts
-            .map(|said| self.options.prompt_rows(said))
-            .max()
-            .unwrap_or(0);
         let (start, end) = self.range;
         let run_time = |at: SimTime| Duration::from_nanos(at.since(start).0);
 
@@ -147,7 +125,7 @@ impl<'a> Animation<'a> {
             step_focus = snapshot.script.focus.take().or(step_focus);
             snapshot.script.focus.clone_from(&step_focus);
             ui.view = self.options.view_of(&snapshot);
-            let buffer = render_for_export(&mut ui, &snapshot, self.options.size, caption_rows);
+            let buffer = render_for_export(&mut ui, &snapshot, self.options.size);
             let caption = said.map(LessonPrompt::text);
             let converged = playback.simulation().converged();
             on_frame(AnimationFrame {
@@ -231,7 +209,6 @@ mod tests {
                     theme: Theme::new(ThemeKind::Dark, ColourDepth::True),
                     glyphs: &UNICODE,
                     view,
-                    big: Toggle::Off,
                 };
                 let frame = render_frame(&then, scenario.focus, options, None);
                 let text = buffer_text(&frame);
@@ -248,7 +225,7 @@ mod tests {
                 let mut ui = Ui::new(options.theme, options.glyphs);
                 ui.view = view;
                 let known = paused_snapshot(&finished, scenario.focus, None).without_future();
-                let late = render_for_export(&mut ui, &known, options.size, 0);
+                let late = render_for_export(&mut ui, &known, options.size);
                 assert_eq!(buffer_text(&late), text, "{name}, {}", view.name());
             }
         }

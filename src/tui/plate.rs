@@ -10,11 +10,7 @@ use ratatui::{
 };
 
 use super::{
-    cluster::ClusterPicture,
-    drawings::ScriptDrawing,
-    linear,
-    ribbons::Ribbons,
-    ui::{ExportLayout, Ui},
+    cluster::ClusterPicture, drawings::ScriptDrawing, linear, ribbons::Ribbons, ui::Ui,
     views::ComparisonPicture,
 };
 use crate::terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
@@ -32,7 +28,7 @@ pub(crate) struct Plates {
 impl Plates {
     pub(crate) fn new(theme: Theme) -> Self {
         let mut ui = Ui::new(theme, &UNICODE);
-        ui.export = Some(ExportLayout { sentence: 0 });
+        ui.is_export = true;
         Self {
             ui,
             is_plain: false,
@@ -118,7 +114,7 @@ fn size(replicas: usize) -> Size {
 pub(crate) fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
     let mut lines = Vec::new();
     let ui = Ui {
-        export: Some(ExportLayout { sentence: 0 }),
+        is_export: true,
         ..Ui::default()
     };
     linear::print_status(snapshot, &ui, &mut |line| lines.push(line.to_owned()));

@@ -10,11 +10,7 @@ use laggard_preset::io::describe_io_error;
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
-use super::{
-    caption::{prompt_text, sentence_rows},
-    picture::render_for_export,
-    ui::Ui,
-};
+use super::{picture::render_for_export, ui::Ui};
 use crate::terminal::{
     cast::{AsciicastVersion, AsciicastWriter},
     input::now,
@@ -46,9 +42,7 @@ pub(super) fn screenshot(
 ) -> Result<String, SaveError> {
     let at = snapshot.view.position.at;
     let title = format!("laggard: {} at {at}", snapshot.scenario.title);
-    let said = snapshot.script.said.as_ref().map(prompt_text);
-    let rows = said.map_or(0, |text| sentence_rows(&text, size.width));
-    let buffer = render_for_export(ui, &snapshot.clone().without_future(), size, rows);
+    let buffer = render_for_export(ui, &snapshot.clone().without_future(), size);
     let picture = svg::svg(&buffer, ui.theme.kind, &title);
     let stem = format!("laggard-{}-{at}", file_stem(&snapshot.scenario.title));
     let (name, _) = write_new(&stem, "svg", picture.as_bytes())?;

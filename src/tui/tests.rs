@@ -15,6 +15,7 @@ mod drawings;
 mod expiry;
 mod explanations;
 mod first_minutes;
+mod footer;
 mod forecasts;
 mod frame;
 mod gallery;

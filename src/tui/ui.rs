@@ -121,9 +121,9 @@ pub struct Ui {
     pub(crate) colours: ColourAssignment,
     pub(crate) calm_picture: CalmPicture,
     pub(crate) options: UiOptions,
-    /// Set while a frame is drawn for a file or a web page. Such a frame has no key hints and no
+    /// True while a frame is drawn for a file or a web page. Such a frame has no key hints and no
     /// advice.
-    pub(crate) export: Option<ExportLayout>,
+    pub(crate) is_export: bool,
 }
 
 /// The last page of a lesson, or of the course.
@@ -136,12 +136,6 @@ pub(crate) enum SummaryPage {
     Course(Vec<(String, String)>),
     /// The closing words of the built-in course.
     Closing,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ExportLayout {
-    /// The number of rows for the sentence of the script.
-    pub(crate) sentence: u16,
 }
 
 /// The panel that the user has opened below the cards.
@@ -227,11 +221,6 @@ impl Ui {
             glyphs: self.glyphs,
             colours: &self.colours.colours,
         }
-    }
-
-    /// Returns true if the big mode is on.
-    pub(crate) fn is_big(&self) -> bool {
-        self.options.big == Toggle::On
     }
 
     /// Returns the layer of the key map that receives keys now.

@@ -118,7 +118,7 @@ fn conflicting_arguments_are_refused() {
         ),
         (&["--linear", "no-such-preset"], "no-such-preset"),
         (&["--linear", "--theme", "dark"], "cannot be used with"),
-        (&["--linear", "--big"], "cannot be used with"),
+        (&["--linear", "--remote"], "cannot be used with"),
         (&["--mouse", "--no-mouse"], "cannot be used with"),
     ] {
         let output = converse(command(arguments), b"");

@@ -179,7 +179,7 @@ macro_rules! test_each_scene {
             keys_of_lists,
             keys_of_help,
             keys_of_a_question,
-            keys_of_large_letters_and_the_clipboard,
+            keys_of_the_clipboard,
             keys_of_a_remote,
             the_key_of_a_remote_at_a_question,
         );

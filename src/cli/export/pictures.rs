@@ -24,7 +24,7 @@ use crate::{
     },
     tui::{
         picture::{Animation, RenderOptions, render_frame},
-        ui::{Toggle, View},
+        ui::View,
     },
 };
 
@@ -197,7 +197,6 @@ fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
         theme: Theme::new(kind, ColourDepth::True),
         glyphs: &UNICODE,
         view: args.view.unwrap_or(View::Replicas),
-        big: if args.big { Toggle::On } else { Toggle::Off },
     })
 }
 

@@ -216,7 +216,9 @@ impl Ui {
             }
             Action::Reveal => {
                 self.overlay = Overlay::None;
-                self.status.show(self.question.lock(choices, &class));
+                if let Some(result) = self.question.lock(choices, &class) {
+                    self.status.show(result);
+                }
                 self.class.end_vote();
                 Ok(vec![Effect::Request(LaboratoryRequest::NextSentence)])
             }

@@ -9,11 +9,10 @@ use crate::{
     terminal::theme::Theme,
     tui::{
         picture::visible_text,
-        registry,
         registry::Action,
         ui::{
-            Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel,
-            Toggle, Ui, View, action_entries, glossary_entries,
+            Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui,
+            View, action_entries, glossary_entries,
         },
     },
 };
@@ -110,15 +109,5 @@ impl Ui {
     pub(super) fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.theme = theme;
         self.done(format!("theme: {}", theme.kind.name()))
-    }
-
-    pub(super) fn toggle_big(&mut self) -> Vec<Effect> {
-        self.options.big = self.options.big.flipped();
-        let key = registry::key_in(self.layer(), Action::Big);
-        let back = key.map_or_else(String::new, |key| format!(" ({key} again: as it was)"));
-        self.done(match self.options.big {
-            Toggle::On => format!("big mode{back}"),
-            Toggle::Off => "ordinary size".into(),
-        })
     }
 }

@@ -139,7 +139,7 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
 
     for node in snapshot.node_ids() {
         let mut line = describe_replica(node.index(), snapshot);
-        if ui.selection.replica == node && ui.export.is_none() {
+        if ui.selection.replica == node && !ui.is_export {
             line += ", selected";
         }
         say(&line);

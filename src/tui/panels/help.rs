@@ -89,7 +89,7 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
     ]),
     ("Program", [
         keys(&[Action::Palette], "any action by name", "any action"),
-        keys(&[Action::Big], "for the projector", "projector"),
+        keys(&[Action::Client], "next client", "next client"),
         keys(&[Action::WriteTyped], "write a typed value", "type a value"),
         keys(&[Action::Quit], "quit", "quit"),
     ]),

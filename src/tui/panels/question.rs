@@ -1,271 +1,311 @@
-//! The panel with a question to the class. It shows the votes first, and later also the answer.
+//! A question to the class with its choices and votes, and later the answer with its explanation.
+//!
+//! ```text
+//! What does Ann read?                        Oslo. The standby has not applied her write.
+//!   a Rome    ► b Oslo      c an error         a Rome      b Oslo (correct)     c an error
+//! a ███ 3   b ████████ 9   c 0               a ███ 3   b ████████ 9   c 0
+//! ```
 
-use laggard_lab::class::participants::ClassQuestion;
+use std::sync::Arc;
+
+use laggard_lab::Snapshot;
+use laggard_run::script::LessonPrompt;
+use laggard_sim::scenario::PredictionChoice;
 use ratatui::{
-    buffer::Buffer,
-    layout::{
-        Constraint::{Fill, Length},
-        Layout, Rect,
-    },
-    style::Style,
-    text::Line,
-    widgets::{LineGauge, Paragraph, StatefulWidget, Widget},
+    layout::Rect,
+    text::{Line, Span},
 };
-use unicode_width::UnicodeWidthStr;
 
-use super::parts::{MARK, titled_rule, wrapped};
+use super::parts::MARK;
 use crate::{
     terminal::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
     tui::{
-        spacing::row_if,
-        ui::{LastFrame, Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
+        caption::Caption,
+        flow::flow,
+        ui::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
     },
 };
 
-/// The columns of the mark and the letter of a choice.
-const LETTER_WIDTH: u16 = 5;
-/// Even short choices get this many columns, so that the bars are at the same place in most
-/// questions.
-const USUAL_TEXT_WIDTH: u16 = 20;
-/// A long choice shrinks its bar, but not below this width.
-const MIN_BAR_WIDTH: u16 = 6;
-/// The width of a count of votes, including the space before it.
-const COUNT_WIDTH: u16 = 4;
-/// The columns of ` (first 123)`.
-const FIRST_COUNT_WIDTH: u16 = 12;
-const CORRECT: &str = "  (correct)";
+const CORRECT: &str = " (correct)";
+/// The columns of the mark before a choice.
+const MARK_WIDTH: usize = 2;
+/// The columns after each choice, in the order of preference. With the first, no choice moves when
+/// one of them is marked as correct.
+const PADDINGS: [usize; 3] = [CORRECT.len() + 2, 4, 1];
+/// The columns between the votes for two choices.
+const VOTE_GAP: usize = 3;
+/// The bars of all choices together are at most this long.
+const MAX_BARS_WIDTH: usize = 30;
 
 /// A question with its choices and their votes.
 pub(crate) struct QuestionWidget<'a> {
-    question: ClassQuestion,
-    phase: QuestionPhase,
-    /// The text at the right end of the title.
-    note: String,
+    text: Arc<str>,
+    choices: Arc<[PredictionChoice]>,
+    /// What the script says after the vote. It takes the place of the question.
+    explanation: Option<Caption<'a>>,
+    correct: Option<usize>,
     marked: Option<usize>,
     votes: Votes,
     first_votes: Option<Votes>,
+    /// How many phones have voted, or how many voters were right.
+    note: String,
     styles: Styles<'a>,
 }
 
-/// The widths of the parts of a choice's row.
-#[derive(Clone, Copy)]
-struct Columns {
-    text: u16,
-    count: u16,
+/// The rows of a question.
+#[derive(Default)]
+pub(crate) struct QuestionLines {
+    pub(crate) lines: Vec<Line<'static>>,
+    /// The place of each choice, relative to the first line. It is empty unless all are shown.
+    pub(crate) choices: Vec<Rect>,
 }
 
 impl<'a> QuestionWidget<'a> {
-    /// Returns `None` if there is no question, or if the user has closed it.
-    pub(crate) fn of(ui: &'a Ui) -> Option<Self> {
+    /// Returns `None` if there is no question, or if the user has closed it. An exported frame shows
+    /// a question only while the script asks it.
+    pub(crate) fn of(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
+        if ui.is_export {
+            let LessonPrompt::Question { question, choices } = snapshot.script.said.as_ref()?
+            else {
+                return None;
+            };
+            return Some(Self::unanswered(question, choices, ui.styles()));
+        }
+
         let class = ui.class.state();
         let state = &ui.question;
+        let votes = state.votes(&class);
         let note = match state.phase {
             QuestionPhase::Open if matches!(ui.overlay, Overlay::Question) => {
                 let voted = class.present().filter(|phone| phone.vote.is_some()).count();
                 match class.present().count() {
-                    0 => String::new(),
-                    phones => format!("{voted} of {phones} phones have voted"),
+                    0 => None,
+                    phones => Some(format!("{voted} of {phones} phones have voted")),
                 }
             }
             QuestionPhase::Open | QuestionPhase::Closed => return None,
-            QuestionPhase::Locked => String::new(),
-            QuestionPhase::Answered => {
+            QuestionPhase::Answered if votes != Votes::default() => {
                 let mut results = state.results.iter();
                 let result = results.find(|result| Some(result.step) == state.step);
-                result.map_or_else(String::new, QuestionResult::describe)
+                result.and_then(QuestionResult::describe)
             }
+            QuestionPhase::Locked | QuestionPhase::Answered => None,
         };
+        let question = class.question.as_ref()?;
         Some(Self {
-            question: class.question.clone()?,
-            phase: state.phase,
-            note,
+            text: Arc::clone(&question.text),
+            choices: Arc::clone(&question.choices),
+            explanation: Caption::of_answer(ui, snapshot),
+            correct: correct_choice(question),
             marked: state.marked.map(usize::from),
-            votes: state.votes(&class),
+            votes,
             first_votes: state.first_votes,
+            note: note.unwrap_or_default(),
             styles: ui.styles(),
         })
     }
 
-    /// Returns the number of rows that the panel needs. It includes blank rows as long as the total
-    /// stays within `room`.
-    pub(crate) fn height(&self, width: u16, room: u16) -> u16 {
-        let tight = self.tight_height(width);
-        let choices = cells(self.question.choices.len());
-        let with_blanks = [tight + 1 + choices, tight + 2, tight + 1];
-        with_blanks
-            .into_iter()
-            .find(|height| *height <= room)
-            .unwrap_or(tight)
-    }
-
-    /// Returns the number of rows without any blank ones.
-    fn tight_height(&self, width: u16) -> u16 {
-        let columns = self.columns(width);
-        let choices = 0..self.question.choices.len();
-        let rows = choices.map(|index| self.choice_text(index, columns.text).len());
-        cells(1 + self.text(width).len() + rows.sum::<usize>())
-    }
-
-    fn title(&self) -> &'static str {
-        match self.phase {
-            QuestionPhase::Open | QuestionPhase::Closed => "What do you expect?",
-            QuestionPhase::Locked => "The run answers",
-            QuestionPhase::Answered => "The answer",
+    /// Returns a question on which nobody has voted.
+    pub(crate) fn unanswered(
+        text: &Arc<str>,
+        choices: &[PredictionChoice],
+        styles: Styles<'a>,
+    ) -> Self {
+        Self {
+            text: Arc::clone(text),
+            choices: choices.into(),
+            explanation: None,
+            correct: None,
+            marked: None,
+            votes: Votes::default(),
+            first_votes: None,
+            note: String::new(),
+            styles,
         }
     }
 
-    fn text(&self, width: u16) -> Vec<Line<'static>> {
-        let role = match self.phase {
-            QuestionPhase::Answered => ColourRole::Dim,
-            _ => ColourRole::Title,
+    /// Returns the rows that the correct choice takes at most, whichever it is.
+    pub(crate) fn longest_answer(&self, width: u16) -> usize {
+        let rows = self.choices.iter().map(|choice| {
+            let label = Span::raw(format!("{} {}{CORRECT}", choice.letter, choice.text));
+            flow(&[label], width.saturating_sub(cells(MARK_WIDTH))).len()
+        });
+        rows.max().unwrap_or(0)
+    }
+
+    /// Returns the text, the choices and the votes. After the vote, the wrong choices are left out
+    /// if there would be more than `rows` lines.
+    pub(crate) fn lines(&self, width: u16, rows: u16) -> QuestionLines {
+        let mut lines = match &self.explanation {
+            Some(explanation) => explanation.lines(width),
+            None => flow(&[self.styles.span(&*self.text, ColourRole::Title)], width),
         };
-        wrapped(&self.question.text, width, role, self.styles)
+        let votes = self.vote_lines(width);
+        let mut all = self.choice_lines(width);
+
+        let fits = lines.len() + all.lines.len() + votes.len() <= usize::from(rows);
+        let is_vote_over = self.correct.is_some() || self.explanation.is_some();
+        if is_vote_over && !fits {
+            all = QuestionLines::default();
+            if let Some(correct) = self.correct {
+                all.lines = self.choice(correct, width);
+            }
+        }
+
+        for choice in &mut all.choices {
+            choice.y += cells(lines.len());
+        }
+        lines.extend(all.lines);
+        lines.extend(votes);
+        QuestionLines {
+            lines,
+            choices: all.choices,
+        }
     }
 
     fn has_votes(&self) -> bool {
         self.votes != Votes::default() || self.first_votes.is_some()
     }
 
-    fn columns(&self, width: u16) -> Columns {
-        let room = width.saturating_sub(LETTER_WIDTH);
-        if !self.has_votes() {
-            return Columns {
-                text: room,
-                count: 0,
-            };
-        }
-        let count = match self.first_votes {
-            Some(_) => COUNT_WIDTH + FIRST_COUNT_WIDTH,
-            None => COUNT_WIDTH,
+    /// Returns all choices side by side, on as few rows as possible.
+    fn choice_lines(&self, width: u16) -> QuestionLines {
+        let blocks: Vec<_> = (0..self.choices.len())
+            .map(|index| self.choice(index, width))
+            .collect();
+        let plain_width = |choice: &PredictionChoice| {
+            MARK_WIDTH + Span::raw(format!("{} {}", choice.letter, choice.text)).width()
         };
-        let widths = self
-            .question
-            .choices
-            .iter()
-            .map(|choice| choice.text.width());
-        let widest = cells(widths.max().unwrap_or(0) + CORRECT.len() + 1);
-        let text = widest
-            .max(USUAL_TEXT_WIDTH)
-            .min(room.saturating_sub(count + MIN_BAR_WIDTH));
-        Columns { text, count }
+
+        // Choices that need two rows look calmest in equal columns.
+        let column = usize::from(width) / blocks.len().div_ceil(2).max(1);
+        let mut best = side_by_side(&blocks, &vec![column; blocks.len()], width);
+        for padding in PADDINGS {
+            let choices = self.choices.iter();
+            let slots: Vec<_> = choices.map(|it| plain_width(it) + padding).collect();
+            let candidate = side_by_side(&blocks, &slots, width);
+            if candidate.lines.len() < best.lines.len() {
+                best = candidate;
+            }
+        }
+        best
     }
 
-    fn choice_text(&self, index: usize, width: u16) -> Vec<Line<'static>> {
-        let mut text = self.question.choices[index].text.to_string();
-        let role = match correct_choice(&self.question) {
+    /// Returns a choice behind its mark. It has several lines only if it is wider than `width`.
+    fn choice(&self, index: usize, width: u16) -> Vec<Line<'static>> {
+        let styles = self.styles;
+        let PredictionChoice { letter, text } = &self.choices[index];
+        let label = match self.correct {
             Some(correct) if correct == index => {
-                text += CORRECT;
-                ColourRole::Selected
+                vec![styles.span(format!("{letter} {text}{CORRECT}"), ColourRole::Selected)]
             }
-            Some(_) => ColourRole::Dim,
-            None => ColourRole::Title,
+            Some(_) => vec![styles.span(format!("{letter} {text}"), ColourRole::Dim)],
+            None => vec![
+                styles.span(*letter, ColourRole::Accent),
+                styles.span(&**text, ColourRole::Text),
+            ],
         };
-        wrapped(&text, width.saturating_sub(1), role, self.styles)
+        let mut lines = flow(&label, width.saturating_sub(cells(MARK_WIDTH)));
+        let mut mark = self.mark(index);
+        for line in &mut lines {
+            line.spans.insert(0, mark);
+            mark = Span::raw("  ");
+        }
+        lines
     }
 
-    fn render_choice(&self, index: usize, area: Rect, buffer: &mut Buffer) {
-        let columns = self.columns(area.width);
-        let widths = [
-            Length(LETTER_WIDTH),
-            Length(columns.text),
-            Fill(1),
-            Length(columns.count),
-        ];
-        let [letter, text, bar, count] = Layout::horizontal(widths).areas(area);
-
-        let is_wrong = correct_choice(&self.question).is_some_and(|correct| correct != index);
-        let mark = match self.marked {
-            // During a show of hands, the mark is only a cursor, so it is not drawn as a wrong
-            // answer.
-            Some(marked) if marked == index && is_wrong && !self.has_votes() => {
-                self.styles.span("× ", ColourRole::Trouble)
-            }
-            Some(marked) if marked == index && !is_wrong => {
-                self.styles.span(MARK, ColourRole::Accent)
-            }
-            _ => "  ".into(),
-        };
-        let key = self.question.choices[index].letter;
-        (mark + self.styles.span(key, ColourRole::Accent)).render(letter, buffer);
-        Paragraph::new(self.choice_text(index, columns.text)).render(text, buffer);
-
-        if self.has_votes() {
-            let [bar] = Layout::vertical([Length(1)]).areas(bar);
-            self.bar(index).render(bar, buffer);
-            self.count(index).render(count, buffer);
+    fn mark(&self, index: usize) -> Span<'static> {
+        let is_marked = self.marked == Some(index);
+        let is_wrong = self.correct.is_some_and(|correct| correct != index);
+        // During a show of hands, the mark is only a cursor, so it is not drawn as a wrong answer.
+        if is_marked && is_wrong && !self.has_votes() {
+            self.styles.span("× ", ColourRole::Trouble)
+        } else if is_marked && !is_wrong {
+            self.styles.span(MARK, ColourRole::Accent)
+        } else {
+            Span::raw("  ")
         }
     }
 
-    /// Returns a bar that shows the choice's share of all votes.
-    fn bar(&self, index: usize) -> LineGauge<'static> {
+    /// Returns the votes and the note. The bars share the columns that the figures leave free.
+    fn vote_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let without_bars: usize = self.votes_and_note(0).iter().map(padded_width).sum();
+        let free = usize::from(width).saturating_sub(without_bars + self.choices.len());
+        let parts = self.votes_and_note(free.min(MAX_BARS_WIDTH));
+        let slots: Vec<usize> = parts.iter().map(padded_width).collect();
+        let blocks: Vec<_> = parts.into_iter().map(|part| vec![part]).collect();
+        side_by_side(&blocks, &slots, width).lines
+    }
+
+    /// Returns the votes for each choice, and the note. A bar of all votes would be `bars` wide.
+    fn votes_and_note(&self, bars: usize) -> Vec<Line<'static>> {
+        let mut parts = Vec::new();
+        if self.has_votes() {
+            let indices = 0..self.choices.len().min(self.votes.len());
+            parts.extend(indices.map(|index| self.votes_for(index, bars)));
+        }
+        if !self.note.is_empty() {
+            parts.push(self.styles.span(&self.note, ColourRole::Dim).into());
+        }
+        parts
+    }
+
+    fn votes_for(&self, index: usize, bars: usize) -> Line<'static> {
+        let styles = self.styles;
+        let votes = self.votes[index];
         let all: u32 = self.votes.iter().sum();
-        let votes = self.votes.get(index).copied().unwrap_or(0);
-        let track = if self.styles.has_fills() {
-            self.styles.style(ColourRole::Raised)
-        } else {
-            Style::new()
-        };
-        let role = if correct_choice(&self.question) == Some(index) {
+        let length = u32::from(cells(bars)) * votes / all.max(1);
+        let role = if self.correct == Some(index) {
             ColourRole::Text
         } else {
             ColourRole::Dim
         };
-        LineGauge::default()
-            .ratio(f64::from(votes) / f64::from(all.max(1)))
-            .label("")
-            .filled_symbol("█")
-            .filled_style(self.styles.style(role))
-            .unfilled_symbol(" ")
-            .unfilled_style(track)
-    }
 
-    fn count(&self, index: usize) -> Line<'static> {
-        let votes_in = |votes: Votes| votes.get(index).copied().unwrap_or(0);
-        let count = format!(" {:>3}", votes_in(self.votes));
-        let mut line = Line::from(self.styles.span(count, ColourRole::Title));
+        let letter = self.choices[index].letter;
+        let mut line = Line::from(styles.span(format!("{letter} "), role));
+        if length > 0 {
+            line += styles.span(format!("{} ", "▄".repeat(length as usize)), role);
+        }
+        line += styles.span(votes.to_string(), ColourRole::Title);
         if let Some(first) = self.first_votes {
-            let first = format!(" (first {})", votes_in(first));
-            line.push_span(self.styles.span(first, ColourRole::Dim));
+            line += styles.span(format!(" (first {})", first[index]), ColourRole::Dim);
         }
         line
     }
 }
 
-impl StatefulWidget for QuestionWidget<'_> {
-    type State = LastFrame;
+fn padded_width(part: &Line<'_>) -> usize {
+    part.width() + VOTE_GAP
+}
 
-    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let text = self.text(area.width);
-        let text_width = self.columns(area.width).text;
-        let heights: Vec<u16> = (0..self.question.choices.len())
-            .map(|index| cells(self.choice_text(index, text_width).len()))
-            .collect();
-        let spare = area.height.saturating_sub(self.tight_height(area.width));
-        let [rule, _, question, _, choices] = Layout::vertical([
-            Length(1),
-            Length(row_if(spare >= 2)),
-            Length(cells(text.len())),
-            Length(row_if(spare >= 1)),
-            Fill(1),
-        ])
-        .areas(area);
-        let rows = Layout::vertical(heights.iter().copied())
-            .spacing(row_if(usize::from(spare) > heights.len()))
-            .split(choices);
+/// Fills rows of `width` columns with blocks of lines, each of which takes at least the columns of
+/// its slot. A block of several lines gets rows of its own.
+fn side_by_side(blocks: &[Vec<Line<'static>>], slots: &[usize], width: u16) -> QuestionLines {
+    let mut packed = QuestionLines::default();
+    // The column of the next block in the last row, or `None` if that row takes no more.
+    let mut next: Option<usize> = None;
+    for (block, slot) in blocks.iter().zip(slots) {
+        let block_width = block.iter().map(Line::width).max().unwrap_or(0);
+        let is_one_line = block.len() == 1;
+        let column = next.filter(|next| is_one_line && next + block_width <= usize::from(width));
+        match (column, packed.lines.last_mut()) {
+            (Some(column), Some(row)) => {
+                row.push_span(" ".repeat(column - row.width()));
+                row.spans.extend(block[0].spans.iter().cloned());
+            }
+            _ => packed.lines.extend(block.iter().cloned()),
+        }
 
-        // If only one of them fits, the note about the votes replaces the title.
-        let fits = self.title().len() + self.note.width() + 2 < usize::from(area.width);
-        let title = if fits { self.title() } else { &self.note };
-        titled_rule(title, &self.note, area.width, self.styles).render(rule, buffer);
-        Paragraph::new(text).render(question, buffer);
-        for (index, row) in rows.iter().enumerate() {
-            self.render_choice(index, *row, buffer);
-        }
-        if self.phase == QuestionPhase::Open {
-            frame.choices = rows.to_vec();
-        }
+        let column = column.unwrap_or(0);
+        packed.choices.push(Rect::new(
+            cells(column),
+            cells(packed.lines.len() - block.len()),
+            cells(block_width),
+            cells(block.len()),
+        ));
+        next = is_one_line.then_some(column + (block_width + 1).max(*slot));
     }
+    packed
 }

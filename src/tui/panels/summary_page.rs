@@ -54,7 +54,7 @@ impl<'a> SummaryWidget<'a> {
         let page = text_area(area);
 
         let results = self.ui.question.results.iter();
-        let asked = results.filter(|result| result.has_guesses());
+        let asked = results.filter_map(describe_question);
         let words = if lesson.terms.is_empty() {
             String::new()
         } else {
@@ -65,7 +65,7 @@ impl<'a> SummaryWidget<'a> {
             ("But", lesson.beyond.clone().unwrap_or_default()),
             ("Words", words),
             ("Seen", describe_run(self.snapshot)),
-            ("Asked", join(asked.map(describe_question), ". ")),
+            ("Asked", join(asked, ". ")),
             ("Now", format!("You can predict {}.", lesson.predict)),
             ("Try", goal.unwrap_or_default()),
         ];
@@ -164,10 +164,12 @@ fn text_area(page: Rect) -> Rect {
     text
 }
 
-/// Returns the last sentence of a question, the answer, and the votes.
-fn describe_question(result: &QuestionResult) -> String {
+/// Returns the last sentence of a question, the answer, and the votes. Returns `None` if there
+/// was no guess.
+fn describe_question(result: &QuestionResult) -> Option<String> {
+    let votes = result.describe()?;
     let last_sentence = result.question.rsplit(". ").next().unwrap_or_default();
-    format!("{last_sentence} {}: {}", result.answer, result.describe())
+    Some(format!("{last_sentence} {}: {votes}", result.answer))
 }
 
 /// Returns a sentence about the answers and losses of the run.

@@ -257,8 +257,6 @@ actions! {
         "Change the theme: dark, light, high contrast, monochrome.",
     Names "names" Views Hidden "names" also "privacy participants" =>
         "Replace the names of participants by numbers everywhere on the screen, or show the names again.",
-    Big "big" Views Hidden "big", Main: key('b') =>
-        "Switch the big mode for projectors on or off. It gives the picture all rows.",
     Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
         "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, Ctrl-Y copies its line.",
     CopyCommand "copy-command" Program Hidden "share" =>

@@ -78,7 +78,6 @@ fn the_caption_tells_the_first_minute() {
             "g||||||||||||||||",
             "Ann saved red, and that acknowledged write is lost.\nNeither write had seen the other. The later timestamp won, by 1 s.",
         ),
-        ("P", "× "),
     ];
     for (keys, expected) in steps {
         stage.keys(keys);
@@ -94,12 +93,10 @@ fn the_caption_tells_the_first_minute() {
 fn the_answer_to_a_key_gives_way_to_newer_news() {
     let mut stage = favorite_color();
     stage.keys("w+");
-    assert!(
-        caption(&stage).starts_with("latency"),
-        "{}",
-        caption(&stage)
-    );
+    let response = "for messages sent from now on";
+    stage.assert_shows(&[response]);
     stage.keys("|||||·");
+    assert!(!stage.text(80, 24).contains(response));
     assert!(
         caption(&stage).starts_with("The replicas have converged"),
         "{}",

@@ -90,7 +90,7 @@ fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
                 "2.6 rounds on average, and 16 need 6.4",
                 &[" 2.6", " 6.4", "64 ?"],
             ),
-            ("10 rounds", &["8 9 10 The answer"]),
+            ("10 rounds", &["8 9 10 "]),
             ("2.6, 6.4, 9.6 and 12.1", &[" 9.6", " 12.1"]),
             ("other 63", &["snow v3 63", "1 down"]),
             ("All 64", &["snow v3 64"]),

@@ -1,4 +1,4 @@
-//! The parts of the screen around the cluster: the header, the tab bar, panels and the big mode.
+//! The parts of the screen around the cluster: the header, the tab bar and panels.
 
 use crossterm::event::{MouseButton, MouseEventKind};
 use strum::VariantArray;
@@ -134,19 +134,4 @@ fn a_panel_replaces_the_tab_bar_and_leaves_every_card_in_sight() {
             }
         }
     }
-}
-
-#[test]
-fn the_big_mode_gives_the_rows_of_the_tab_bar_and_the_rules_to_the_picture() {
-    let mut stage = Stage::after(3, "w|");
-    let body = |stage: &Stage| stage.ui.frame.views[0].0;
-    stage.buffer(120, 36);
-    let ordinary = body(&stage);
-    stage.keys("b");
-    let text = stage.text(120, 36);
-    assert!(body(&stage).height > ordinary.height, "{text}");
-    assert!(
-        !text.contains("Timeline") && !text.contains("latency"),
-        "{text}"
-    );
 }

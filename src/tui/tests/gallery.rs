@@ -281,7 +281,7 @@ fn split_brain() -> String {
     stage.keys("nn||||");
     let snapshot = stage.snapshot();
     let size = Size::new(110, 22);
-    let picture = render_for_export(&mut stage.ui, &snapshot, size, 1);
+    let picture = render_for_export(&mut stage.ui, &snapshot, size);
     svg(
         &picture,
         ThemeKind::Dark,

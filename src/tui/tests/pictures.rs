@@ -190,11 +190,6 @@ pub(super) fn states() -> Vec<State> {
         state("groups", || Stage::after(6, "2pw|:groups⏎")),
         state("run-until", || Stage::after(3, "wgg")),
         state("versus", || Stage::after(3, "w|V")),
-        state("big", || Stage::after(3, "bw|")),
-        state("big-split", || Stage::after(3, "b2pw1w|")),
-        state("big-why", || Stage::after(3, "w|2reb")),
-        state("big-down", || Stage::after(5, "bwc2z|")),
-        state("big-many", || Stage::after(64, "bw||5")),
     ];
     all.extend(class::states());
     all.extend([
@@ -210,7 +205,7 @@ pub(super) const TIERS: [(u16, u16); 4] = [(60, 18), (80, 24), (120, 36), (200, 
 
 /// The states that are stored as snapshots, with their sizes. Property tests cover the other
 /// states.
-const KEPT: [(&str, u16, u16); 13] = [
+const KEPT: [(&str, u16, u16); 12] = [
     ("stale-read", 40, 28),
     ("stale-read", 60, 18),
     ("stale-read", 80, 24),
@@ -222,7 +217,6 @@ const KEPT: [(&str, u16, u16); 13] = [
     ("split-brain", 80, 24),
     ("question", 80, 24),
     ("compare", 80, 24),
-    ("big-split", 80, 24),
     ("joining", 80, 24),
 ];
 

@@ -132,7 +132,6 @@ fn its_dot_and_b_pause_and_all_other_keys_are_as_ever() {
         stage.keys(key);
         assert_ne!(stage.snapshot().is_running(), before, "{key}");
     }
-    assert_eq!(stage.ui.options.big, Toggle::Off);
     stage.keys("2w");
     assert_eq!(stage.ui.selection.replica.index(), 1);
     assert!(!stage.snapshot().run.log().is_empty());
@@ -153,7 +152,6 @@ fn no_hint_names_a_key_that_the_remote_has_taken() {
         registry::key_in(KeymapLayer::Remote, Action::StepForward),
         None
     );
-    assert_eq!(registry::key_in(KeymapLayer::Remote, Action::Big), None);
     assert_eq!(
         registry::key_in(KeymapLayer::Remote, Action::Write).as_deref(),
         Some("w")

@@ -249,7 +249,7 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
     stage.keys("b+++-a+");
     let text = stage.text(80, 24);
     assert!(
-        text.contains("█ ") && text.contains("► a") && text.contains("  2\n"),
+        text.contains("► a") && text.contains("▄ 1   b ▄") && text.contains("▄ 2   c 0"),
         "{text}"
     );
     stage.keys("?⎋");

@@ -2,7 +2,10 @@
 
 use ratatui::layout::{Position, Rect, Size};
 
-use crate::tui::{list_window::ListWindow, registry::Action, ribbons::RibbonsLayout, views::View};
+use crate::tui::{
+    footer::FooterHeight, list_window::ListWindow, registry::Action, ribbons::RibbonsLayout,
+    views::View,
+};
 
 /// The areas of the last frame that the mouse and the arrow keys refer to.
 #[derive(Debug, Default)]
@@ -15,6 +18,7 @@ pub struct LastFrame {
     pub(crate) hints: Vec<(Rect, Action)>,
     /// The choices of an open question.
     pub(crate) choices: Vec<Rect>,
+    pub(crate) footer: Option<FooterHeight>,
     pub(crate) views: Vec<(Rect, View)>,
     /// The rows of the Events tab or of the Operations tab.
     pub(crate) list: ListWindow,

@@ -9,8 +9,6 @@ use crate::terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard:
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct UiOptions {
-    /// The big mode for projectors, in which the cluster gets more rows.
-    pub big: Toggle,
     /// Support for a presenter's remote, whose `PageUp` and `PageDown` keys step through the
     /// preset.
     pub remote: Toggle,

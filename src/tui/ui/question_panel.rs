@@ -114,8 +114,12 @@ impl QuestionPanel {
         Ok(())
     }
 
-    /// Ends the vote, and returns its result in words.
-    pub(crate) fn lock(&mut self, choices: &[PredictionChoice], class: &ClassState) -> String {
+    /// Ends the vote, and returns its result in words, or `None` if there was no guess.
+    pub(crate) fn lock(
+        &mut self,
+        choices: &[PredictionChoice],
+        class: &ClassState,
+    ) -> Option<String> {
         self.phase = QuestionPhase::Locked;
         let voted = choices
             .iter()
@@ -125,15 +129,10 @@ impl QuestionPanel {
             .map(|(choice, votes)| format!("{} {votes}", choice.letter))
             .collect();
         if !voted.is_empty() {
-            return format!("the class said: {}", voted.join(", "));
+            return Some(format!("the class said: {}", voted.join(", ")));
         }
-        match self
-            .marked
-            .and_then(|marked| choices.get(usize::from(marked)))
-        {
-            Some(choice) => format!("you said {}: {}", choice.letter, choice.text),
-            None => "nobody voted".into(),
-        }
+        let choice = choices.get(usize::from(self.marked?))?;
+        Some(format!("you said {}: {}", choice.letter, choice.text))
     }
 
     /// Compares the votes with the answer that the run has given.
@@ -212,21 +211,18 @@ impl QuestionPanel {
 }
 
 impl QuestionResult {
-    pub(crate) fn has_guesses(&self) -> bool {
-        !self.votes.is_empty() || self.marked_correct.is_some()
-    }
-
-    /// Returns the result in words, such as `4 of 23 were right, then 19`.
-    pub(crate) fn describe(&self) -> String {
+    /// Returns the result in words, such as `4 of 23 were right, then 19`, or `None` if there
+    /// was no guess.
+    pub(crate) fn describe(&self) -> Option<String> {
         match (&self.votes[..], self.marked_correct) {
             ([(right, all), later @ ..], _) => {
                 let mut parts = vec![format!("{right} of {all} were right")];
                 parts.extend(later.iter().map(|(right, _)| format!("then {right}")));
-                parts.join(", ")
+                Some(parts.join(", "))
             }
-            ([], Some(true)) => "as you said".into(),
-            ([], Some(false)) => "you thought otherwise".into(),
-            ([], None) => "nobody voted".into(),
+            ([], Some(true)) => Some("as you said".into()),
+            ([], Some(false)) => Some("you thought otherwise".into()),
+            ([], None) => None,
         }
     }
 }

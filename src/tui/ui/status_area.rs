@@ -1,4 +1,4 @@
-//! The response to the last key press, and warnings. The caption shows both.
+//! The response to the last key press, and warnings. The status row shows both.
 
 use std::{
     fmt::{self, Display},

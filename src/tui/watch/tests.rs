@@ -6,7 +6,7 @@ use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::*;
-use crate::tui::{draw::present, registry::Action, ui::Toggle};
+use crate::tui::{draw::present, registry::Action};
 
 const PRESET: &str = "title: T\nscript:\n  - say: One.\n  - say: Two.\n  - predict: Three?\n    choices: {a: OK, b: refused}\n  \
                      - {write: {key: x, value: 1}, answer: a}\n";
@@ -128,14 +128,11 @@ fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
     let mut screen = WatchedScreen::at(3, "mistake");
     screen.save(&PRESET.replace("say:", "sey:"), PATIENT_POLLS + 1);
     let snapshot = screen.follow();
-    for big in [Toggle::Off, Toggle::On] {
-        screen.ui.options.big = big;
-        for (width, height) in [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)] {
-            assert!(
-                screen.text(width, height).contains("`sey`"),
-                "{width}x{height}"
-            );
-        }
+    for (width, height) in [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)] {
+        assert!(
+            screen.text(width, height).contains("`sey`"),
+            "{width}x{height}"
+        );
     }
     screen.ui.on_action(Action::Close, &snapshot);
     assert!(screen.has_mistake());

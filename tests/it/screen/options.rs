@@ -102,14 +102,10 @@ fn the_terminal_is_asked_for_its_background_unless_that_or_a_theme_is_set() {
 }
 
 #[test]
-fn the_big_mode_and_the_remote_are_switched_on_by_flags() {
+fn a_flag_switches_the_remote_on_and_the_removed_big_mode_is_accepted() {
     let home = Home::new();
     let mut pty = home.start(&["--big", "--remote"]);
     pty.wait_text("REMOTE");
-    assert!(
-        !pty.look().text().contains("Timeline"),
-        "the big mode has no tab bar"
-    );
     pty.send("\x1b[6~");
     pty.wait_text("  1/");
 }

@@ -76,7 +76,7 @@ pub static ENDINGS: [Ending; 5] = [
         layer: Question,
         opens: Opens::Preset(ASKS),
         keys: "n",
-        text: "What do you expect?",
+        text: "Enter reveal",
         quits: Q_AND_CTRL_C,
     },
 ];

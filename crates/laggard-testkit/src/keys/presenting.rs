@@ -1,4 +1,4 @@
-//! Keys that a presenter uses: the big mode, the clipboard and the remote.
+//! Keys that a presenter uses: the clipboard and the remote.
 
 use super::{
     Layer::{Main, Remote, RemoteQuestion},
@@ -11,13 +11,10 @@ use super::{
 
 pub(super) const SCENES: &[Scene] = &[
     Scene {
-        name: "keys_of_large_letters_and_the_clipboard",
+        name: "keys_of_the_clipboard",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             PAUSE,
-            // The big mode has no second row in its header.
-            hides(Main, "big", "b", &["3 copies"]),
-            shows(Main, "big", "b", &["3 copies"]),
             shows(Main, "copy-command", ":copy-command", &["Share this run"]),
             lead("⏎", &["copied the command that begins this run again"]),
             copies(Main, ":copy"),
@@ -40,7 +37,7 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Remote(ASKS),
         rows: &[
             lead("⇟", &["Which of these five?"]),
-            shows(RemoteQuestion, "forward", "PageDown", &["The answer"]),
+            shows(RemoteQuestion, "forward", "PageDown", &["Nobody knows."]),
             lead("⇟", &["And now?"]),
             shows(RemoteQuestion, "backward", "PageUp", &["Nobody knows."]),
         ],

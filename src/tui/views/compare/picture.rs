@@ -99,7 +99,7 @@ impl<'a> ComparisonPicture<'a> {
             .render(title, buffer);
         let mut cluster = ClusterPicture::new(side.snapshot, styles);
         let selected = self.ui.selection.replica;
-        if self.ui.export.is_none() && selected.index() < side.snapshot.view.replicas.len() {
+        if !self.ui.is_export && selected.index() < side.snapshot.view.replicas.len() {
             cluster = cluster.selected(selected);
         }
         StatefulWidget::render(cluster, picture, buffer, cards);

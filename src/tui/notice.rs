@@ -1,0 +1,93 @@
+//! The notice in the status row: the response to the last key, the reason why it was refused, or a
+//! warning. It is never bold, because the caption above it tells what happens in the run.
+
+use laggard_lab::{Snapshot, StatusMessage, sentences::News};
+use ratatui::{style::Modifier, text::Line};
+
+use super::ui::{StatusLine, Ui};
+use crate::terminal::{
+    paint::wrap_words,
+    theme::{ColourRole, Styles},
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Notice {
+    /// A confirmation. It may be shortened or left out if there is no room.
+    Quiet(String),
+    /// A refusal or a warning, which the user must be able to read.
+    Trouble(String),
+}
+
+impl Notice {
+    /// Returns the reason why the last key did nothing, or else the oldest warning, or else the
+    /// response to the last key.
+    pub(super) fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
+        if let Some(StatusLine::Refused(why)) = &ui.status.line {
+            return Some(Self::Trouble(why.to_string()));
+        }
+        if let Some(warning) = ui.status.warnings.first() {
+            return Some(Self::Trouble(warning.clone()));
+        }
+        response(ui, snapshot).map(Self::Quiet)
+    }
+
+    /// Returns at most `rows` lines. The last one ends in `…` if the notice is longer.
+    pub(super) fn lines(&self, width: u16, rows: u16, styles: Styles<'_>) -> Vec<Line<'static>> {
+        let (text, style) = match self {
+            Self::Quiet(text) => (text.clone(), styles.style(ColourRole::Dim)),
+            Self::Trouble(text) => {
+                let amber = styles.style(ColourRole::Trouble);
+                (format!("× {text}"), amber.remove_modifier(Modifier::BOLD))
+            }
+        };
+        let lines = wrap_words(&text.replace('\n', " "), width, rows.into());
+        lines
+            .into_iter()
+            .map(|line| Line::styled(line, style))
+            .collect()
+    }
+}
+
+/// Returns the message with which the laboratory has stopped at an anomaly or at the difference
+/// between two runs. It is about the run, so it belongs in the caption.
+pub(super) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let text = response(ui, snapshot)?;
+    match &snapshot.notification.message {
+        Some(StatusMessage::RunsDiffer(found) | StatusMessage::Anomaly(found))
+            if *found == text =>
+        {
+            Some(text)
+        }
+        _ => None,
+    }
+}
+
+/// Returns the response to the last key press, unless the latest event of the run is newer or says
+/// the same.
+fn response(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let Some(StatusLine::Done(text)) = &ui.status.line else {
+        return None;
+    };
+    let message = snapshot
+        .notification
+        .message
+        .as_ref()
+        .filter(|message| message.to_string() == *text);
+    let is_superseded = match message {
+        Some(
+            StatusMessage::StaleRead
+            | StatusMessage::StaleReadReached(_)
+            | StatusMessage::LostWrite,
+        ) => true,
+        Some(StatusMessage::Anomaly(_)) => snapshot.news().is_trouble(),
+        Some(StatusMessage::Reached(_)) => matches!(snapshot.news(), News::Converged { .. }),
+        // These messages arrive in the same step as their command, so that step must not hide them.
+        Some(_) => ui.status.is_outdated(snapshot),
+        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_news(snapshot),
+    };
+    if is_superseded {
+        None
+    } else {
+        Some(text.clone())
+    }
+}

@@ -1,0 +1,108 @@
+//! The picture holds still while captions, questions and notices change below it.
+
+use laggard_run::script::LessonPrompt;
+use laggard_testkit::sample;
+use ratatui::style::Modifier;
+
+use super::stage::{Stage, rows};
+use crate::presets::builtin_presets;
+
+/// More key presses than any script needs.
+const MAX_PRESSES: usize = 200;
+
+fn without_blanks(text: &str) -> String {
+    text.split_whitespace().collect()
+}
+
+/// Plays the script with `n`. At each step, checks that the body has the area that it had at the
+/// start, and that the whole sentence or question is on the screen. Returns the body's height.
+fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
+    stage.buffer(width, height);
+    let body = stage.ui.frame.views[0].0;
+    for _ in 0..MAX_PRESSES {
+        let script = stage.snapshot().script.clone();
+        if script.next == script.steps && !stage.ui.question.is_open() {
+            return body.height;
+        }
+        stage.keys("n");
+        stage.wait_for_script();
+
+        let text = stage.text(width, height);
+        let area = stage.ui.frame.views[0].0;
+        assert_eq!(area.bottom(), body.bottom(), "{name}\n{text}");
+        let Some(said) = stage.snapshot().script.said.clone() else {
+            continue;
+        };
+        let mut expected = vec![said.text().to_owned()];
+        if let LessonPrompt::Question { choices, .. } = said {
+            expected.extend(
+                choices
+                    .iter()
+                    .map(|it| format!("{} {}", it.letter, it.text)),
+            );
+        }
+        for part in expected {
+            let is_shown = without_blanks(&text).contains(&without_blanks(&part));
+            assert!(is_shown, "{name}: no {part:?} in\n{text}");
+        }
+    }
+    panic!("the script of {name} does not end");
+}
+
+#[test]
+fn the_picture_has_fifteen_rows_at_every_step_of_every_preset() {
+    for (name, _) in sample(builtin_presets(), 12) {
+        assert_eq!(
+            play_through(name, Stage::built_in(name), 80, 24),
+            15,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn the_picture_holds_still_on_small_screens() {
+    for (name, _) in sample(builtin_presets(), 31) {
+        play_through(name, Stage::built_in(name), 40, 28);
+        play_through(name, Stage::built_in(name), 60, 18);
+    }
+}
+
+#[test]
+fn a_long_text_lowers_the_picture_for_the_whole_preset() {
+    let long = "This sentence is one of many. ".repeat(18);
+    let preset = format!(
+        "title: Long
+cluster: {{replicas: [oslo, lima]}}
+data: {{x: 0}}
+script:
+  - say: Short.
+  - say: {long}
+  - say: Short again.
+"
+    );
+    let scenario = laggard_preset::parse("long", preset.as_bytes()).expect("valid");
+    assert!(play_through("long", Stage::new(scenario), 80, 24) < 15);
+}
+
+#[test]
+fn the_response_to_a_key_is_a_quiet_notice_below_the_caption() {
+    for (keys, notice) in [("+", " latency "), ("P", " × "), ("w|,w", " a new branch")] {
+        let mut stage = Stage::after(3, keys);
+        let buffer = stage.buffer(80, 24);
+        let rows = rows(&buffer);
+        let text = rows.join("\n");
+        assert!(rows[21].starts_with(notice), "{text}");
+        assert!(!rows[19].contains(notice), "{text}");
+        assert!(!buffer[(3, 21)].modifier.contains(Modifier::BOLD), "{text}");
+        assert_eq!(stage.ui.frame.views[0].0.height, 15, "{text}");
+    }
+}
+
+#[test]
+fn the_status_row_says_what_ends_a_pause_if_the_header_has_no_room() {
+    let mut stage = Stage::after(3, "w|2r");
+    let notice = "paused until the next write or fault";
+    assert!(stage.text(40, 28).contains(notice));
+    assert!(!stage.text(80, 24).contains(notice));
+}
