@@ -430,9 +430,7 @@ impl Laboratory {
         }
         let result = match cause {
             CommandSource::Key(_) => self.apply_typed_commands(&commands, cause),
-            CommandSource::Script(_) | CommandSource::Program => {
-                self.apply_commands(commands, cause)
-            }
+            CommandSource::Script(_) | CommandSource::Program => self.apply_action(commands, cause),
         };
         if let Err(refused) = result {
             self.notify(refused);
@@ -448,7 +446,7 @@ impl Laboratory {
         cause: &CommandSource,
     ) -> Result<(), CommandError> {
         self.separate_writes(commands);
-        self.apply_commands(commands.to_vec(), cause)?;
+        self.apply_action(commands.to_vec(), cause)?;
         self.resume_after(commands);
         Ok(())
     }

@@ -224,9 +224,9 @@ actions! {
     ToLatest "to-latest" Time Hidden "latest", Main: Key(End) =>
         "Go to the latest moment of the session.",
     Undo "undo" Time Shown "undo", Main: key('u') =>
-        "Take the last command back, as if it had never been given.",
+        "Take the last action back, as if it had never happened.",
     Redo "redo" Time Hidden "redo" =>
-        "Redo the command that was undone last.",
+        "Redo the action that was undone last.",
     Branches "branches" Time Hidden "branches" =>
         "List the branches and marks of the session; Enter goes there.",
     MarkMoment "mark" Time Hidden "mark" =>

@@ -203,6 +203,7 @@ impl PreventionTarget {
             op,
             command: Command::Submit(read),
             cause,
+            continues_action: false,
             overlaps: false,
             events_before: timeline.events_before_command(),
         };

@@ -241,16 +241,32 @@ impl Laboratory {
         }
     }
 
-    /// Applies the commands in order, and stops at the first that is refused.
-    pub(super) fn apply_commands(
+    /// Applies the commands of a call, each as an action of its own. An undo of the operation thus
+    /// leaves the client that joined for it.
+    fn apply_commands(
+        &mut self,
+        commands: Vec<Command>,
+        cause: &CommandSource,
+    ) -> Result<(), CommandError> {
+        commands
+            .into_iter()
+            .try_for_each(|command| self.apply_action(vec![command], cause))
+    }
+
+    /// Applies the commands in order as one action, and stops at the first that is refused.
+    pub(super) fn apply_action(
         &mut self,
         commands: Vec<Command>,
         cause: &CommandSource,
     ) -> Result<(), CommandError> {
         let was_in_past = self.timeline.is_in_past();
         self.skip_passed_steps();
+        let mut commands = commands.into_iter();
+        if let Some(first) = commands.next() {
+            self.timeline.apply(first, cause.clone())?;
+        }
         for command in commands {
-            self.timeline.apply(command, cause.clone())?;
+            self.timeline.continue_action(command, cause.clone())?;
         }
         self.forget_undone_restarts();
         if was_in_past && !self.timeline.is_in_past() {

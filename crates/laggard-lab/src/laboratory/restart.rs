@@ -64,7 +64,7 @@ impl Laboratory {
         let first = &mut self.restarts.first_scenario;
         first.get_or_insert_with(|| Arc::clone(&self.scenario));
         let laboratory = self.switch_to(Self::new(run.scenario, options));
-        if let Err(refused) = self.apply_commands(run.commands, &run.source) {
+        if let Err(refused) = self.apply_action(run.commands, &run.source) {
             self.notify(refused);
         }
 

@@ -32,6 +32,10 @@ pub struct LoggedCommand {
     pub command: Command,
     /// Who gave it.
     pub cause: CommandSource,
+    /// True if the command belongs to the same action as the one before it. Undo and redo treat
+    /// the commands of an action as one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub continues_action: bool,
     /// True for an operation whose client still waited for an earlier answer.
     #[serde(skip)]
     pub overlaps: bool,
@@ -127,7 +131,8 @@ pub struct Timeline {
     pub(super) journal: FactJournal,
     /// The facts of the current step. The list is empty between steps, and keeps its memory.
     pub(super) step_facts: Vec<Fact>,
-    pub(super) undone: Vec<LoggedCommand>,
+    /// The commands of each undone action. Redo restores the last action first.
+    pub(super) undone: Vec<Vec<LoggedCommand>>,
     pub(super) branches: Vec<Branch>,
     /// Counts changes of the past: see [`Self::generation`].
     pub(super) generation: u64,
@@ -379,6 +384,7 @@ impl Timeline {
             op,
             command,
             cause,
+            continues_action: false,
             overlaps,
             events_before,
         });
@@ -386,6 +392,23 @@ impl Timeline {
         self.end_step();
         if self.log.len() > self.max_commands {
             self.prune_log();
+        }
+        Ok(())
+    }
+
+    /// Like [`Self::apply`], but the command belongs to the same action as the one before it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the simulation refuses the command.
+    pub fn continue_action(
+        &mut self,
+        command: Command,
+        cause: CommandSource,
+    ) -> Result<(), CommandError> {
+        self.apply(command, cause)?;
+        if let Some(logged) = self.log.last_mut() {
+            logged.continues_action = true;
         }
         Ok(())
     }

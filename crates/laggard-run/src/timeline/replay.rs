@@ -41,9 +41,16 @@ impl Timeline {
         let Some(next) = next else {
             return Ok(false);
         };
-        let is_given =
-            here == next.at && self.apply(next.command.clone(), next.cause.clone()).is_ok();
-        if is_given { Ok(true) } else { Err(next) }
+        if here != next.at {
+            return Err(next);
+        }
+        let (command, cause) = (next.command.clone(), next.cause.clone());
+        let given = if next.continues_action {
+            self.continue_action(command, cause)
+        } else {
+            self.apply(command, cause)
+        };
+        given.map(|()| true).map_err(|_| next)
     }
 
     /// Repeats the run of `line` up to `to`. This timeline must have begun as [`line.restarted()`](Self::restarted).

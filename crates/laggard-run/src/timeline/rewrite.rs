@@ -6,7 +6,7 @@
 //! rewrite             ┃──c───────▶ ─ ●      replayed up to the present, then it replaces the timeline
 //! ```
 
-use laggard_sim::{RunPosition, SimTime};
+use laggard_sim::{RunPosition, SimTime, action::Command};
 
 use super::command_log::{Branch, CannotTravel, LoggedCommand, Timeline};
 
@@ -26,9 +26,9 @@ pub struct TimelineRewrite {
 /// What a [`TimelineRewrite`] changes.
 #[derive(Debug, Clone)]
 pub enum RewriteKind {
-    /// This command is removed from the log.
+    /// An action is removed from the log. This is its main command.
     Undone(LoggedCommand),
-    /// This command is restored to the log.
+    /// An action is restored to the log. This is its main command.
     Redone(LoggedCommand),
     /// The timeline switches to a branch.
     Switched {
@@ -61,13 +61,13 @@ impl TimelineRewrite {
 }
 
 impl Timeline {
-    /// Removes the last command before the playhead and replays the run up to the present instant.
+    /// Removes the last action before the playhead and replays the run up to the present instant.
     pub fn undo(&mut self) -> Result<(), CannotTravel> {
         self.prepare_undo()
             .map(|rewrite| self.complete_rewrite(rewrite))
     }
 
-    /// Restores the command that was undone last and replays the run up to the present instant.
+    /// Restores the action that was undone last and replays the run up to the present instant.
     pub fn redo(&mut self) -> Result<(), CannotTravel> {
         self.prepare_redo()
             .map(|rewrite| self.complete_rewrite(rewrite))
@@ -86,45 +86,48 @@ impl Timeline {
 
     /// Prepares [`Self::undo`], so that the caller can replay it in slices.
     pub fn prepare_undo(&self) -> Result<TimelineRewrite, CannotTravel> {
-        let Some(taken) = self
-            .cursor
-            .checked_sub(1)
-            .map(|last| self.log[last].clone())
-        else {
+        let action = self.last_action();
+        let (Some(first), Some(main)) = (action.first(), main_command(action)) else {
             return Err(self.pruned().unwrap_or(CannotTravel::NothingToUndo));
         };
         // Later events of the same instant are not replayed: they are still due.
         let present = self.position().at;
-        let to = if present > taken.at.at {
+        let to = if present > first.at.at {
             RunPosition::end_of_instant(present)
         } else {
-            taken.at
+            first.at
         };
-        let log = self.log[..self.cursor - 1].to_vec();
-        Ok(self.rewrite_from(taken.at.step, log, to, RewriteKind::Undone(taken)))
+        let log = self.log[..self.cursor - action.len()].to_vec();
+        Ok(self.rewrite_from(first.at.step, log, to, RewriteKind::Undone(main.clone())))
+    }
+
+    /// Returns the commands of the last action, as far as they lie before the playhead.
+    fn last_action(&self) -> &[LoggedCommand] {
+        let applied = &self.log[..self.cursor];
+        let first = applied.iter().rposition(|logged| !logged.continues_action);
+        &applied[first.unwrap_or(0)..]
     }
 
     /// Prepares [`Self::redo`], so that the caller can replay it in slices.
     pub fn prepare_redo(&self) -> Result<TimelineRewrite, CannotTravel> {
-        let back = self
-            .undone
-            .last()
-            .cloned()
-            .ok_or(CannotTravel::NothingToRedo)?;
+        let action = self.undone.last().map_or(&[][..], Vec::as_slice);
+        let (Some(first), Some(main)) = (action.first(), main_command(action)) else {
+            return Err(CannotTravel::NothingToRedo);
+        };
         let present = self.position().at;
-        let to = if present > back.at.at {
+        let to = if present > first.at.at {
             RunPosition::end_of_instant(present)
         } else {
             RunPosition {
-                step: back.at.step + 1,
-                ..back.at
+                step: first.at.step + action.len() as u64,
+                ..first.at
             }
         };
         let before = self
             .log
-            .partition_point(|logged| logged.at.step < back.at.step);
-        let log = self.log[..before].iter().chain([&back]).cloned().collect();
-        Ok(self.rewrite_from(back.at.step, log, to, RewriteKind::Redone(back)))
+            .partition_point(|logged| logged.at.step < first.at.step);
+        let log = self.log[..before].iter().chain(action).cloned().collect();
+        Ok(self.rewrite_from(first.at.step, log, to, RewriteKind::Redone(main.clone())))
     }
 
     /// Prepares [`Self::switch`], so that the caller can replay it in slices.
@@ -196,7 +199,8 @@ impl Timeline {
         let here = self.position();
         let mut undone = std::mem::take(&mut self.undone);
         match &kind {
-            RewriteKind::Undone(taken) => {
+            RewriteKind::Undone(_) => {
+                let action = self.last_action().to_vec();
                 if self.is_in_past() {
                     if self.cursor < self.log.len() {
                         // The commands that were undone earlier cannot be redone, because they
@@ -205,7 +209,7 @@ impl Timeline {
                     }
                     self.branch_off(here);
                 }
-                undone.push(taken.clone());
+                undone.push(action);
             }
             RewriteKind::Redone(_) => drop(undone.pop()),
             RewriteKind::Switched { index, parted } => {
@@ -235,4 +239,12 @@ impl Timeline {
         };
         kind
     }
+}
+
+/// Returns the command that names an action. It is the last one, but a client that joins is only a
+/// side effect.
+fn main_command(action: &[LoggedCommand]) -> Option<&LoggedCommand> {
+    action
+        .iter()
+        .max_by_key(|logged| !matches!(logged.command, Command::Join(_)))
 }
