@@ -24,39 +24,47 @@ clients:
 data: {seats: 10}
 
 script:
-  - say: Amsterdam is the head, and San Francisco the tail. Alice sells a seat, and the new count, 9, starts down the chain.
   - write: {by: alice, key: seats, value: 9}
+  - say: Amsterdam is the head, and San Francisco the tail. Alice sells a seat, and the new count, 9, starts down the chain.
+    claim: {all: [{replica: ams, key: seats, holds: 9}, {replica: sfo, key: seats, holds: 10}]}
   - pause: 500ms
-  - predict: London has the 9 by now, but the tail does not. Bob asks London. What does he read?
+  - predict: The 9 has passed London, but has not reached the tail. Bob asks London. What does he read?
     choices: {a: 10, b: 9}
   - read: {by: bob, key: seats}
     answer: a
     claim: {all: [{replica: lon, key: seats, holds: 9}, {read: last, returns: 10}, {read: last, stale: false}]}
-  - say: 10. London forwarded his read to the tail, because only the tail answers. The 9 could still have been lost.
+  - say: 10. London forwarded his read to the tail, which did not have the 9 yet. Only the tail answers, because the 9 could still have been lost.
+    claim: {read: last, returns: 10}
   - until: settled
   - read: {by: bob, key: seats}
     claim: {read: last, returns: 9}
-  - say: 9, now that every replica has it. Alice sells another seat, and New York crashes before the 8 gets there.
+  - say: Bob reads 9, now that every replica has it.
+    claim: converged
   - write: {by: alice, key: seats, value: 8}
   - pause: 500ms
   - crash: nyc
   - pause: 1s
-  - predict: The chain is broken between London and San Francisco. What becomes of the 8?
+  - predict: Alice sells another seat, but New York crashes before the 8 gets there. The chain is broken. What becomes of the 8?
     choices: {a: it is lost, b: it arrives later}
     claim: {replica: sfo, key: seats, holds: 9}
   - until: {replica: sfo, key: seats, holds: 8}
-  - say: New York was silent for two seconds, so the master removed it. London then sent the tail the missing write.
+  - judge: {a: {replica: sfo, key: seats, lacks: 8}, b: {replica: sfo, key: seats, holds: 8}}
+    answer: b
+  - say: It arrives later. New York was silent for two seconds, so the master removed it. London then sent the tail the missing write.
+    claim: {all: [{replica: sfo, key: seats, holds: 8}, {replica: nyc, key: seats, holds: 9}]}
   - pause: 1s
   - restart: nyc
   - until: converged
   - pause: 1s
   - say: New York is back. It copied everything from San Francisco, and is now the tail.
+    claim: {replica: nyc, key: seats, holds: 8}
   - crash: ams
   - pause: 4s
   - write: {by: bob, key: seats, value: 7}
   - read: {by: bob, key: seats}
     claim: {all: [{read: last, returns: 7}, {replica: nyc, key: seats, holds: 7}]}
   - say: The head crashed too, and London took its place. No acknowledged write is lost.
+    claim: {lost_writes: 0}
   - restart: ams
   - until: converged
 

@@ -31,33 +31,39 @@ script:
   - read: {by: bob, key: balance}
     claim: {all: [{read: last, returns: 150}, {read: last, stale: false}, {refused: 0}, {timed_out: 0}]}
   - say: Two of three are enough. Bob reads what Alice has just written, although New York has not received it.
+    claim: {replica: nyc, key: balance, holds: 100}
   - predict: Carol is in New York, alone. What does she get?
-    choices: {a: 100, b: 150, c: ~}
+    choices: {a: 100, b: 150, c: a timeout}
   - read: {by: carol, key: balance}
+    answer: c
     claim: {timed_out: 1}
   - say: A timeout, after three seconds. New York has the old value, but one replica is not a quorum.
     claim: {replica: nyc, key: balance, holds: 100}
   - heal: nyc
   - until: converged
-  - say: The partition has healed, and New York has caught up. Now London and New York crash.
+  - say: The partition has healed, and New York has caught up. Next, London and New York will crash.
+    claim: {replica: nyc, key: balance, holds: 150}
   - crash: lon
   - crash: nyc
   - pause: 1s
   - read: {by: alice, key: balance}
     claim: {all: [{refused: 1}, {timed_out: 1}]}
   - say: Unavailable, because 2 replicas are needed and 1 is up. Amsterdam knows that the others are down, and refuses at once.
+    claim: {read: last, outcome: error}
   - set: {write: one, read: one}
   - write: {by: alice, key: balance, value: 175}
   - pause: 1s
   - restart: lon
   - restart: nyc
-  - say: At level ONE, Amsterdam is enough, and Alice's 175 is acknowledged. The others restart with their old data.
+  - say: At level ONE, Amsterdam is enough, and Alice's 175 is acknowledged. The others have restarted with their old data.
+    claim: {all: [{replica: ams, key: balance, holds: 175}, {replica: nyc, key: balance, holds: 150}]}
   - predict: Carol asks New York, with R = ONE. What does she read?
     choices: {a: 100, b: 150, c: 175}
   - read: {by: carol, key: balance}
     answer: b
     claim: {read: last, stale: {versions: 1}}
   - say: She gets an answer at once, but it is stale, because 1 + 1 is not more than 3.
+    claim: {read: last, stale: true}
   - until: converged
   - read: {by: carol, key: balance}
     claim: {read: last, returns: 175}

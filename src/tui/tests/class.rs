@@ -27,6 +27,16 @@ use crate::{
     tui::ui::Overlay,
 };
 
+/// A preset with a question that no step answers.
+const UNANSWERED: &str = "\
+title: An open question
+script:
+  - predict: What becomes of the write?
+    choices: {a: it is lost, b: it arrives later}
+  - pause: 1s
+  - say: Nobody knows.
+";
+
 /// Returns the preset `favorite-color` at its question, with two participants.
 fn at_question() -> Stage {
     let mut stage = Stage::built_in("favorite-color");
@@ -106,8 +116,12 @@ fn phones_receive_the_answer_of_every_question_or_that_the_script_gives_none() {
     let has_question =
         |name: &&str| builtin_text(name).is_some_and(|text| text.contains("predict"));
     let asking = builtin_presets().map(|(name, _)| name).filter(has_question);
-    for name in sample(asking, 6).chain(["chain"]) {
-        let mut stage = Stage::built_in(name);
+    let built_in = sample(asking, 6).map(|name| crate::presets::find(name).expect("built in"));
+    let unanswered =
+        laggard_preset::parse("unanswered.yaml", UNANSWERED.as_bytes()).expect("a preset");
+    for scenario in built_in.chain([unanswered]) {
+        let name = scenario.title.clone();
+        let mut stage = Stage::new(scenario);
         let mut is_over = false;
         while !is_over {
             let before = question(&stage);
