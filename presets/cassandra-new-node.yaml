@@ -7,35 +7,36 @@ title: "Cassandra's new node: it answers with nothing"
 about: Cassandra. A fourth node joins without copying its keys, and a balance disappears until a repair.
 seed: 1
 system: cassandra
+cluster: {replicas: [oslo, lima, rome]}
 
 network: {latency: 20ms}
 
-clients: [{name: alice, at: a}]
+clients: [{name: alice, at: oslo}]
 
 data: {balance: 250}
 
 script:
   - read: {by: alice, key: balance}
     claim: {read: last, returns: 250}
-  - say: a, b and c each hold Alice's balance. She reads at ONE, so one of them is enough.
-    claim: {replica: a, key: balance, holds: 250}
+  - say: Oslo, Lima and Rome each hold Alice's balance. She reads at ONE, so one of them is enough.
+    claim: {replica: oslo, key: balance, holds: 250}
   - pause: 5s
-  - add_replica: {name: d, bootstrap: false, before: b}
+  - add_replica: {name: bern, bootstrap: false, before: lima}
   - pause: 5s
-  - predict: d has joined without bootstrap, and taken the balance over from a. Alice reads again. What does she see?
+  - predict: Bern has joined without bootstrap, and has taken the balance over from Oslo. Alice reads again. What does she see?
     choices: {a: 250, b: null, c: an error}
   - read: {by: alice, key: balance}
     answer: b
     claim: {read: last, outcome: stale}
-  - say: Nothing. a is no longer a replica of the key, so it asked d. d owns the key, but has never copied it.
-    claim: {all: [{replica: a, key: balance, holds: 250}, {replica: d, key: balance, holds: null}]}
+  - say: Nothing. Oslo is no longer a replica of the key, so it asked Bern. Bern owns the key, but has never copied it.
+    claim: {all: [{replica: oslo, key: balance, holds: 250}, {replica: bern, key: balance, holds: null}]}
   - pause: 5s
   - repair: all
   - pause: 1s
   - read: {by: alice, key: balance}
     claim: {read: last, returns: 250}
-  - say: A repair has filled d. With bootstrap, d would have copied its keys before it answered any read.
-    claim: {replica: d, key: balance, holds: 250}
+  - say: A repair has filled Bern. With bootstrap, Bern would have copied its keys before it answered any read.
+    claim: {replica: bern, key: balance, holds: 250}
 
 expect:
   - {stale_reads: 1}

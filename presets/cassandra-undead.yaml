@@ -10,6 +10,7 @@ seed: 4
 system: cassandra
 
 cluster:
+  replicas: [oslo, lima, rome]
   replication:
     leaderless:
       hints: {window: 5s}
@@ -17,34 +18,34 @@ cluster:
 
 network: {latency: 20ms}
 
-clients: [{name: alice, at: a}]
+clients: [{name: alice, at: oslo}]
 
 data: {photo: embarrassing}
 
 script:
-  - crash: c
+  - crash: rome
   - pause: 40s
   - delete: {by: alice, key: photo, level: quorum}
   - pause: 1s
   - read: {by: alice, key: photo, level: quorum}
     claim: {read: last, returns: null}
-  - say: c is down. Alice deletes the photo, and nobody shows it any more.
-    claim: {all: [{replica: a, key: photo, lacks: embarrassing}, {replica: b, key: photo, lacks: embarrassing}]}
+  - say: Rome is down. Alice deletes the photo, and her next read finds nothing.
+    claim: {all: [{replica: oslo, key: photo, lacks: embarrassing}, {replica: lima, key: photo, lacks: embarrassing}]}
   - pause: 40s
-  - restart: c
+  - restart: rome
   - pause: 5s
-  - predict: c is back, with the photo. Alice reads at ALL, so a, b and c must answer. What does she see?
+  - predict: Rome is back, with the photo. Alice reads at ALL, so all three replicas must answer. What does she see?
     choices: {a: null, b: embarrassing}
   - read: {by: alice, key: photo, level: all}
     answer: b
     claim: {read: last, returns: embarrassing}
-  - say: The photo. a and b have tombstones, but those are older than gc_grace, so a and b leave them out of their answers.
-    claim: {replica: a, key: photo, lacks: embarrassing}
+  - say: The photo. Oslo and Lima have tombstones, but those are older than gc_grace, so both leave them out of their answers.
+    claim: {replica: oslo, key: photo, lacks: embarrassing}
   - read: {by: alice, key: photo, level: all}
-    claim: {all: [{read: last, returns: embarrassing}, {replica: b, key: photo, lacks: embarrassing}]}
-  - say: The read sent the photo to a and b, but they did not take it, so each read finds it again. Only a repair within gc_grace prevents this.
+    claim: {all: [{read: last, returns: embarrassing}, {replica: lima, key: photo, lacks: embarrassing}]}
+  - say: Oslo and Lima do not take the photo that a read sends them, so each read finds it again. Only a repair within gc_grace prevents this.
     claim: {stale_reads: {at_least: 2}}
 
 expect:
-  - {replica: c, key: photo, holds: embarrassing}
-  - {replica: a, key: photo, lacks: embarrassing}
+  - {replica: rome, key: photo, holds: embarrassing}
+  - {replica: oslo, key: photo, lacks: embarrassing}

@@ -10,6 +10,7 @@ seed: 66
 system: cassandra
 
 cluster:
+  replicas: [oslo, lima, rome]
   replication:
     leaderless:
       hints: {window: 5s}
@@ -18,31 +19,31 @@ cluster:
 network: {latency: 20ms}
 
 clients:
-  - {name: alice, at: a}
+  - {name: alice, at: oslo}
 
 data: {secret: love-letter}
 
 script:
-  - crash: c
+  - crash: rome
   - pause: 40s
   - delete: {by: alice, key: secret, level: quorum}
   - pause: 1s
   - read: {by: alice, key: secret, level: quorum}
     claim: {read: last, returns: null}
-  - say: c is down. Alice deletes the letter; a and b have a tombstone, and it is too late for a hint.
-    claim: {all: [{replica: a, key: secret, lacks: love-letter}, {replica: c, key: secret, holds: love-letter}]}
+  - say: Rome is down, and Alice deletes the letter. Oslo and Lima have a tombstone, but it is too late for a hint.
+    claim: {all: [{replica: oslo, key: secret, lacks: love-letter}, {replica: rome, key: secret, holds: love-letter}]}
   - pause: 60s
-  - say: gc_grace is over, so a and b purge the tombstone. Now they have neither the letter nor a record of its deletion.
-  - restart: c
-  - predict: c comes back with what it had. Repair runs. What does Alice read?
+  - say: gc_grace is over, so Oslo and Lima have purged the tombstone. Now they have neither the letter nor a record of its deletion.
+  - restart: rome
+  - predict: Rome is back with the letter. A repair will run next. What does Alice read then?
     choices: {a: null, b: love-letter}
   - repair: all
   - until: converged
   - read: {by: alice, key: secret}
     answer: b
-    claim: {all: [{replica: a, key: secret, holds: love-letter}, {replica: b, key: secret, holds: love-letter}]}
-  - say: The letter is back, everywhere. Repair found it at c and nothing at a and b, as if they had missed a write.
+    claim: {all: [{replica: oslo, key: secret, holds: love-letter}, {replica: lima, key: secret, holds: love-letter}]}
+  - say: The letter is back, everywhere. The repair found it in Rome and nothing in Oslo and Lima, as if they had missed a write.
 
 expect:
   - converged
-  - {replica: b, key: secret, holds: love-letter}
+  - {replica: lima, key: secret, holds: love-letter}

@@ -10,51 +10,53 @@ seed: 17
 system: dynamo
 
 cluster:
-  replicas: [b, c, d, e, a]
+  replicas: [rome, lima, bern, cork, oslo]
   replication:
     leaderless: {anti_entropy: off}     # so that nothing but hints and reads brings the write home
 
 network:
   latency: 400ms
-  links: [{between: [b, c], latency: 50ms}]
+  links: [{between: [rome, lima], latency: 50ms}]
 
 clients:
-  - {name: alice, at: a}
-  - {name: bob, at: b}
+  - {name: alice, at: oslo}
+  - {name: bob, at: rome}
 
 data: {cart: tea}
 
 script:
-  - say: There are five nodes, and a, b and c hold the cart. Alice reads it.
-    claim:
-      all:
-        - {replica: a, key: cart, holds: tea}
-        - {replica: c, key: cart, holds: tea}
-        - {replica: d, key: cart, holds: null}
   - read: {by: alice, key: cart}
     claim: {read: last, returns: tea}
-  - crash: b
-  - crash: c
+  - say: There are five nodes, and Oslo, Rome and Lima hold the cart. Alice reads it.
+    claim:
+      all:
+        - {replica: oslo, key: cart, holds: tea}
+        - {replica: lima, key: cart, holds: tea}
+        - {replica: bern, key: cart, holds: null}
+  - crash: rome
+  - crash: lima
   - say: Two of the three go down. A strict quorum of two would now refuse every write.
   - write: {by: alice, key: cart, value: tea+jam}
   - pause: 1500ms
-  - say: Dynamo accepts the write. a has it, and d and e stand in for b and c. Each keeps a hint that names the real owner.
-    claim: {all: [{replica: a, key: cart, holds: tea+jam}, {refused: 0}, {timed_out: 0}]}
-  - restart: b
-  - restart: c
-  - predict: b and c are back, and Bob reads at once. R = 2 of N = 3. What is in the cart?
+  - say: Dynamo accepts Alice's write. Oslo has it, and Bern and Cork stand in for Rome and Lima. Each keeps a hint that names the real owner.
+    claim: {all: [{replica: oslo, key: cart, holds: tea+jam}, {refused: 0}, {timed_out: 0}]}
+  - restart: rome
+  - restart: lima
+  - predict: Rome and Lima are back, and Bob reads at once. R = 2 of N = 3. What is in the cart?
     choices: {a: tea+jam, b: tea}
   - read: {by: bob, key: cart}
     answer: b
     claim: {read: last, stale: true}
-  - say: b and c answered first, and neither of them has the write. Only a, d and e have it.
+  - say: Only tea. Rome and Lima answered first, and neither of them has the write. Only Oslo and the stand-ins have it.
     claim: {stale_reads: 1}
   - pause: 100ms
-  - say: a was asked as well. When its answer comes, b repairs itself and c. The hints would do that later.
+  - say: Oslo was asked as well. When its answer comes, Rome will repair itself and Lima. The hints would do that later.
+    claim: {replica: rome, key: cart, holds: tea}
   - until: converged
   - read: {by: bob, key: cart}
-    claim: {all: [{read: last, returns: tea+jam}, {replica: b, key: cart, siblings: 1}]}
-  - say: R + W > N guarantees an overlap only while the N replicas stay the same.
+    claim: {all: [{read: last, returns: tea+jam}, {replica: rome, key: cart, siblings: 1}]}
+  - say: Now Bob reads the jam too. R + W > N guarantees an overlap only while the N replicas stay the same.
+    claim: {read: last, returns: tea+jam}
 
 expect:
   - converged: {within: 15s}

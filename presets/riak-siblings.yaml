@@ -8,57 +8,64 @@ title: Siblings in Riak
 about: Quorum reads and writes still leave two values, because a write replaces only what its client has read.
 seed: 23
 system: riak
+cluster: {replicas: [oslo, lima, rome]}
 
 network: {latency: 300ms}
 
 clients:
-  - {name: alice, at: a}
-  - {name: bob, at: b}
-  - {name: carol, at: c}
+  - {name: alice, at: oslo}
+  - {name: bob, at: lima}
+  - {name: carol, at: rome}
 
 data: {cart: tea}
 
 script:
-  - say: There are three copies, and each read or write waits for two. Alice and Bob both read the cart.
   - read: {by: alice, key: cart}
     claim: {read: last, returns: tea}
   - read: {by: bob, key: cart}
     claim: {read: last, returns: tea}
-  - say: Both saw tea. Now both put something in, at the same moment.
+  - say: There are three copies, and each read or write waits for two. Alice and Bob both read tea.
+    claim: {replica: rome, key: cart, holds: tea}
   - write: {by: alice, key: cart, value: tea+jam}
   - write: {by: bob, key: cart, value: tea+fig}
-  - pause: 700ms
-  - predict: Both writes were acknowledged by a quorum. What does Carol read?
+  - say: Now Alice adds jam and Bob adds fig, at the same moment.
+    claim: {all: [{replica: oslo, key: cart, holds: tea+jam}, {replica: lima, key: cart, holds: tea+fig}]}
+  - predict: A quorum will acknowledge both writes. What does Carol read then?
     choices: {a: tea+jam, b: tea+fig, c: [tea+jam, tea+fig]}
+  - pause: 700ms
   - read: {by: carol, key: cart}
     answer: c
     claim: {lost_writes: 0}
   - say: Both, as siblings. A quorum decides which replicas take part, but it does not order the writes.
+    claim: {read: last, returns: [tea+jam, tea+fig]}
   - pause: 1s
-  - say: Alice adds gum without looking again. Her context still says that she has seen tea, and tea alone.
+  - say: Alice will add gum without reading again. Her context still says that she has seen tea, and tea alone.
+  - predict: How many siblings are there after her write?
+    choices: {a: one, b: two, c: three}
   - write: {by: alice, key: cart, value: tea+jam+gum}
   - until: settled
-  - predict: How many siblings are there now?
-    choices:
-      a: tea+jam+gum
-      b: [tea+jam+gum, tea+fig]
-      c: [tea+jam, tea+fig, tea+jam+gum]
   - read: {by: carol, key: cart}
+  - judge:
+      a: {replica: oslo, key: cart, siblings: 1}
+      b: {replica: oslo, key: cart, siblings: 2}
+      c: {replica: oslo, key: cart, siblings: 3}
     answer: c
-    claim: {replica: a, key: cart, siblings: 3}
   - say: Three. Alice had not read her own write, so she could not replace it. Every write without a read adds one.
+    claim: {read: last, returns: [tea+jam, tea+fig, tea+jam+gum]}
   - pause: 1s
-  - say: Carol has just read all three. She merges them, and her context says what her write replaces.
   - write: {by: carol, key: cart, value: tea+jam+gum+fig}
+  - say: Carol has read all three and merges them. Her context says what her write replaces.
+    claim: {replica: rome, key: cart, holds: tea+jam+gum+fig}
   - until: settled
   - read: {by: bob, key: cart}
     claim:
       all:
         - {read: last, returns: tea+jam+gum+fig}
-        - {replica: a, key: cart, siblings: 1}
-        - {replica: b, key: cart, siblings: 1}
-        - {replica: c, key: cart, siblings: 1}
+        - {replica: oslo, key: cart, siblings: 1}
+        - {replica: lima, key: cart, siblings: 1}
+        - {replica: rome, key: cart, siblings: 1}
   - say: There is one value again, and nothing was lost. With siblings, a client must always read, merge and then write.
+    claim: {lost_writes: 0}
 
 expect:
   - converged: {within: 20s}
