@@ -67,7 +67,7 @@ script:
   - write: {by: ann, key: price, value: 25}
   - pause: 200ms
   - read: {by: ben, key: price}
-  - predict: From now on, Ben loads from the standby db2. Ann commits 25 and deletes. Then Ben gets a new lease, and loads the 20 that db2 still has. What will the cache hold after his fill?
+  - predict: Ben now loads from the standby db2. After Ann's delete he gets a new lease, and loads the old 20. What will the cache hold after his fill?
     choices: {a: nothing, b: 20}
     note: Most say a, because the lease has just helped. Ask which delete would end this lease.
   - pause: 200ms

@@ -33,12 +33,12 @@ data: {likes: {counter: 10}, cart: {set: [book]}, balance: 100}
 script:
   - say: "The likes are a CRDT: a counter whose replicas merge their counts. The shop reads and writes them at ONE."
     claim: {replica: oslo, key: likes, holds: 10}
-  - predict: During a partition Ann and Zoe each add a like and look at the count. Then it ends. What is the price of ONE?
-    choices: {a: a lost like, b: an error, c: an old count}
-    note: Many say a, after the lesson on two writes at once. A counter does not choose between writes; it adds them.
   - isolate: perth
   - increment: {by: ann, key: likes}
   - increment: {by: zoe, key: likes}
+  - predict: In a partition, Ann and Zoe each add a like. Both will look at the count, and then the partition will end. What is the price of ONE?
+    choices: {a: a lost like, b: an error, c: an old count}
+    note: Many say a, after the lesson on two writes at once. A counter does not choose between writes; it adds them.
   - pause: 500ms
   - read: {by: ann, key: likes}
   - read: {by: zoe, key: likes}

@@ -56,7 +56,7 @@ script:
   - read: {by: bob, key: savings}
   - say: Alice and Bob both read savings of 100, at QUORUM. She wants to add 50, and he wants to add 20.
     claim: {all: [{read: last, returns: 100}, {read: last, by: bob, outcome: ok}]}
-  - predict: Alice writes her sum, and a moment later Bob writes his, both at QUORUM. What are the savings afterwards?
+  - predict: Alice will write her sum, and a moment later Bob will write his, both at QUORUM. What are the savings afterwards?
     choices: {a: 170, b: 150, c: 120}
     note: Most say a, or expect an error for Bob. Ask what Bob sends, "add 20" or "120".
   - write: {by: alice, key: savings, value: 150}

@@ -30,10 +30,10 @@ data: {photo: cat}
 script:
   - say: One server, the primary db1, takes all writes. It sends them to two read replicas (standbys), which answer the reads.
     claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cat}]}
+  - write: {by: ann, key: photo, value: dog}
   - predict: Ann changes her photo from a cat to a dog. The write reaches both replicas in 1 ms. What does she read there 50 ms later?
     choices: {a: dog, b: cat, c: an error}
     note: Most say a, because the write has arrived. Ask what a server must still do with a write that has arrived.
-  - write: {by: ann, key: photo, value: dog}
   - pause: 50ms
   - read: {by: ann, key: photo}
     answer: b
@@ -42,7 +42,7 @@ script:
     note: An idle replica needs less than a millisecond. Even there, more than half of the reads right after the OK were stale.
   - until: converged
   - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
-  - predict: Now the primary says OK only when both replicas have the write on disk. Ann saves a fox. What does she read?
+  - predict: Now the primary says OK only when both replicas have the write on disk. Ann will save a fox. What does she read 50 ms later?
     choices: {a: fox, b: dog, c: an error}
     note: Most say a, since this is called synchronous replication. It is `synchronous_commit = on`, with both standbys named.
   - write: {by: ann, key: photo, value: fox}

@@ -47,7 +47,7 @@ script:
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - predict: Her next like has a unique ID, an idempotency key, which Amsterdam has stored with it. It timed out too. The partition will end, and her retry will carry the same key. What will the counter show then?
+  - predict: Her next like timed out too. It has a unique ID, an idempotency key, which Amsterdam has stored. What does the counter show after her retry?
     choices: {a: 13, b: 14}
   - heal: all
   - pause: 1200ms
@@ -60,7 +60,7 @@ script:
   - increment: {by: ann, key: likes}
   - pause: 1200ms
   - set: {client: ann, at: lon}
-  - predict: Another like has timed out. It has a key of its own, which only Amsterdam has. This time she will retry at London, with the same key. Will London count attempt 2?
+  - predict: Another like has timed out. It has a new key, which only Amsterdam has. She will retry at London, with that key. Will London count attempt 2?
     choices: {a: "no", b: "yes"}
     note: Some say a, because the key worked a moment ago. Ask how London could know it.
   - pause: 1200ms

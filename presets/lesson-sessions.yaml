@@ -41,7 +41,7 @@ script:
   - say: "First remedy, a sticky session: Ann always goes to web1, which has her own writes. She saves a fox and sees it."
     claim: {all: [{read: last, returns: fox}, {replica: web1, key: photo, holds: fox}]}
   - until: converged
-  - predict: Ann will save an owl. Her server confirms that and crashes. She reloads at once. What does she see?
+  - predict: Ann will save an owl. Her server will confirm that and crash. What does she see if she reloads at once?
     choices: {a: fox, b: owl, c: an error}
     note: Most say b, because the session is sticky. It sticks to a server, and not to what she wrote.
   - write: {by: ann, key: photo, value: owl}
@@ -55,7 +55,7 @@ script:
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
   - say: "Second remedy, with web1 back: each of Ann's requests carries a token. It says what she has written."
     claim: {replica: web2, key: photo, holds: owl}
-  - predict: She saves a bee and reloads at once, at a server 400 ms away. What does the token cost her?
+  - predict: She will save a bee and reload at once, at a server 400 ms away. What does the token cost her?
     choices: {a: nothing, b: a slower write, c: a slower read}
     note: Many say b. The write is confirmed by one server as before; ask what the next server can do without it.
   - write: {by: ann, key: photo, value: bee}
