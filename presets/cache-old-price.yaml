@@ -35,7 +35,7 @@ script:
   - say: Ann commits 12 and deletes the key. Her delete finds nothing, because Ben's fill has not arrived.
     claim: {all: [{write: last, outcome: ok}, {replica: db, key: price, holds: 12}]}
   - cache: {do: deliver, message: fill}
-  - predict: Ben's fill arrives. What does Ann read a second later?
+  - predict: Ben's fill will arrive next. What does Ann read a second later?
     choices: {a: 10, b: 12}
   - pause: 1s
   - read: {by: ann, key: price}

@@ -24,6 +24,7 @@ data: {cart: book+pen}
 
 script:
   - say: A cart with a book and a pen in it, open on a phone and on a laptop.
+    claim: {replica: ams, key: cart, holds: book+pen}
   - isolate: nyc
   - read: {by: phone, key: cart}
   - read: {by: laptop, key: cart}
@@ -37,14 +38,16 @@ script:
   - read: {by: phone, key: cart}
     claim: {read: last, returns: [pen, book+pen+cup]}
   - say: Both carts are still there, side by side. The store does not decide; the shop must.
-  - say: The shop's rule is the safe one. It keeps whatever is in any of the carts, so that no sale is lost.
+    claim: {replica: nyc, key: cart, siblings: [pen, book+pen+cup]}
+  - say: The shop's rule is the safe one. It will keep whatever is in any of the carts, so that no sale is lost.
+  - predict: The phone will merge the two carts by this rule. What does the laptop read then?
+    choices: {a: pen, b: pen+cup, c: book+pen+cup}
   - write: {by: phone, key: cart, value: book+pen+cup}
   - until: converged
-  - predict: What is in the cart now?
-    choices: {a: pen, b: pen+cup, c: book+pen+cup}
   - read: {by: laptop, key: cart}
     answer: c
   - say: The book is back, though somebody took it out on purpose. Deleted items can resurface.
+    claim: {read: last, returns: book+pen+cup}
 
 expect:
   - {replica: ams, key: cart, holds: book+pen+cup}

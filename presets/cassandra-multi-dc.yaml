@@ -51,8 +51,8 @@ script:
   - say: Twelve, without any warning. The local quorums of two data centres have no replica in common.
     claim: {stale_reads: 1}
   - pause: 100ms
-  - say: Alice writes the stock at EACH_QUORUM, which needs two of three replicas in each data centre.
   - write: {by: alice, key: stock, value: 4, level: each_quorum}
+  - say: Alice writes the stock at EACH_QUORUM, which needs two of three replicas in each data centre.
   - until: {timed_out: 1}
   - predict: Alice's write has timed out. Carol reads the stock in Berlin. What does she get?
     choices: {a: 5, b: 4}
@@ -63,7 +63,7 @@ script:
     claim: {timed_out: 1}
   - pause: 100ms
   - heal: all
-  - say: The partition heals, and an operator lets the replicas compare what they hold.
+  - say: The partition has healed, but America is still behind. Next, an operator will let the replicas compare what they hold.
   - set: {anti_entropy: {every: 1s}}
   - until: converged
   - read: {by: bob, key: price}

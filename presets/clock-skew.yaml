@@ -31,25 +31,29 @@ script:
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 10}
-  - say: Bob has read the 10 and corrects it to 12. There is no doubt which comes later.
+  - say: Bob has read the 10, and will correct it to 12. There is no doubt which comes later.
+    claim: {replica: nyc, key: price, holds: 10}
   - write: {by: bob, key: price, value: 12}
   - predict: Bob's write has been acknowledged. What does he read now?
     choices: {a: 9, b: 10, c: 12}
   - read: {by: bob, key: price}
     answer: b
   - say: Still 10. Its timestamp is in the future, so the replica that acknowledged 12 dropped it at once.
+    claim: {replica: nyc, key: price, holds: 10}
   - pause: 600ms
   - say: The other replicas drop it too. No replica has the 12.
     claim: {lost_writes: 1}
   - pause: 2s
   - skew: {replica: ams, by: -5s}
   - say: Amsterdam's clock is right again, but the 10 keeps its future timestamp. Until that time, every new write loses to it.
+    claim: {replica: ams, key: price, holds: 10}
   - pause: 5s
-  - say: That time has passed. Carol writes 15, and the later write wins again.
   - write: {by: carol, key: price, value: 15}
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 15}
+  - say: That time has passed. Carol writes 15, and the later write wins again.
+    claim: converged
 
 expect:
   - converged: {within: 500ms}

@@ -24,8 +24,9 @@ clients:
   - {name: carol, at: nyc}
 
 script:
-  - say: Alice writes to Amsterdam. The copy to London takes a moment, the one to New York takes three seconds.
   - write: {by: alice, key: post, value: lost my cat}
+  - say: Alice posts in Amsterdam. The copy to London takes a moment, but the one to New York takes three seconds.
+    claim: {replica: ams, key: post, holds: lost my cat}
   - until: {replica: lon, key: post, holds: lost my cat}
   - read: {by: bob, key: post}
   - write: {by: bob, key: reply, value: how sad}
@@ -38,9 +39,10 @@ script:
     answer: a
     claim: {violated: writes_follow_reads, by: bob}
   - say: Nothing at all. The reply has overtaken the post that it answers.
+    claim: {replica: nyc, key: post, holds: null}
   - until: settled
-  - say: Now Bob's session guarantees that writes follow reads. Each of his replies names the writes that he has read.
   - set: {client: bob, guarantees: [writes_follow_reads]}
+  - say: Now Bob's session guarantees that writes follow reads. Each of his replies names the writes that he has read.
   - write: {by: alice, key: post2, value: found her}
   - until: {replica: lon, key: post2, holds: found her}
   - read: {by: bob, key: post2}
@@ -57,7 +59,8 @@ script:
     choices: {a: null, b: found her}
   - read: {by: carol, key: post2}
     answer: b
-  - say: The question first, then the answer. Nobody waits but the reply itself.
+  - say: The post came first, and then the reply. Nobody waits but the reply itself.
+    claim: {read: last, returns: found her}
 
 expect:
   - converged: {within: 4s}

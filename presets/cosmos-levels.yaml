@@ -37,29 +37,34 @@ clients:
 data: {price: 10, stock: 5}
 
 script:
-  - say: Ann writes in the region us. Three of the four replicas there acknowledge, and eu receives the write later.
   - write: {by: ann, key: price, value: 11}
   - {pause: 50ms}
+  - say: Ann writes 11 in the region us. Three of the four replicas there must acknowledge it, and eu receives it later.
+    claim: {all: [{replica: us1, key: price, holds: 11}, {replica: eu1, key: price, holds: 10}]}
   - read: {by: bob, key: price, level: eventual}
     claim: {read: last, returns: 10}
   - read: {by: bob, key: price, level: bounded_staleness}
     claim: {all: [{read: last, returns: 10}, {read: last, stale: {versions: 1}}]}
-  - say: The read is one version behind, which the bound of three allows. Without faults, eventual and bounded staleness look alike.
+  - say: Bob reads 10 in eu. That is one version behind, which the bound of three allows. Without faults, eventual and bounded staleness look alike.
+    claim: {replica: eu2, key: price, holds: 10}
   - until: converged
 
-  - say: Bob writes from eu. His write goes to the region us and comes back; until then no replica of eu has it.
   - write: {by: bob, key: stock, value: 4}
+  - say: Bob writes 4 in eu. His write must go to the region us and come back. Until then no replica of eu has it.
+    claim: {replica: eu2, key: stock, holds: 5}
   - {pause: 420ms}
   - predict: Bob asks for his own write at level session. What does he get?
     choices: {a: 5, b: 4}
   - read: {by: bob, key: stock, level: session}
     answer: b
-  - say: His session token names the oldest version that he may be shown. So he reads his own write.
+  - say: 4. His session token names the oldest version that he may be shown, so he reads his own write.
+    claim: {read: last, returns: 4}
   - until: converged
   - pause: 3s
 
-  - say: Now a partition separates the regions. Ann keeps writing in the region us, as long as the bound allows.
   - partition: [[us], [eu]]
+  - say: Now a partition separates the regions. Ann will keep writing in the region us, as long as the bound allows.
+    claim: {replica: us1, key: price, holds: 11}
   - write: {by: ann, key: price, value: 12}
   - {after: 100ms, write: {by: ann, key: price, value: 13}}
   - {after: 100ms, write: {by: ann, key: price, value: 14}}
@@ -69,7 +74,8 @@ script:
     claim: {all: [{refused: 1}, {replica: us1, key: price, holds: 14}, {replica: eu1, key: price, holds: 11}]}
   - read: {by: eve, key: price, level: bounded_staleness}
     claim: {read: last, stale: {versions: 3}}
-  - say: So no reader is ever more than three versions behind. Writers pay for that while the partition lasts.
+  - say: Eve reads 11, and no reader is ever more than three versions behind. Writers pay for that while the partition lasts.
+    claim: {read: last, returns: 11}
   - heal: all
   - until: converged
   - pause: 3s
@@ -78,7 +84,8 @@ script:
   - until: converged
   - read: {by: eve, key: price, level: consistent_prefix}
     claim: {read: last, returns: 15}
-  - say: Consistent prefix and eventual ask one replica, and set no limit on staleness. Each replica shows a prefix of the log.
+  - say: The partition is over. Eve reads at consistent prefix, which asks one replica and sets no limit on staleness. It shows a prefix of the log.
+    claim: converged
   - say: Set the level to strong in the preset and run it again. Every write then takes a round trip to eu, and none succeeds during the partition.
 
 expect:

@@ -21,8 +21,9 @@ clients:
 data: {note: milk}
 
 script:
-  - say: A shopping list, on Ann's phone, on Ben's laptop and on a server. The phone and the laptop go offline.
   - partition: [[phone], [laptop], [server]]
+  - say: A shopping list is on Ann's phone, on Ben's laptop and on a server. The phone and the laptop are offline.
+    claim: {replica: server, key: note, holds: milk}
   - write: {by: ben, key: note, value: eggs}
   - write: {by: ben, key: note, value: tea}
   - delete: {by: ben, key: note}
@@ -30,13 +31,14 @@ script:
   - pause: 1s
   - say: Ben edits the note twice and then deletes it. Ann writes bread, once.
     claim: {all: [{replica: laptop, key: note, holds: null}, {replica: phone, key: note, holds: bread}]}
-  - predict: They are online again. What does Ben find?
+  - predict: Both will come online again. What does Ben find then?
     choices: {a: null, b: bread}
   - heal: all
   - until: converged
   - read: {by: ben, key: note}
     answer: b
   - say: The note is back. An edit beats a delete, however much was done before the delete.
+    claim: {replica: laptop, key: note, holds: bread}
   - partition: [[phone], [laptop], [server]]
   - write: {by: ann, key: note, value: jam}
   - write: {by: ben, key: note, value: rice}
@@ -49,13 +51,15 @@ script:
   - read: {by: ann, key: note}
     claim: {all: [{read: last, returns: figs}, {replica: phone, key: note, siblings: 2}]}
   - say: Figs wins, because more edits led to it. Ann's jam is still stored on every device, but no read shows it.
-  - predict: Ben deletes the note. What does Ann read then?
+    claim: {replica: server, key: note, siblings: 2}
+  - predict: Ben will delete the note. What does Ann read then?
     choices: {a: null, b: jam, c: figs}
   - delete: {by: ben, key: note}
   - until: converged
   - read: {by: ann, key: note}
     answer: b
   - say: Jam. Only the winner was deleted, so the loser won. It takes one more delete to be rid of the note.
+    claim: {read: last, returns: jam}
   - delete: {by: ann, key: note}
   - until: converged
   - read: {by: ben, key: note}

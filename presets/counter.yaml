@@ -26,13 +26,15 @@ data:
   tally: 10                # a plain number, read and written back
 
 script:
-  - say: Ten likes are stored twice, once as a counter and once as a plain number.
+  - say: A counter holds ten likes. A second key, tally, will count the same likes as a plain number.
+    claim: {all: [{replica: ams, key: likes, holds: 10}, {replica: ams, key: tally, holds: 10}]}
   - isolate: nyc
   - increment: {by: alice, key: likes}
   - increment: {by: bob, key: likes}
   - increment: {by: bob, key: likes}
   - decrement: {by: alice, key: likes, amount: 4}
   - say: On the counter, Alice adds 1 and subtracts 4. Bob adds 2, on the other side of a partition.
+    claim: {all: [{replica: ams, key: likes, holds: 7}, {replica: nyc, key: likes, holds: 12}]}
   - read: {by: alice, key: tally}
   - write: {by: alice, key: tally, value: 11}
   - write: {by: alice, key: tally, value: 7}
@@ -40,21 +42,22 @@ script:
   - read: {by: bob, key: tally}
   - write: {by: bob, key: tally, value: 11}
   - write: {by: bob, key: tally, value: 12}
-  - say: On the plain number they do the same, by reading it and writing the result back.
+  - say: On tally, the plain number, they do the same. Each reads it and writes the result back.
+    claim: {all: [{replica: ams, key: tally, holds: 7}, {replica: nyc, key: tally, holds: 12}]}
   - until: settled
     claim: {all: [{replica: ams, key: likes, holds: 7}, {replica: nyc, key: likes, holds: 12}]}
+  - predict: It began at ten. Alice subtracted three in all, and Bob added two. What does the plain number say after the partition?
+    choices: {a: 7, b: 9, c: 12}
   - heal: nyc
   - until: converged
-  - predict: It began at ten. Alice subtracted three in all, and Bob added two. What does the plain number say?
-    choices: {a: 7, b: 9, c: 12}
   - read: {by: alice, key: tally}
     answer: c
   - say: Twelve. The last write won, and what Alice had counted is gone without an error.
+    claim: {all: [{replica: ams, key: tally, holds: 12}, {lost_writes: 1}]}
   - read: {by: alice, key: likes}
     claim: {all: [{read: last, returns: 9}, {replica: nyc, key: likes, holds: 9}]}
-  - say: |
-      The counter says nine. Each replica keeps its own sums of what it added and what it took, and merging takes the
-      larger of each.
+  - say: The counter says nine. Each replica keeps its own sums of what it added and what it took, and merging takes the larger of each.
+    claim: {replica: ams, key: likes, holds: 9}
 
 expect:
   - {replica: lon, key: likes, holds: 9}

@@ -30,29 +30,32 @@ clients:
 data: {motto: hello}
 
 script:
-  - say: Two regions, three replicas each; us1 and eu1 lead. Ann writes in the region us, and a majority there is enough.
+  - say: Two regions have three replicas each, and us1 and eu1 lead them. A write needs a majority only in its own region.
   - write: {by: ann, key: motto, value: howdy}
   - {pause: 50ms}
-  - predict: Bob asks for a strongly consistent read in eu, right now. What does he get?
+  - predict: Ann has her OK in the region us. Bob asks for a strongly consistent read in eu, right now. What does he get?
     choices: {a: hello, b: howdy}
   - read: {by: bob, key: motto, level: strong}
     answer: a
   - say: A strong read is strong only within its region. Ann's write has not reached eu yet.
+    claim: {all: [{replica: us1, key: motto, holds: howdy}, {replica: eu1, key: motto, holds: hello}]}
   - until: converged
   - read: {by: bob, key: motto, level: strong}
     claim: {read: last, returns: howdy}
 
-  - say: One seat is left. In one region two people ask for it, each on condition that nobody has it.
   - write: {by: ann, key: seat 1, value: ann, if_absent: true}
   - write: {by: cid, key: seat 1, value: cid, if_absent: true}
+  - say: One seat is free. Ann and Cid ask for it in one region, each on condition that nobody has it.
+    claim: {replica: us1, key: seat 1, holds: null}
   - until: {refused: 1}
   - until: converged
   - say: The leader checked one request after the other. The first got the seat, and the second was refused.
     claim: {refused: 1}
 
-  - say: Now the same from two regions at once.
   - write: {by: ann, key: seat 2, value: ann, if_absent: true}
   - {after: 10ms, write: {by: bob, key: seat 2, value: bob, if_absent: true}}
+  - say: Now Ann and Bob ask for another seat, from two regions at once.
+    claim: {replica: eu1, key: seat 2, holds: null}
   - pause: 50ms
   - say: Each leader found the seat free. Both have said yes.
     claim:
@@ -67,6 +70,7 @@ script:
     answer: b
     claim: {lost_writes: 1}
   - say: The later timestamp wins in both regions. Ann's booking was acknowledged and then lost, without any error.
+    claim: {all: [{replica: us1, key: seat 2, holds: bob}, {replica: eu1, key: seat 2, holds: bob}]}
 
 expect:
   - converged: {within: 10s}

@@ -25,9 +25,9 @@ clients:
 data: {stock: 5}
 
 script:
+  - isolate: zone-c
   - say: zone-a is the leader. Its link to zone-c is slow today, and now zone-c is cut off completely.
     claim: {primary: zone-a}
-  - isolate: zone-c
   - write: {by: shop, key: stock, value: 4}
   - pause: 100ms
   - say: One item is sold. The write is acknowledged, because two of three replicas have it, zone-a and zone-b.
@@ -43,19 +43,21 @@ script:
     claim: {read: last, stale: true}
   - say: Five. An eventually consistent read costs half, may be answered by any copy, and is the default.
     claim: {stale_reads: 1}
-  - say: The same reader asks again, and this time for a strongly consistent read.
+  - say: The same reader will ask again, and this time for a strongly consistent read.
   - read: {by: reader, key: stock, level: strong}
     claim: {timed_out: 1}
   - say: No answer. Only the leader may answer a strong read. The replica in zone-c is up, but must not.
+    claim: {read: last, outcome: error}
   - heal: all
   - until: converged
   - write: {by: shop, key: stock, value: 3}
   - pause: 100ms
-  - say: The partition has healed and another item is sold. The link is still slow. Now the reader tries the strong read again.
+  - say: The partition has healed and another item is sold. The link is still slow. Next, the reader will try the strong read again.
     claim: {all: [{replica: zone-b, key: stock, holds: 3}, {replica: zone-c, key: stock, holds: 4}]}
   - read: {by: reader, key: stock, level: strong}
     claim: {all: [{read: last, returns: 3}, {read: last, stale: false}]}
   - say: Three. The leader's answer is right, but the round trip took over a second.
+    claim: {read: last, took: 1s}
   - until: converged
   - read: {by: reader, key: stock}
     claim: {all: [{read: last, returns: 3}, {stale_reads: 1}]}

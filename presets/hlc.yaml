@@ -35,7 +35,8 @@ script:
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 10}
-  - say: Bob sees 10 and corrects it to 12. By New York's own clock, his write would count as older than Alice's.
+  - say: Bob sees 10, and will correct it to 12. By New York's own clock, his write would count as older than Alice's.
+    claim: {replica: nyc, key: price, holds: 10}
   - write: {by: bob, key: price, value: 12}
   - predict: Bob's write has been acknowledged. What does he read now?
     choices: {a: 9, b: 10, c: 12}
@@ -45,13 +46,14 @@ script:
   - say: 12, everywhere. Amsterdam's message had pushed New York's clock ahead, so the later write got the later timestamp.
     claim: {all: [{lost_writes: 0}, {replica: ams, key: price, holds: 12}]}
   # Act two.
-  - say: Now New York is cut off. Alice writes 90 in Amsterdam, and later Bob writes 70 in New York.
   - isolate: nyc
   - write: {by: alice, key: stock, value: 90}
   - pause: 4s
   - write: {by: bob, key: stock, value: 70}
+  - say: Now New York is cut off. Alice writes 90 in Amsterdam, and four seconds later Bob writes 70 in New York.
+    claim: {all: [{replica: ams, key: stock, holds: 90}, {replica: nyc, key: stock, holds: 70}]}
   - heal: all
-  - predict: Bob wrote four seconds after Alice, without seeing her write. The partition heals. Which value remains?
+  - predict: Bob wrote later than Alice, without seeing her write. The partition has healed. Which value remains?
     choices: {a: 70, b: 90}
   - until: converged
   - read: {by: bob, key: stock}

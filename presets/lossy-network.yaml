@@ -31,7 +31,7 @@ workload:
   stop: 30s
 
 script:
-  - say: Half a minute of reads and writes, at W = QUORUM and R = ONE. Watch how many writes time out.
+  - say: Half a minute of reads and writes will follow, at W = QUORUM and R = ONE. Watch how many writes time out.
   - until: settled
     within: 5min
   - say: The clients have stopped, and gossip has delivered what the network had dropped. Everybody agrees.

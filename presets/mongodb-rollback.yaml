@@ -48,15 +48,15 @@ script:
     claim: {all: [{replica: ams, key: coupon, holds: used}, {lost_writes: 0}]}
   - write: {by: bob, key: order, value: shipped}
   - pause: 1s
-  - predict: The partition heals and ams rejoins. What has become of the coupon?
+  - predict: The partition will heal, and ams will rejoin. What becomes of the coupon?
     choices: {a: used, b: unused}
   - heal: all
   - until: converged
   - read: {by: alice, key: coupon}
     answer: b
     claim: {lost_writes: 1}
-  - say: "ams rolled back two writes into a file: the coupon, confirmed with w: 1, and the unconfirmed refund. The w: majority payment was safe."
-    claim: {all: [{replica: ams, key: order, holds: shipped}, {replica: ams, key: refund, holds: none}]}
+  - say: "It is unused again. ams rolled back the coupon, confirmed with w: 1, and the unconfirmed refund. Only the w: majority payment was safe."
+    claim: {all: [{replica: ams, key: coupon, holds: unused}, {replica: ams, key: refund, holds: none}, {replica: ams, key: order, holds: shipped}]}
 
 expect:
   - converged: {within: 30s}

@@ -26,7 +26,7 @@ clients:
 data: {price: 100}
 
 script:
-  - say: db1 is the primary, since its Patroni holds the leader lock in etcd. Now db1 loses etcd, and nothing else.
+  - say: db1 is the primary, since its Patroni holds the leader lock in etcd. Next, db1 will lose etcd, and nothing else.
     claim: {primary: db1}
   - admin: {at: db1, do: cut_etcd}
   - until: {not: {primary: db1}}
@@ -38,7 +38,7 @@ script:
   - pause: 1s
   - say: The lock ran out, and a standby took over. The shop lowers the price to 80. db1 runs again, as a standby.
     claim: {all: [{write: last, outcome: ok}, {replica: db2, key: price, holds: 80}, {replica: db3, key: price, holds: 80}]}
-  - predict: All health checks pass. Five seconds later the balancer sends Bob to db1. What does he read?
+  - predict: All health checks pass. In five seconds the balancer will send Bob to db1. What does he read?
     choices: {a: 80, b: 100, c: an error}
   - pause: 5s
   - read: {by: bob, key: price}

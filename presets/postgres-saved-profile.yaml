@@ -25,9 +25,9 @@ data: {city: Oslo}
 script:
   - say: db1 is the primary. The balancer sends it all writes, and sends reads to the standbys db2 and db3.
     claim: {all: [{primary: db1}, {replica: db2, key: city, holds: Oslo}]}
+  - write: {by: ann, key: city, value: Rome}
   - predict: Ann saves Rome and gets OK. The network takes 1 ms. What does her next page show, 50 ms later?
     choices: {a: Rome, b: Oslo, c: an error}
-  - write: {by: ann, key: city, value: Rome}
   - pause: 50ms
   - read: {by: ann, key: city}
     answer: b

@@ -35,7 +35,7 @@ script:
   - read: {by: bob, key: price}
   - say: The shop lowers the price at db2. A forgotten job writes at db1. db3 gets only the job's write.
     claim: {all: [{read: last, returns: 100}, {replica: db2, key: price, holds: 80}, {replica: db3, key: report, holds: done}]}
-  - predict: The administrator stops db1, and tells db3 to follow db2. Which price does Bob read there 10 s later?
+  - predict: The administrator will stop db1, and tell db3 to follow db2. Which price does Bob read there 10 s later?
     choices: {a: 80, b: 100, c: an error}
   - stop: db1
   - admin: {at: db3, do: follow, primary: db2}
@@ -43,13 +43,13 @@ script:
   - read: {by: bob, key: price}
     answer: b
   - say: "Still 100. db3 has a write that db2 lacks, so it cannot follow. It tries every 5 s, and its readers get no error."
-    claim: {all: [{read: last, returns: 100}, {replica: db3, key: report, holds: done}, {refused: 0}]}
+    claim: {all: [{read: last, returns: 100}, {replica: db3, key: price, holds: 100}, {replica: db3, key: report, holds: done}, {refused: 0}]}
   - admin: {at: db3, do: rewind, primary: db2}
   - until: {replica: db3, key: price, holds: 80}
   - pause: 2s
   - read: {by: bob, key: price}
   - say: pg_rewind drops the job's write from db3. Now db3 follows db2, and Bob reads 80.
-    claim: {all: [{read: last, returns: 80}, {replica: db3, key: report, holds: none}]}
+    claim: {all: [{read: last, returns: 80}, {replica: db3, key: price, holds: 80}, {replica: db3, key: report, holds: none}]}
 
 expect:
   - {primary: db2}

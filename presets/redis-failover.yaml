@@ -29,12 +29,12 @@ data: {ticket: free, visits: 0}
 script:
   - write: {by: alice, key: visits, value: 1}
   - until: converged
+  - partition: [[redis1], [redis2, redis3]]
   - say: redis1 is the primary. Now it is cut off, together with Alice. Neither of them notices.
     claim: {primary: redis1}
-  - partition: [[redis1], [redis2, redis3]]
   - write: {by: alice, key: ticket, value: alice}
   - pause: 1s
-  - say: Alice has her OK, but the partition stops the write. The Sentinels (monitors) on the other side cannot reach redis1 either.
+  - say: Alice has her OK, but the partition stops the write. The Sentinels (monitors) on the other side have not given up on redis1 yet.
     claim: {all: [{replica: redis1, key: ticket, holds: alice}, {replica: redis2, key: ticket, holds: free}, {refused: 0}]}
   - until: {primary: redis2}
   - say: Two of three Sentinels agreed and promoted redis2. redis1 has not noticed. This is split brain.
@@ -45,14 +45,14 @@ script:
   - pause: 1s
   - say: Both primaries say OK to everything. Nothing is lost yet.
     claim: {all: [{lost_writes: 0}, {replica: redis3, key: ticket, holds: bob}, {replica: redis1, key: visits, holds: 2}]}
-  - predict: The partition heals. Who has the ticket?
+  - predict: The partition will heal. Who has the ticket then?
     choices: {a: alice, b: bob, c: free}
   - heal: all
   - until: converged
   - read: {by: alice, key: ticket}
     answer: b
     claim: {all: [{not: {primary: redis1}}, {lost_writes: 2}]}
-  - say: The Sentinels told redis1 to follow redis2. A full resync replaced its data, so two acknowledged writes are gone. visits is 1 again.
+  - say: Bob. The Sentinels told redis1 to follow redis2. A full resync replaced its data, so two acknowledged writes are gone.
     claim: {all: [{replica: redis1, key: ticket, holds: bob}, {replica: redis1, key: visits, holds: 1}]}
 
 expect:

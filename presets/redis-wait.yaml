@@ -24,31 +24,31 @@ clients:
 data: {stock: 10}
 
 script:
-  - say: redis1 takes the writes and streams them to redis2. Alice sells one item, and then sends WAIT 1 1000.
   - write: {by: alice, key: stock, value: 9, wait: {replicas: 1, timeout: 1s}}
+  - say: redis1 takes the writes and streams them to redis2. Alice sells one item, and then sends WAIT 1 1000.
   - pause: 500ms
   - say: "WAIT answered 1 after one round trip: redis2 has it."
     claim: {all: [{replica: redis2, key: stock, holds: 9}, {timed_out: 0}]}
-  - say: Now she sends WAIT 2 1000, although there is only one replica.
   - write: {by: alice, key: stock, value: 8, wait: {replicas: 2, timeout: 1s}}
+  - say: Now she sells another and sends WAIT 2 1000, although there is only one replica.
   - pause: 1500ms
   - say: It waited for a whole second and answered 1. WAIT returns no error when too few replicas have the write.
     claim: {all: [{refused: 0}, {timed_out: 0}, {replica: redis2, key: stock, holds: 8}]}
   - freeze: redis2
   - write: {by: alice, key: stock, value: 7, wait: {replicas: 1, timeout: 1s}}
   - pause: 1500ms
-  - say: redis2 is paused. WAIT answered 0, and redis1 keeps the write all the same.
+  - say: redis2 is frozen. WAIT answered 0, and redis1 keeps the write all the same.
     claim: {all: [{replica: redis1, key: stock, holds: 7}, {replica: redis2, key: stock, holds: 8}]}
-  - predict: redis2 resumes. What does Bob read there?
+  - predict: redis2 will resume. What does Bob read there a second later?
     choices: {a: 8, b: 7, c: 10}
   - thaw: redis2
   - pause: 1s
   - read: {by: bob, key: stock}
     answer: b
-  - say: The stream waited in redis2's socket. Now Bob tries to write there himself.
+  - say: 7. The stream waited in redis2's socket, so nothing was lost.
   - write: {by: bob, key: stock, value: 99}
   - pause: 500ms
-  - say: "READONLY: a replica takes no writes. To make the primary refuse risky writes too, set min-replicas-to-write."
+  - say: Bob's write gets READONLY, because a replica takes no writes. To make the primary refuse risky writes too, set min-replicas-to-write.
     claim: {refused: 1}
   - set: {min_replicas: 1}
   - isolate: redis1

@@ -28,7 +28,8 @@ script:
   - read: {by: ann, key: address}
     answer: a
     claim: {violated: read_your_writes, by: ann}
-  - say: Oslo. The reload went to web2, which has not received her change yet. She clicks save again, and calls support.
+  - say: Oslo. The reload went to web2, which has not received her change yet. To Ann, it looks as if her change were lost.
+    claim: {replica: web2, key: address, holds: Oslo}
   - until: converged
   # Sticky.
   - set: {client: ann, route: sticky}
@@ -36,6 +37,7 @@ script:
   - read: {by: ann, key: address}
     claim: {read: last, returns: Paris}
   - say: A sticky session sends Ann to the same server each time. It has her own writes, whatever the others have.
+    claim: {all: [{replica: web1, key: address, holds: Paris}, {replica: web2, key: address, holds: Rome}]}
   - until: converged
   # The sticky server crashes.
   - write: {by: ann, key: address, value: Bern}
@@ -44,17 +46,19 @@ script:
     choices: {a: Paris, b: Bern}
   - read: {by: ann, key: address}
     answer: a
-  - say: The load balancer has bound her to another server, which knows nothing of her session.
+  - say: Paris. The load balancer has bound her to another server, which knows nothing of her session.
+    claim: {read: last, returns: Paris}
   - restart: web1
   - until: converged
   # A token.
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
   - write: {by: ann, key: address, value: Lima}
-  - predict: Now Ann carries a token that names her last write. The load balancer uses the servers in turn again. What does she see?
+  - predict: Ann saves Lima, and now carries a token that names her last write. Her reload goes to another server. What does she see?
     choices: {a: Bern, b: Lima}
   - read: {by: ann, key: address}
     answer: b
   - say: Lima. Her token showed the server that it lacked her write, so it made her wait. The promise no longer depends on one server.
+    claim: {read: last, took: 400ms}
 
 expect:
   - converged: {within: 3s}

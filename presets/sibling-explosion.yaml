@@ -25,31 +25,34 @@ data:
   dotted: {register: none, policy: siblings, versions: dotted}
 
 script:
-  - say: Two keys get the same writes. `vector` has one version vector for all values. On `dotted`, each value also has a dot, its own name.
-  - say: Peter writes egg and reads it. Mary has read nothing yet and writes fig.
+  - say: Two keys will get the same writes. `vector` has one version vector for all values. On `dotted`, each value also has a dot, its own name.
   - write: {by: peter, key: vector, value: egg}
   - write: {by: peter, key: dotted, value: egg}
   - read: {by: peter, key: vector}
   - read: {by: peter, key: dotted}
   - write: {by: mary, key: vector, value: fig}
   - write: {by: mary, key: dotted, value: fig}
+  - say: Peter writes egg and reads it. Mary has read nothing yet and writes fig.
+    claim: {replica: ams, key: vector, siblings: [egg, fig]}
   - read: {by: mary, key: vector}
   - read: {by: mary, key: dotted}
     claim: {all: [{replica: ams, key: vector, siblings: [egg, fig]}, {replica: ams, key: dotted, siblings: [egg, fig]}]}
   - say: Neither had seen the other's write, so both values stay. So far the two keys behave alike.
-  - predict: Peter, who has read egg only, now writes ham. What should remain?
+    claim: {replica: ams, key: dotted, siblings: [egg, fig]}
+  - predict: Peter has read only egg, and will now write ham. What remains on `dotted`?
     choices: {a: ham, b: [fig, ham], c: [egg, fig, ham]}
+    claim: {replica: ams, key: dotted, siblings: 2}
   - write: {by: peter, key: vector, value: ham}
   - write: {by: peter, key: dotted, value: ham}
   - read: {by: peter, key: dotted, level: all}
     answer: b
   - say: With dots, ham replaces the egg, which Peter had seen. One vector for the whole key cannot tell that, so there the egg stays, too.
-    claim: {replica: ams, key: vector, siblings: [egg, fig, ham]}
+    claim: {all: [{replica: ams, key: dotted, siblings: [fig, ham]}, {replica: ams, key: vector, siblings: [egg, fig, ham]}]}
   - write: {by: mary, key: vector, value: jam}
   - write: {by: mary, key: dotted, value: jam}
   - until: converged
+  - say: Mary writes jam. That makes four siblings against two, and the gap grows until a client reads all siblings before it writes.
     claim: {all: [{replica: nyc, key: vector, siblings: 4}, {replica: nyc, key: dotted, siblings: [ham, jam]}]}
-  - say: Four siblings against two, and the gap keeps growing. It ends only when a client reads all siblings before it writes.
   - read: {by: mary, key: vector}
   - write: {by: mary, key: vector, value: tea}
   - until: converged

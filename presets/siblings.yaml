@@ -31,21 +31,24 @@ script:
   - until: settled
   - say: Alice adds jam and Bob adds fig. Neither can see the other's write.
     claim: {all: [{replica: lon, key: cart, holds: tea+jam}, {replica: nyc, key: cart, holds: tea+fig}]}
+  - predict: The partition will heal. What does Carol read in London then?
+    choices: {a: tea+jam, b: tea+fig, c: [tea+jam, tea+fig]}
   - heal: nyc
   - until: converged
-  - predict: Carol reads the cart in London. What does she get?
-    choices: {a: tea+jam, b: tea+fig, c: [tea+jam, tea+fig]}
   - read: {by: carol, key: cart}
     answer: c
     claim: {replica: ams, key: cart, siblings: 2}
   - say: Both. Neither cart had seen the other, so neither may replace it.
+    claim: {read: last, returns: [tea+jam, tea+fig]}
   - pause: 1s
-  - say: Carol merges them, and her write says that she has seen both. It replaces the two siblings.
   - write: {by: carol, key: cart, value: tea+jam+fig}
+  - say: Carol merges them, and her write says that she has seen both. In London it has replaced the two siblings.
+    claim: {replica: lon, key: cart, holds: tea+jam+fig}
   - until: converged
   - read: {by: bob, key: cart}
     claim: {all: [{read: last, returns: tea+jam+fig}, {replica: nyc, key: cart, siblings: 1}]}
-  - say: Had Carol not read first, there would now be three. Alice now writes gum without reading.
+  - say: All hold one value. Had Carol not read first, there would now be three. Next, Alice will write gum without reading.
+    claim: converged
   - write: {by: alice, key: cart, value: gum, context: none}
   - until: converged
   - say: Two again. A write replaces only what its client has read.

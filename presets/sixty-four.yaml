@@ -24,7 +24,7 @@ network:
 data: {rumour: nothing}
 
 script:
-  - say: One of sixty-four replicas receives a write.
+  - say: One of sixty-four replicas is about to receive a write.
   - pause: 1s
   - write: {key: rumour, value: push}
   - pause: 1s
@@ -32,11 +32,13 @@ script:
     claim: diverged
   - until: converged
   - say: All sixty-four have it. The last ones took the longest, because most messages reached replicas that already had it.
+    claim: converged
   - pause: 1s
   - set: {anti_entropy: {every: 500ms, style: push_pull}}
   - write: {key: rumour, value: push-pull}
   - until: converged
-  - say: Now the same with push-pull. Replicas that lack the write also ask for it, so it reaches the last ones sooner.
+  - say: A second write has spread by push-pull. Replicas that lack a write also ask for it, so it reaches the last ones sooner.
+    claim: {replica: n64, key: rumour, holds: push-pull}
 
 expect:
   - converged: {within: 5s}

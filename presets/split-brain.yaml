@@ -44,7 +44,7 @@ script:
         - {replica: sfo, key: seat12a, holds: bob}
         - {lost_writes: 0}
         - diverged
-  - predict: The partition heals. Who sits in 12A?
+  - predict: The partition will heal. Who sits in 12A?
     choices: {a: alice, b: bob, c: [alice, bob]}
   - heal: all
   - until: converged
@@ -52,24 +52,27 @@ script:
     answer: b
     claim: {lost_writes: 1}
   - say: Bob wrote half a second later, so Bob wins. Alice's ticket was confirmed and then lost, without an error.
+    claim: {replica: ams, key: seat12a, holds: bob}
   - pause: 1s
   # Act two.
-  - say: Now the same with W = R = QUORUM, which is three of five.
   - set: {write: quorum, read: quorum}
   - partition: [[ams, lon, par], [nyc, sfo]]
+  - say: Now the same with W = R = QUORUM, which is three of five. The partition is back, and seat 12B is free.
+    claim: {replica: ams, key: seat12b, holds: free}
   - write: {by: alice, key: seat12b, value: alice}
   - pause: 1s
   - write: {by: bob, key: seat12b, value: bob}
   - until: {timed_out: 1}
   - say: Alice's side is a majority and confirms. Bob's side has only two of the three replicas that it needs, and times out.
     claim: {all: [{timed_out: 1}, {refused: 0}]}
-  - predict: The partition heals. Who sits in 12B?
+  - predict: The partition will heal. Who sits in 12B?
     choices: {a: alice, b: bob, c: free}
   - heal: all
   - until: converged
   - read: {by: alice, key: seat12b}
     answer: b
   - say: Bob again! His request timed out, but two replicas had stored it, with a later timestamp than Alice's. Nothing rolls it back.
+    claim: {all: [{replica: ams, key: seat12b, holds: bob}, {lost_writes: 2}]}
 
 expect:
   - converged: {within: 6s}

@@ -53,7 +53,7 @@ fn what_a_step_speaks_of_is_what_the_screen_shows() {
     assert_eq!(shown(&stage), "seat12a, bob at nyc");
     play_until(&mut stage, "Who sits in 12A?");
     assert_eq!(shown(&stage), "seat12a, alice at ams", "who will read");
-    play_until(&mut stage, "Now the same with");
+    play_until(&mut stage, "Bob wrote half a second later");
     assert_eq!(
         shown(&stage),
         "seat12a, alice at ams",
